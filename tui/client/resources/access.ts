@@ -10,20 +10,14 @@ import type {
 } from '../../../proto/http/access.ts';
 import { accessPaths } from '../../../proto/http/paths.ts';
 import { encodeJson } from '../send/encode-json.ts';
-import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 /** REST calls that manage grants. A grant gives a user rights to private resources or to those of other owners. */
-export class Grants {
-  readonly #calls: AuthorizedCalls;
-
-  constructor(calls: AuthorizedCalls) {
-    this.#calls = calls;
-  }
-
+export class Grants extends RestCalls {
   /** Lists your own grants or, with `name`, the grants on a resource that you own. Admins see all grants. */
   list(query: ListGrantsQuery = {}, options: CallOptions = {}): Promise<GrantPage> {
-    return this.#calls.ask({ ...options, method: 'GET', path: accessPaths.grants, query, repeatable: true });
+    return this.calls.ask({ ...options, method: 'GET', path: accessPaths.grants, query, repeatable: true });
   }
 
   /**
@@ -33,37 +27,31 @@ export class Grants {
    */
   put(username: string, pattern: string, rights: GrantRequest['rights'], options: CallOptions = {}): Promise<Grant> {
     const path = accessPaths.grant(username, pattern);
-    return this.#calls.ask({ ...options, method: 'PUT', path, body: encodeJson({ rights }), repeatable: true });
+    return this.calls.ask({ ...options, method: 'PUT', path, body: encodeJson({ rights }), repeatable: true });
   }
 
   /** Removes a grant if it exists. For admins and the resource's owner. */
   async remove(username: string, pattern: string, options: CallOptions = {}): Promise<void> {
     const path = accessPaths.grant(username, pattern);
-    await this.#calls.call({ ...options, method: 'DELETE', path, repeatable: true });
+    await this.calls.call({ ...options, method: 'DELETE', path, repeatable: true });
   }
 }
 
 /** REST calls that manage your service tokens: long-lived access tokens for programs. */
-export class ServiceTokens {
-  readonly #calls: AuthorizedCalls;
-
-  constructor(calls: AuthorizedCalls) {
-    this.#calls = calls;
-  }
-
+export class ServiceTokens extends RestCalls {
   /** Creates a token. The result contains its secret, which is never shown again. */
   create(request: CreateServiceToken, options: CallOptions = {}): Promise<NewServiceToken> {
     const body = encodeJson(request);
-    return this.#calls.ask({ ...options, method: 'POST', path: accessPaths.tokens, body, repeatable: false });
+    return this.calls.ask({ ...options, method: 'POST', path: accessPaths.tokens, body, repeatable: false });
   }
 
   async list(options: CallOptions = {}): Promise<ServiceToken[]> {
     const asked = { ...options, method: 'GET', path: accessPaths.tokens, repeatable: true } as const;
-    return (await this.#calls.ask<ServiceTokenList>(asked)).tokens;
+    return (await this.calls.ask<ServiceTokenList>(asked)).tokens;
   }
 
   /** Revokes a service token. @throws ChasquiError `token_not_found` */
   async remove(id: string, options: CallOptions = {}): Promise<void> {
-    await this.#calls.call({ ...options, method: 'DELETE', path: accessPaths.token(id), repeatable: false });
+    await this.calls.call({ ...options, method: 'DELETE', path: accessPaths.token(id), repeatable: false });
   }
 }

@@ -8,19 +8,18 @@ import type {
 } from '../../../proto/http/queues.ts';
 import type { Reason } from '../../../proto/verdict.ts';
 import { encodeJson } from '../send/encode-json.ts';
-import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
 
 /** REST calls that queues and subscriptions share. */
-export class Groups<View> {
+export class Groups<View> extends RestCalls {
   /** Calls that receive, settle and browse messages. */
   readonly messages: GroupMessages;
-  protected readonly calls: AuthorizedCalls;
   protected readonly paths: GroupPaths;
 
   constructor(calls: AuthorizedCalls, paths: GroupPaths) {
-    this.calls = calls;
+    super(calls);
     this.paths = paths;
     this.messages = new GroupMessages(calls, paths);
   }

@@ -4,7 +4,7 @@ import type { CreateSchedule, ListSchedulesQuery, Schedule, SchedulePage } from 
 import { encodeJson } from '../send/encode-json.ts';
 import { encodeMessage, type OutgoingMessage } from '../send/outgoing-message.ts';
 import { payloadField } from '../send/send-body.ts';
-import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 /** The definition of a schedule. Give `cron` or `everyMs`. docs/schedules.md explains the fields. */
@@ -14,30 +14,24 @@ export interface NewSchedule extends Omit<CreateSchedule, 'name' | 'message'> {
 }
 
 /** REST calls that manage schedules. A schedule sends a message to a queue at each due time. */
-export class Schedules {
-  readonly #calls: AuthorizedCalls;
-
-  constructor(calls: AuthorizedCalls) {
-    this.#calls = calls;
-  }
-
+export class Schedules extends RestCalls {
   /**
    * Creates a schedule and returns it.
    * @throws ChasquiError `schedule_exists`, `queue_not_found`, `invalid_cron`, `invalid_timezone`, `invalid_options`
    */
   async create(name: string, schedule: NewSchedule, options: CallOptions = {}): Promise<Schedule> {
     const body = await encodeSchedule({ ...schedule, name });
-    return this.#calls.ask({ ...options, method: 'POST', path: schedulePaths.all, body, repeatable: false });
+    return this.calls.ask({ ...options, method: 'POST', path: schedulePaths.all, body, repeatable: false });
   }
 
   /** Returns one page of schedules, by name. Pass its `cursor` to get the next page. The last page has none. */
   list(query: ListSchedulesQuery = {}, options: CallOptions = {}): Promise<SchedulePage> {
-    return this.#calls.ask({ ...options, method: 'GET', path: schedulePaths.all, query, repeatable: true });
+    return this.calls.ask({ ...options, method: 'GET', path: schedulePaths.all, query, repeatable: true });
   }
 
   /** Fetches a schedule's definition, next time and last run. @throws ChasquiError `schedule_not_found`, `forbidden` */
   get(name: string, options: CallOptions = {}): Promise<Schedule> {
-    return this.#calls.ask({ ...options, method: 'GET', path: schedulePaths.one(name), repeatable: true });
+    return this.calls.ask({ ...options, method: 'GET', path: schedulePaths.one(name), repeatable: true });
   }
 
   /**
@@ -47,12 +41,12 @@ export class Schedules {
    */
   async update(name: string, patch: Partial<NewSchedule>, options: CallOptions = {}): Promise<Schedule> {
     const body = await encodeSchedule(patch);
-    return this.#calls.ask({ ...options, method: 'PATCH', path: schedulePaths.one(name), body, repeatable: true });
+    return this.calls.ask({ ...options, method: 'PATCH', path: schedulePaths.one(name), body, repeatable: true });
   }
 
   /** Deletes a schedule. The messages that it has sent stay. @throws ChasquiError `schedule_not_found`, `forbidden` */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
-    await this.#calls.call({ ...options, method: 'DELETE', path: schedulePaths.one(name), repeatable: false });
+    await this.calls.call({ ...options, method: 'DELETE', path: schedulePaths.one(name), repeatable: false });
   }
 
   /**
@@ -60,7 +54,7 @@ export class Schedules {
    * @throws ChasquiError `schedule_not_found`, `forbidden`, `queue_not_found`, `queue_full`
    */
   run(name: string, options: CallOptions = {}): Promise<Receipt> {
-    return this.#calls.ask({ ...options, method: 'POST', path: schedulePaths.run(name), repeatable: false });
+    return this.calls.ask({ ...options, method: 'POST', path: schedulePaths.run(name), repeatable: false });
   }
 }
 

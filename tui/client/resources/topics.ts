@@ -12,18 +12,12 @@ import type {
   TopicPage,
 } from '../../../proto/http/topics.ts';
 import { encodeJson } from '../send/encode-json.ts';
-import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type CreateOptions, createIfNotExists } from './create-if-not-exists.ts';
 
 /** REST calls that manage and read topics. */
-export class Topics {
-  readonly #calls: AuthorizedCalls;
-
-  constructor(calls: AuthorizedCalls) {
-    this.#calls = calls;
-  }
-
+export class Topics extends RestCalls {
   /**
    * Creates a topic and returns it.
    * @throws ChasquiError `topic_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
@@ -31,7 +25,7 @@ export class Topics {
   create(topic: CreateTopic, { ifNotExists = false, ...options }: CreateOptions = {}): Promise<Topic> {
     const body = encodeJson(topic);
     const create = () =>
-      this.#calls.ask<Topic>({ ...options, method: 'POST', path: topicPaths.all, body, repeatable: ifNotExists });
+      this.calls.ask<Topic>({ ...options, method: 'POST', path: topicPaths.all, body, repeatable: ifNotExists });
     if (!ifNotExists) return create();
     const { name, ...wanted } = topic;
     const find = () => this.info(name, options);
@@ -41,18 +35,18 @@ export class Topics {
 
   /** Returns one page of topics, by name. Pass its `cursor` to get the next page. The last page has none. */
   list(query: ListNamesQuery = {}, options: CallOptions = {}): Promise<TopicPage> {
-    return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.all, query, repeatable: true });
+    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.all, query, repeatable: true });
   }
 
   /** Fetches a topic's options and current state. @throws ChasquiError `topic_not_found`. */
   info(name: string, options: CallOptions = {}): Promise<Topic> {
-    return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.one(name), repeatable: true });
+    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.one(name), repeatable: true });
   }
 
   /** Changes the given options of a topic and keeps the others. @throws ChasquiError `topic_not_found`, `forbidden`. */
   update(name: string, patch: TopicOptionsPatch, options: CallOptions = {}): Promise<Topic> {
     const body = encodeJson(patch);
-    return this.#calls.ask({ ...options, method: 'PATCH', path: topicPaths.one(name), body, repeatable: true });
+    return this.calls.ask({ ...options, method: 'PATCH', path: topicPaths.one(name), body, repeatable: true });
   }
 
   /**
@@ -60,7 +54,7 @@ export class Topics {
    * @throws ChasquiError `topic_in_use` while a subscription reads only this topic, `forbidden`.
    */
   async remove(name: string, options: CallOptions = {}): Promise<void> {
-    await this.#calls.call({ ...options, method: 'DELETE', path: topicPaths.one(name), repeatable: false });
+    await this.calls.call({ ...options, method: 'DELETE', path: topicPaths.one(name), repeatable: false });
   }
 
   /**
@@ -69,7 +63,7 @@ export class Topics {
    * @throws ChasquiError `topic_not_found`, `forbidden`.
    */
   purge(name: string, options: CallOptions = {}): Promise<PurgeResult> {
-    return this.#calls.ask({ ...options, method: 'POST', path: topicPaths.purge(name), repeatable: false });
+    return this.calls.ask({ ...options, method: 'POST', path: topicPaths.purge(name), repeatable: false });
   }
 
   /**
@@ -78,7 +72,7 @@ export class Topics {
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_cursor`.
    */
   read(name: string, query: ReadTopicQuery = {}, options: CallOptions = {}): Promise<TopicMessages> {
-    return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.messages(name), query, repeatable: true });
+    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.messages(name), query, repeatable: true });
   }
 
   /**
@@ -87,7 +81,7 @@ export class Topics {
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_cursor`.
    */
   latest(query: RetainedQuery, options: CallOptions = {}): Promise<TopicMessages> {
-    return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.retained, query, repeatable: true });
+    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.retained, query, repeatable: true });
   }
 
   /**
@@ -95,6 +89,6 @@ export class Topics {
    * @throws ChasquiError `invalid_address`, `forbidden` if you may not see the topic.
    */
   explain(query: ExplainQuery, options: CallOptions = {}): Promise<RouteExplanation> {
-    return this.#calls.ask({ ...options, method: 'GET', path: topicPaths.explain, query, repeatable: true });
+    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.explain, query, repeatable: true });
   }
 }

@@ -14,32 +14,26 @@ import type {
   UserPatch,
 } from '../../../proto/http/users.ts';
 import { encodeJson } from '../send/encode-json.ts';
-import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import { RestCalls } from '../transport/authorized-calls.ts';
 import { tokensOf } from '../transport/token-source.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 /** REST calls that manage user accounts. */
-export class Users {
-  readonly #calls: AuthorizedCalls;
-
-  constructor(calls: AuthorizedCalls) {
-    this.#calls = calls;
-  }
-
+export class Users extends RestCalls {
   /** Creates a user account. @throws ChasquiError `user_exists`, `registration_closed`, `weak_password`. */
   register(credentials: Credentials, options: CallOptions = {}): Promise<User> {
     const body = encodeJson(credentials);
-    return this.#calls.ask({ ...options, method: 'POST', path: userPaths.users, body, repeatable: false });
+    return this.calls.ask({ ...options, method: 'POST', path: userPaths.users, body, repeatable: false });
   }
 
   /** Returns the user whose token this client uses. */
   me(options: CallOptions = {}): Promise<User> {
-    return this.#calls.ask({ ...options, method: 'GET', path: userPaths.me, repeatable: true });
+    return this.calls.ask({ ...options, method: 'GET', path: userPaths.me, repeatable: true });
   }
 
   /** Lists the actions that you may do to a queue, subscription or topic or, without one, to the cluster. */
   rights(query: RightsQuery = {}, options: CallOptions = {}): Promise<Rights> {
-    return this.#calls.ask({ ...options, method: 'GET', path: userPaths.rights, query, repeatable: true });
+    return this.calls.ask({ ...options, method: 'GET', path: userPaths.rights, query, repeatable: true });
   }
 
   /**
@@ -49,18 +43,18 @@ export class Users {
    */
   async changePassword(change: PasswordChange, options: CallOptions = {}): Promise<void> {
     const body = encodeJson(change);
-    await this.#calls.call({ ...options, method: 'PUT', path: userPaths.password, body, repeatable: false });
+    await this.calls.call({ ...options, method: 'PUT', path: userPaths.password, body, repeatable: false });
   }
 
   /** Returns one page of users. For admins. */
   list(query: ListUsersQuery = {}, options: CallOptions = {}): Promise<UserPage> {
-    return this.#calls.ask({ ...options, method: 'GET', path: userPaths.users, query, repeatable: true });
+    return this.calls.ask({ ...options, method: 'GET', path: userPaths.users, query, repeatable: true });
   }
 
   /** Gives a user's queues, topics and subscriptions to another user. For admins. */
   handOver(username: string, handover: Handover, options: CallOptions = {}): Promise<HandoverCounts> {
     const path = userPaths.handover(username);
-    return this.#calls.ask({ ...options, method: 'POST', path, body: encodeJson(handover), repeatable: false });
+    return this.calls.ask({ ...options, method: 'POST', path, body: encodeJson(handover), repeatable: false });
   }
 
   /**
@@ -69,18 +63,12 @@ export class Users {
    */
   update(username: string, patch: UserPatch, options: CallOptions = {}): Promise<AlteredUser> {
     const body = encodeJson(patch);
-    return this.#calls.ask({ ...options, method: 'PATCH', path: userPaths.user(username), body, repeatable: true });
+    return this.calls.ask({ ...options, method: 'PATCH', path: userPaths.user(username), body, repeatable: true });
   }
 }
 
 /** REST calls that log in and out. They do not change the tokens that this client uses. */
-export class Sessions {
-  readonly #calls: AuthorizedCalls;
-
-  constructor(calls: AuthorizedCalls) {
-    this.#calls = calls;
-  }
-
+export class Sessions extends RestCalls {
   /**
    * Logs in with a user name and password, and returns the new session's tokens.
    * @throws ChasquiError `invalid_credentials`, `too_many_requests`.
@@ -88,11 +76,11 @@ export class Sessions {
   async logIn(credentials: Credentials, options: CallOptions = {}): Promise<Tokens> {
     const body = encodeJson(credentials);
     const call = { ...options, method: 'POST', path: userPaths.sessions, body, repeatable: true } as const;
-    return tokensOf(await this.#calls.call(call));
+    return tokensOf(await this.calls.call(call));
   }
 
   /** Ends the session of the token this client uses. */
   async logOut(options: CallOptions = {}): Promise<void> {
-    await this.#calls.call({ ...options, method: 'DELETE', path: userPaths.sessions, repeatable: false });
+    await this.calls.call({ ...options, method: 'DELETE', path: userPaths.sessions, repeatable: false });
   }
 }

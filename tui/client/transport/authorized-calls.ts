@@ -70,3 +70,12 @@ function withPayloadText<T>(body: unknown, bytes: Uint8Array): T {
   keepPayloadText(bytes, body);
   return body as T;
 }
+
+/** The base of each group of REST calls, such as `client.users`. */
+export class RestCalls {
+  protected readonly calls: AuthorizedCalls;
+
+  constructor(calls: AuthorizedCalls) {
+    this.calls = calls;
+  }
+}

@@ -1,4 +1,5 @@
 import type { NodeSettings, RunningNode } from '../../../broker/main.ts';
+import { unlessAborted } from '../../client/transport/timers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 
@@ -35,21 +36,12 @@ export async function* runNode(
       throw stopped.aborted ? error : refusalToStart(error);
     });
     yield { addresses: node.addresses, data: settings.data, pid: process.pid, registration: settings.registration };
-    failure = await endOf(node, stopped);
+    failure = await unlessAborted(node.failed, stopped).catch(() => undefined);
   } finally {
     stopReloading();
     await node?.close();
   }
   if (failure !== undefined) throw new CommandError('node_failed', `The node cannot go on: ${failure.message}`);
-}
-
-/** Waits until the node is told to stop (undefined) or fails (the error). */
-function endOf(node: RunningNode, stop: AbortSignal): Promise<Error | undefined> {
-  return new Promise((resolve) => {
-    if (stop.aborted) resolve(undefined);
-    stop.addEventListener('abort', () => resolve(undefined), { once: true });
-    node.failed.then(resolve);
-  });
 }
 
 /** Converts an error from starting a node or opening its store to a CommandError. */

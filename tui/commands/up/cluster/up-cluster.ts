@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { unlessAborted } from '../../../client/transport/timers.ts';
 import type { CommandContext } from '../../command.ts';
 import { openClient } from '../../connection/open-client.ts';
 import { shellLine } from '../../print/shell-line.ts';
@@ -69,7 +70,8 @@ async function* upOwnCluster(plan: ClusterPlan, claim: ClusterClaim, context: Co
       );
     else {
       yield* announced(row, context);
-      await endOf(cluster, context.signal);
+      const failure = await unlessAborted(cluster.members.over, context.signal).catch(() => undefined);
+      if (failure !== undefined) throw failure;
     }
   } finally {
     for (const sentence of losses) context.note(sentence);
@@ -121,18 +123,6 @@ async function* announced(row: ClusterRow, context: CommandContext): Rows {
   const named = { ...row, context: localContext };
   noteCluster(named, context);
   yield named;
-}
-
-/**
- * Waits while a local cluster runs, until the signal aborts.
- * @throws CommandError `node_failed` when no node is left
- */
-function endOf({ members: { over } }: LocalCluster, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    if (signal.aborted) resolve();
-    signal.addEventListener('abort', () => resolve(), { once: true });
-    over.then(reject);
-  });
 }
 
 const nodesText = ({ nodes }: { readonly nodes: readonly unknown[] }): string =>

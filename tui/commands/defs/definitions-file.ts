@@ -1,4 +1,5 @@
 // Reads and writes a definitions file, YAML or JSON, and finds the line of a mistake in it.
+
 import { isUtf8 } from 'node:buffer';
 import { Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit, type YAMLError } from 'yaml';
 import type { DefinitionSet } from '../../client/client.ts';
@@ -6,7 +7,7 @@ import { checkDefinitions } from '../../client/definitions/check-definitions.ts'
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { decodeText } from '../parse/decode-text.ts';
-import { readFile } from '../parse/read-payload.ts';
+import { readAtMost, readFile } from '../parse/read-payload.ts';
 import { sizeText } from '../print/units.ts';
 import { fromRabbitMq, isRabbitMq, type Skipped } from './rabbitmq.ts';
 
@@ -70,14 +71,8 @@ export function toYaml(value: unknown): string {
 }
 
 async function readText(name: string, stream: AsyncIterable<Buffer | string>): Promise<string> {
-  const pieces: Buffer[] = [];
-  let size = 0;
-  for await (const piece of stream) {
-    size += piece.length;
-    if (size > fileBytesMax) throw invalid(name, `The file is larger than ${sizeText(fileBytesMax)}. Split it.`);
-    pieces.push(Buffer.from(piece));
-  }
-  const utf8 = decodeText(Buffer.concat(pieces));
+  const tooLarge = () => invalid(name, `The file is larger than ${sizeText(fileBytesMax)}. Split it.`);
+  const utf8 = decodeText(await readAtMost(stream, fileBytesMax, tooLarge));
   const text = utf8.toString().replace(/\r\n?/g, '\n');
   if (isUtf8(utf8) && !text.includes('\0')) return text;
   throw invalid(

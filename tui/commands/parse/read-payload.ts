@@ -15,13 +15,18 @@ export interface PayloadSource {
  * Reads one whole message payload from an argument, a file or stdin.
  * @throws CommandError `usage`, `file_unreadable`, `payload_too_large`
  */
-export async function readPayload(source: PayloadSource): Promise<Buffer> {
-  const pieces: Uint8Array[] = [];
+export function readPayload(source: PayloadSource): Promise<Buffer> {
+  return readAtMost(open(source), limits.payloadBytesMax, payloadTooLarge);
+}
+
+/** Reads a stream to its end. Throws the error of `tooLarge` as soon as it has more than `bytesMax`. */
+export async function readAtMost(stream: PayloadSource['stdin'], bytesMax: number, tooLarge: () => Error) {
+  const pieces: Buffer[] = [];
   let size = 0;
-  for await (const piece of open(source)) {
-    size += piece.length;
-    if (size > limits.payloadBytesMax) throw payloadTooLarge();
-    pieces.push(piece);
+  for await (const piece of stream) {
+    pieces.push(Buffer.from(piece));
+    size += pieces.at(-1)!.length;
+    if (size > bytesMax) throw tooLarge();
   }
   return Buffer.concat(pieces);
 }

@@ -1,8 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
 import type { CommandContext } from '../command.ts';
-import { CommandError, usageError } from '../command-error.ts';
+import { usageError } from '../command-error.ts';
 import { flag, one } from '../option.ts';
 import { decodeText } from '../parse/decode-text.ts';
+import { readAtMost } from '../parse/read-payload.ts';
 import { canAsk } from './shell.ts';
 
 /** Reads passwords from a hidden prompt, stdin or a form. Arguments are never used, because other users can see them. */
@@ -83,12 +84,6 @@ function fromLines({ shell }: CommandContext): PasswordReader {
 const bytesMax = 2 * (limits.passwordBytesMax + 2);
 
 async function readAll(stdin: AsyncIterable<Uint8Array | string>): Promise<string> {
-  const pieces: Buffer[] = [];
-  let bytes = 0;
-  for await (const piece of stdin) {
-    pieces.push(Buffer.from(piece as Uint8Array));
-    bytes += pieces.at(-1)!.length;
-    if (bytes > bytesMax) throw new CommandError('usage', 'stdin holds more than a password.');
-  }
-  return decodeText(Buffer.concat(pieces)).toString('utf8');
+  const bytes = await readAtMost(stdin, bytesMax, () => usageError('stdin holds more than a password.'));
+  return decodeText(bytes).toString('utf8');
 }

@@ -1,10 +1,8 @@
-import { limits } from '../../../proto/limits.ts';
 import type { BrowsedMessage } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
-import { pageByPage } from '../connection/page-by-page.ts';
 import { choice, integer } from '../option.ts';
 import { defined } from '../parse/defined.ts';
-import { SearchProgress } from '../print/search-progress.ts';
+import { searchWithProgress } from '../print/search-progress.ts';
 import { table } from '../print/view.ts';
 import { payloadText } from '../queue/message-view.ts';
 import { searchOption } from '../search-option.ts';
@@ -44,14 +42,10 @@ export const browse = (kind: GroupKind) =>
       ]),
     async *run({ args: { name }, options: { state, search, count = countDefault }, context }) {
       const groups = kind.calls(await context.client());
-      const total = async () =>
-        (await groups.info(name, context.call)).counts[state === undefined || state === 'blocking' ? 'ready' : state];
-      using progress = new SearchProgress(context, total);
-      const isMore = yield* pageByPage(count, limits.browsePayloadsMax, async (page) => {
-        const query = { ...page, ...defined({ state, search }) };
-        const answer = await groups.messages.browse(name, query, context.call);
-        await progress.answered(answer);
-        return { rows: answer.messages, cursor: answer.cursor };
+      const counted = state === undefined || state === 'blocking' ? 'ready' : state;
+      const isMore = yield* searchWithProgress(context, count, {
+        ask: (page) => groups.messages.browse(name, { ...page, ...defined({ state, search }) }, context.call),
+        countAll: async () => (await groups.info(name, context.call)).counts[counted],
       });
       if (isMore) context.note(`There are more; raise --count to see them.`);
     },

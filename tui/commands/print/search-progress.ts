@@ -1,35 +1,30 @@
+import { limits } from '../../../proto/limits.ts';
 import type { BrowsePage } from '../../client/client.ts';
 import type { CommandContext } from '../command.ts';
+import { type PageRequest, pageByPage } from '../connection/page-by-page.ts';
 import { ProgressLine } from './progress-line.ts';
 import { countText } from './units.ts';
 
-type Page = Pick<BrowsePage, 'looked' | 'cursor'> & { readonly messages: readonly unknown[] };
+interface Search<Message> {
+  ask(request: PageRequest): Promise<Pick<BrowsePage, 'looked' | 'cursor'> & { readonly messages: readonly Message[] }>;
+  /** Fetches the number of messages to search. It is called at most once. */
+  countAll(): Promise<number>;
+}
 
-/** The progress bar of a search that needs several calls. */
-export class SearchProgress implements Disposable {
-  readonly #line: ProgressLine;
-  readonly #countAll: () => Promise<number>;
-  #looked = 0;
-  #total: number | undefined;
-
-  /** Creates a search's progress bar. `countAll` fetches the number of messages to search, at most once. */
-  constructor(context: CommandContext, countAll: () => Promise<number>) {
-    this.#line = new ProgressLine(context);
-    this.#countAll = countAll;
-  }
-
-  /** Updates the progress bar after a page of a message search. Erases it if the page has messages to print. */
-  async answered({ looked, messages, cursor }: Page): Promise<void> {
-    this.#looked += looked ?? 0;
-    if (messages.length > 0) this.#line.clear();
-    if (messages.length > 0 || cursor === undefined) return;
-    this.#total ??= await this.#countAll();
-    // New messages may have arrived since they were counted.
-    const total = Math.max(this.#total, this.#looked);
-    this.#line.show(this.#looked, total, `${countText(this.#looked, 'message')} looked at`);
-  }
-
-  [Symbol.dispose](): void {
-    this.#line[Symbol.dispose]();
-  }
+/** Yields up to `count` messages, with a progress bar while pages come back empty. Returns whether there are more. */
+export async function* searchWithProgress<Message>(context: CommandContext, count: number, search: Search<Message>) {
+  using progress = new ProgressLine(context);
+  let looked = 0;
+  let total: number | undefined;
+  return yield* pageByPage(count, limits.browsePayloadsMax, async (request) => {
+    const page = await search.ask(request);
+    looked += page.looked ?? 0;
+    if (page.messages.length > 0) progress.clear();
+    else if (page.cursor !== undefined) {
+      total ??= await search.countAll();
+      // New messages may have arrived since they were counted.
+      progress.show(looked, Math.max(total, looked), `${countText(looked, 'message')} looked at`);
+    }
+    return { rows: page.messages, cursor: page.cursor };
+  });
 }

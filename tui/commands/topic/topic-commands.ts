@@ -12,7 +12,7 @@ import { type Argument, flag, integer, type Option, one, text as textOption } fr
 import { optionColumns, optionDetails } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
 import { instantOf, unixTime } from '../parse/instant.ts';
-import { SearchProgress } from '../print/search-progress.ts';
+import { searchWithProgress } from '../print/search-progress.ts';
 import { bytesText, countText, rateText } from '../print/units.ts';
 import { details, table, text } from '../print/view.ts';
 import { payloadText } from '../queue/message-view.ts';
@@ -171,11 +171,9 @@ export const read = defineCommand({
       throw usageError('--newest cannot be combined with --from or --search.');
     const query = { ...defined(place), ...(newest ? ({ order: 'newest' } as const) : {}) };
     const { topics } = await context.client();
-    using progress = new SearchProgress(context, async () => (await topics.info(topic, context.call)).kept);
-    const isMore = yield* pageByPage(count, limits.browsePayloadsMax, async (page) => {
-      const answer = await topics.read(topic, { ...query, ...page }, context.call);
-      await progress.answered(answer);
-      return { rows: answer.messages, cursor: answer.cursor };
+    const isMore = yield* searchWithProgress(context, count, {
+      ask: (page) => topics.read(topic, { ...query, ...page }, context.call),
+      countAll: async () => (await topics.info(topic, context.call)).kept,
     });
     if (isMore) context.note('There are more; see further with --count or --from.');
   },

@@ -35,7 +35,8 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
     async *run({ args: { name }, options, context }) {
       const { count = Number.POSITIVE_INFINITY, timeout } = options;
       const client = await context.client();
-      const idle = new IdleTimeout(timeout);
+      const idle = new AbortController();
+      const startTimer = () => (timeout === undefined ? undefined : after(timeout, () => idle.abort()));
       const signal = AbortSignal.any([context.signal, idle.signal]);
       const onDropped = (dropped: number | undefined) => {
         context.note(
@@ -43,46 +44,23 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
         );
       };
       let shown = 0;
+      let stopTimer = startTimer();
       try {
         const feed = open(client, name, { signal, onDropped, onOpen: () => context.note(`Watching ${name}.`) });
         for await (const message of feed) {
           yield message.toJSON();
           shown += 1;
           if (shown >= count) return;
-          idle.restart();
+          stopTimer?.();
+          stopTimer = startTimer();
         }
       } finally {
-        idle.end();
+        stopTimer?.();
       }
       context.signal.throwIfAborted();
       if (shown === 0) throw new CommandError('nothing_received', `Nothing came within ${durationText(timeout ?? 0)}.`);
     },
   });
-
-/** Aborts its signal after `ms` without a message. Never aborts if `ms` is undefined. */
-class IdleTimeout {
-  readonly #aborter = new AbortController();
-  readonly #ms: number | undefined;
-  #cancel: () => void = () => {};
-
-  constructor(ms: number | undefined) {
-    this.#ms = ms;
-    this.restart();
-  }
-
-  get signal(): AbortSignal {
-    return this.#aborter.signal;
-  }
-
-  restart(): void {
-    this.end();
-    if (this.#ms !== undefined) this.#cancel = after(this.#ms, () => this.#aborter.abort());
-  }
-
-  end(): void {
-    this.#cancel();
-  }
-}
 
 export const tail = (kind: GroupKind) =>
   tailCommand({

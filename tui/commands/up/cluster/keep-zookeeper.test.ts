@@ -7,18 +7,16 @@ class Server implements LocalZooKeeper {
   readonly address = '127.0.0.1:2181';
   readonly data = '/data';
   readonly #end = Promise.withResolvers<void>();
-  readonly process = {
-    pid: 1,
-    hasEnded: false,
-    endSignal: undefined,
-    ended: this.#end.promise,
-    release: async () => {},
-    stop: async () => this.end(),
-  };
+  readonly pid = 1;
+  hasEnded = false;
+  readonly endSignal = undefined;
+  readonly ended = this.#end.promise;
+  readonly release = async () => {};
+  readonly stop = async () => this.end();
   readonly endReason = (): string => 'why';
 
   end(): void {
-    this.process.hasEnded = true;
+    this.hasEnded = true;
     this.#end.resolve();
   }
 }
@@ -45,7 +43,7 @@ test('ZooKeeper is restarted after a crash, but not after a stop', async () => {
   ]);
   await kept.stop();
   assert.equal(
-    servers.map(({ process }) => process.hasEnded),
+    servers.map(({ hasEnded }) => hasEnded),
     [true, true],
   );
   assert.is(told.length, 2);
@@ -76,7 +74,7 @@ test('a stop also ends a ZooKeeper that is just restarting', async () => {
   const late = new Server();
   starting.resolve(late);
   await stopped;
-  assert.ok(late.process.hasEnded);
+  assert.ok(late.hasEnded);
 });
 
 test.run();

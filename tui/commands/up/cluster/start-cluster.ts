@@ -53,7 +53,7 @@ export async function startCluster(options: StartOptions): Promise<LocalCluster>
     const kept = zookeeper && keepZooKeeper(zookeeper, startingAgain(zookeeper, options));
     return keepAll(serving, { members, secret, zookeeper: kept }, options);
   } catch (error) {
-    await zookeeper?.process.stop();
+    await zookeeper?.stop();
     throw error;
   }
 }
@@ -86,7 +86,7 @@ function startingAgain(
       const port = Number(first.address.split(':')[1]);
       const place = { program: provideZooKeeper(context), data: first.data, port, signal };
       const again = await startZooKeeper({ ...place, spawned: (pid) => claim.add('zookeeper', pid) });
-      await claim.servesAgain('zookeeper', again.process.pid);
+      await claim.servesAgain('zookeeper', again.pid);
       return again;
     },
   };
@@ -156,8 +156,8 @@ function describe(coordinator: string, members: readonly Member[], zookeeper?: L
     }),
   );
   if (zookeeper === undefined) return { coordinator, nodes };
-  const { address, data, process } = zookeeper;
-  return { coordinator, zookeeper: { address, pid: process.pid, data }, nodes };
+  const { address, pid, data } = zookeeper;
+  return { coordinator, zookeeper: { address, pid, data }, nodes };
 }
 
 interface Processes {

@@ -10,11 +10,10 @@ import type { ZooKeeperProgram } from './find-zookeeper.ts';
 import { type FollowingChild, runWithParent } from './run-with-parent.ts';
 
 /** A ZooKeeper server for a local cluster. */
-export interface LocalZooKeeper {
+export interface LocalZooKeeper extends FollowingChild {
   /** The address of the local ZooKeeper server, as `127.0.0.1:PORT`. */
   readonly address: string;
   readonly data: string;
-  readonly process: FollowingChild;
   endReason(): string;
 }
 
@@ -41,11 +40,11 @@ export async function startZooKeeper(place: ZooKeeperPlace): Promise<LocalZooKee
     try {
       if (await answers(server, place.signal)) return server;
     } catch (error) {
-      await server.process.stop();
+      await server.stop();
       throw error;
     }
-    const { hasEnded } = server.process;
-    await server.process.stop();
+    const { hasEnded } = server;
+    await server.stop();
     if (!hasEnded || start === startsMax) {
       const what = hasEnded ? 'ended at its start' : `does not answer after ${startMs / 1_000} s`;
       throw new CommandError('node_failed', `ZooKeeper ${what}: ${server.endReason()}`);
@@ -62,14 +61,13 @@ async function spawnZooKeeper({ program, data, port: wanted, spawned }: ZooKeepe
   const process = await runWithParent(javaCommand(program, data, config), log);
   log.close();
   await spawned(process.pid);
-  return {
-    ...{ address: `127.0.0.1:${port}`, data, process },
-    // A killed process logs no reason, so its last lines would mislead.
-    endReason: () =>
-      process.endSignal === undefined
-        ? `see ${log.file}: ${log.tail().join(' / ')}`
-        : `${process.endSignal} ended it (see ${log.file})`,
-  };
+  // A killed process logs no reason, so its last lines would mislead.
+  const endReason = () =>
+    process.endSignal === undefined
+      ? `see ${log.file}: ${log.tail().join(' / ')}`
+      : `${process.endSignal} ended it (see ${log.file})`;
+  // A copy would lose the getters.
+  return Object.assign(process, { address: `127.0.0.1:${port}`, data, endReason });
 }
 
 /** The text of zoo.cfg. Nodes use sessions of ten seconds, which need a `tickTime` of at least 500 ms. */
@@ -98,13 +96,13 @@ async function freePort(): Promise<number> {
 }
 
 /** Waits until ZooKeeper answers. Returns false if it exits or times out. */
-async function answers({ address, process }: LocalZooKeeper, signal: AbortSignal): Promise<boolean> {
+async function answers(server: LocalZooKeeper, signal: AbortSignal): Promise<boolean> {
   const isDecided = async (): Promise<boolean | undefined> => {
-    if (process.hasEnded) return false;
-    return /^Mode: /m.test(await ask(Number(address.split(':')[1]))) || undefined;
+    if (server.hasEnded) return false;
+    return /^Mode: /m.test(await ask(Number(server.address.split(':')[1]))) || undefined;
   };
   const decided = await pollUntil(isDecided, { deadlineMs: startMs, signal });
-  return decided === true && !process.hasEnded;
+  return decided === true && !server.hasEnded;
 }
 
 /** Sends ZooKeeper the status command `srvr`. Returns its answer, or an empty text if it is not up yet. */
@@ -129,21 +127,10 @@ interface Keeping {
   readonly tell: (sentence: string) => void;
 }
 
-const toRunning = ({ address, endReason, process }: LocalZooKeeper) => {
-  return {
-    address,
-    endReason,
-    pid: process.pid,
-    ended: process.ended,
-    stop: () => process.stop(),
-    release: () => process.release(),
-  };
-};
-
 /** Restarts ZooKeeper whenever it exits. Without it, a failed node's partitions get no new leaders. */
 export function keepZooKeeper(first: LocalZooKeeper, { startAgain, tell }: Keeping) {
-  return keepRunning(toRunning(first), {
-    startAgain: async (signal) => toRunning(await startAgain(signal)),
+  return keepRunning(first, {
+    startAgain,
     hasEnded: (why) => tell(`ZooKeeper is down and will restart; the nodes continue: ${why}`),
     servesAgain: ({ address }) => tell(`ZooKeeper serves again at ${address}`),
     isGivenUp: (why) => tell(`ZooKeeper stays down, so failover does not work until you restart the cluster: ${why}`),

@@ -20,3 +20,18 @@ export const connectionOptions = {
 
 export const commonOptions = { ...outputOptions, ...connectionOptions };
 export type CommonValues = ValuesOf<typeof commonOptions>;
+
+/** Options that filter a list by name. */
+export const namesOptions = {
+  prefix: text('text', 'Only names with this prefix'),
+  match: text(
+    'text',
+    'Only names with this text, or that match an expression such as ^eu.*paid; a leading ! inverts the match',
+  ),
+};
+
+/** The --search option of the commands that list messages. */
+export const searchOption = text(
+  'search',
+  'Only messages that match every term: words, "two words", key:order-*, header.NAME:value, address:orders/#, after:2h, before:2030-01-31; a leading ! negates a term',
+);

@@ -6,11 +6,10 @@ import { groupSorts, listSearchHelp, topicSorts } from '../../proto/list-search.
 import type { OptionTable } from '../../proto/options.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
 import { defineCommand, type Need } from './command.ts';
-import { usageError } from './command-error.ts';
+import { hasCode, usageError } from './command-error.ts';
+import { namesOptions } from './common-options.ts';
 import { confirmFlag } from './confirm.ts';
-import { hasCode } from './connection/has-code.ts';
 import { pageByPage } from './connection/page-by-page.ts';
-import { namesOptions } from './names-options.ts';
 import { type Argument, choice, flag, integer, type OptionSet, one, text as textOption } from './option.ts';
 import { flagsOf, forUpdate, optionSummary, readFlags, typedValues } from './option-flags.ts';
 import { defined } from './parse/defined.ts';

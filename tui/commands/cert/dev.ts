@@ -1,6 +1,5 @@
 import { defineCommand } from '../command.ts';
-import { usageError } from '../command-error.ts';
-import { hasCode } from '../connection/has-code.ts';
+import { hasCode, usageError } from '../command-error.ts';
 import { repeated, text } from '../option.ts';
 import { shellWord } from '../print/shell-line.ts';
 import { details, text as textView } from '../print/view.ts';

@@ -6,7 +6,7 @@ import { confirmFlag } from '../confirm.ts';
 import { duration, flag, repeated, text as textOption } from '../option.ts';
 import { countText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
-import { unlessRefused } from '../storage/unless-refused.ts';
+import { unlessRefused } from '../serve/run-node.ts';
 import { accessOptions, clusterAccess } from './cluster-access.ts';
 
 const waitMs = 20_000;

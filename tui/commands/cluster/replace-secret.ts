@@ -3,7 +3,7 @@ import { usageError } from '../command-error.ts';
 import { one } from '../option.ts';
 import { text } from '../print/view.ts';
 import { readSecret } from '../serve/cluster-options.ts';
-import { unlessRefused } from '../storage/unless-refused.ts';
+import { unlessRefused } from '../serve/run-node.ts';
 import { accessOptions, clusterAccess } from './cluster-access.ts';
 
 export const replaceSecret = defineCommand({

@@ -1,9 +1,8 @@
 import { type ContextMark, contextColors } from '../../client/contexts/context-mark.ts';
 import { ContextStore } from '../../client/contexts/context-store.ts';
 import { defineCommand } from '../command.ts';
-import { usageError } from '../command-error.ts';
+import { hasCode, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
-import { hasCode } from '../connection/has-code.ts';
 import { choice, flag, many, one, text } from '../option.ts';
 import { table, text as textView } from '../print/view.ts';
 import { findContext, type ListedContext, listContexts, markContext, newContext, probeNodes } from './contexts.ts';

@@ -1,5 +1,5 @@
 import type { CallOptions, Chasqui } from '../../client/client.ts';
-import { hasCode } from '../connection/has-code.ts';
+import { hasCode } from '../command-error.ts';
 
 /** The calls that look up, create and remove one queue, topic or subscription of the demo. */
 interface DemoResource {

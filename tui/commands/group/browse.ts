@@ -1,11 +1,11 @@
 import type { BrowsedMessage } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
+import { searchOption } from '../common-options.ts';
 import { choice, integer } from '../option.ts';
 import { defined } from '../parse/defined.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
 import { table } from '../print/view.ts';
 import { payloadText } from '../queue/message-view.ts';
-import { searchOption } from '../search-option.ts';
 import type { GroupKind } from './group-kind.ts';
 
 const countDefault = 100;

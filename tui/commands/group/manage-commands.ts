@@ -1,8 +1,7 @@
 import type { Consumer, ErrorCode, MessageStatus, PurgeResult } from '../../client/client.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
-import { CommandError } from '../command-error.ts';
+import { CommandError, hasCode } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
-import { hasCode } from '../connection/has-code.ts';
 import { choice, flag, many } from '../option.ts';
 import type { Refused } from '../print/report-error.ts';
 import { countText } from '../print/units.ts';

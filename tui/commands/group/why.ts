@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { type Cause, type Reason, verdict } from '../../../proto/verdict.ts';
 import { defineCommand } from '../command.ts';
-import { hasCode } from '../connection/has-code.ts';
+import { hasCode } from '../command-error.ts';
 import { flagName } from '../option-flags.ts';
 import { healthFromCounts } from '../overview.ts';
 import { safeText } from '../print/safe-text.ts';

@@ -3,14 +3,13 @@ import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule
 import type { NewSchedule, Schedule } from '../../client/client.ts';
 import { payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
-import { usageError } from '../command-error.ts';
+import { hasCode, usageError } from '../command-error.ts';
+import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
-import { hasCode } from '../connection/has-code.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
 import { messageValues } from '../group/resend.ts';
 import { payloadArgument, sendOptions } from '../message/send-options.ts';
 import { givenPayload, receiptView } from '../message/send-payloads.ts';
-import { namesOptions } from '../names-options.ts';
 import { flag, integer, type OptionSet, one, text as textOption, type ValuesOf } from '../option.ts';
 import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';

@@ -11,7 +11,7 @@ import { parseOrigin } from './allowed-origin.ts';
 import { clusterOptions, clusterSettings, secretVariable } from './cluster-options.ts';
 import { refuseForgottenStore, type StorePlace } from './forgotten-store.ts';
 import { type ConfigFile, type Env, fromHome, mergeVariables, readConfigFile, variableName } from './node-variables.ts';
-import { refusalToStart } from './run-node.ts';
+import { unlessRefused } from './run-node.ts';
 
 const registrations = ['open', 'closed'] as const;
 const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
@@ -172,7 +172,7 @@ export async function prepareStore(typed: ValuesOf<typeof anyStoreOptions>, shel
   const { plugin = typed.plugin } = fromVariables(anyStoreOptions, typed, env);
   const files = plugin.map((file) => fromHome(file, env));
   const { loadStorePlugins } = await import('../../../broker/plugins/load-plugins.ts');
-  await loadStorePlugins(files, [place.store, ...otherStores]).catch((error) => Promise.reject(refusalToStart(error)));
+  await unlessRefused(loadStorePlugins(files, [place.store, ...otherStores]));
   return place;
 }
 

@@ -62,3 +62,7 @@ export function refusalToStart(error: unknown): unknown {
   if (name === 'ListenError') return new CommandError(reason === 'address_in_use' ? reason : 'usage', message);
   return new CommandError('node_failed', message, { cause: error });
 }
+
+/** Awaits an operation on a node's database. Its errors get the same codes and words as those of a starting node. */
+export const unlessRefused = <T>(work: Promise<T>): Promise<T> =>
+  work.catch((error) => Promise.reject(refusalToStart(error)));

@@ -5,7 +5,7 @@ import { ProgressLine } from '../print/progress-line.ts';
 import { bytesText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
-import { unlessRefused } from './unless-refused.ts';
+import { unlessRefused } from '../serve/run-node.ts';
 import { withoutPassword } from './without-password.ts';
 
 interface BackedUp {

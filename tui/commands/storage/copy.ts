@@ -8,7 +8,7 @@ import { ProgressLine } from '../print/progress-line.ts';
 import { bytesText, countText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 import { acceptWeakDurability, anyStoreOptions, prepareStore } from '../serve/node-options.ts';
-import { unlessRefused } from './unless-refused.ts';
+import { unlessRefused } from '../serve/run-node.ts';
 import { withoutPassword } from './without-password.ts';
 
 type Copied = CopiedStore & { readonly from: string; readonly to: string };

@@ -3,7 +3,7 @@ import { defineCommand } from '../command.ts';
 import { bytesText, countText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
-import { unlessRefused } from './unless-refused.ts';
+import { unlessRefused } from '../serve/run-node.ts';
 import { withoutPassword } from './without-password.ts';
 
 type Info = StoreDescription & { readonly store: string };

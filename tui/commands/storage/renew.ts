@@ -2,7 +2,7 @@ import type { RenewedStore } from '../../../broker/offline/stopped-store.ts';
 import { defineCommand } from '../command.ts';
 import { details, text } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
-import { unlessRefused } from './unless-refused.ts';
+import { unlessRefused } from '../serve/run-node.ts';
 import { withoutPassword } from './without-password.ts';
 
 type Renewed = RenewedStore & { readonly store: string };

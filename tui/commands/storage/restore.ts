@@ -6,7 +6,7 @@ import { ProgressLine } from '../print/progress-line.ts';
 import { bytesText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
 import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
-import { unlessRefused } from './unless-refused.ts';
+import { unlessRefused } from '../serve/run-node.ts';
 
 type Restored = RestoredStore & { readonly store: string; readonly file: string };
 

@@ -1,7 +1,7 @@
 import { defineCommand } from '../command.ts';
 import { text } from '../print/view.ts';
 import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
-import { unlessRefused } from './unless-refused.ts';
+import { unlessRefused } from '../serve/run-node.ts';
 
 export const setAside = defineCommand({
   name: 'storage set-aside',

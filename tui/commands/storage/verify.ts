@@ -7,7 +7,7 @@ import type { Refused } from '../print/report-error.ts';
 import { bytesText } from '../print/units.ts';
 import { table } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
-import { unlessRefused } from './unless-refused.ts';
+import { unlessRefused } from '../serve/run-node.ts';
 
 type Verified = Omit<VerifiedPartition, 'damage'>;
 

@@ -1,9 +1,8 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { SeekResult, Subscription, SubscriptionStart } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
-import { usageError } from '../command-error.ts';
+import { hasCode, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
-import { hasCode } from '../connection/has-code.ts';
 import {
   countColumn,
   type GroupKind,

@@ -3,6 +3,7 @@ import { changeableTopicOptions, newTopicOptions, topicMessageOptions, topicOpti
 import type { PurgeResult, Topic, TopicMessageJson } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
+import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
 import { tailCommand } from '../feed/tail-command.ts';
@@ -17,7 +18,6 @@ import { bytesText, countText, rateText } from '../print/units.ts';
 import { details, table, text } from '../print/view.ts';
 import { payloadText } from '../queue/message-view.ts';
 import { type Creatable, type ResourceKind, right } from '../resource-commands.ts';
-import { searchOption } from '../search-option.ts';
 
 const topicArgument: Argument<string> = one('Name of the topic', 'topic');
 

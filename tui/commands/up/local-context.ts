@@ -2,9 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ContextStore } from '../../client/contexts/context-store.ts';
 import type { CommandContext } from '../command.ts';
-import { CommandError } from '../command-error.ts';
+import { CommandError, hasCode } from '../command-error.ts';
 import { freeName, leadsTo, type NamedContext } from '../connection/context-of.ts';
-import { hasCode } from '../connection/has-code.ts';
 import { type LocalNode, readNote, refuseWithoutRight } from './local-node.ts';
 import { pollUntil } from './poll-until.ts';
 

@@ -35,7 +35,7 @@ export const serve = defineCommand({
     const settings = nodeSettings(options, nodeVariables(options, context.shell.env), options.localAdmin);
     const parent = options.stopWithParent ? followParent() : undefined;
     for await (const serving of runNode(settings, context, parent?.gone)) {
-      noteServing(serving, context);
+      noteServing(servingText(serving), context);
       parent?.tell(serving);
       yield serving;
     }

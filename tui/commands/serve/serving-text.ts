@@ -19,8 +19,8 @@ export function servingText({ addresses, data, registration, context, attached }
   ]);
 }
 
-/** Writes a node's addresses to stderr too when stdout is a pipe and gets JSON, so that they appear in the log. */
-export function noteServing(serving: Serving, { shell, note }: CommandContext): void {
+/** Repeats a startup text on stderr if stdout is a pipe and gets JSON, so that a log has it in readable form. */
+export function noteServing(text: string, { shell, note }: CommandContext): void {
   if (shell.terminal.stdout) return;
-  for (const line of servingText(serving).split('\n')) note(line);
+  for (const line of text.split('\n')) note(line);
 }

@@ -73,7 +73,7 @@ async function* upInForeground(plan: NodePlan, context: CommandContext): AsyncGe
 
 async function* announce(serving: Serving, context: CommandContext): AsyncGenerator<Serving, void, undefined> {
   const named = (await savedContext(serving, context)) ? { ...serving, context: localContext } : serving;
-  noteServing(named, context);
+  noteServing(servingText(named), context);
   yield named;
 }
 

@@ -1,4 +1,3 @@
-import type { CommandContext } from '../../command.ts';
 import { details } from '../../print/view.ts';
 import type { ServingCluster } from './cluster-note.ts';
 
@@ -24,10 +23,4 @@ export function clusterText({ coordinator, zookeeper, nodes, data, pid, context,
     ['context', context === undefined ? `chasqui login --url ${urls}` : `chasqui context use ${context}`],
     ['stop', attached === true ? `Ctrl-C where it was started (process ${pid})` : 'Ctrl-C'],
   ]);
-}
-
-/** Repeats a local cluster's description on stderr if stdout is JSON, so that a log has it in readable form. */
-export function noteCluster(row: ClusterRow, { shell, note }: CommandContext): void {
-  if (shell.terminal.stdout) return;
-  for (const line of clusterText(row).split('\n')) note(line);
 }

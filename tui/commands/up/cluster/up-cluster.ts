@@ -3,6 +3,7 @@ import { unlessAborted } from '../../../client/transport/timers.ts';
 import type { CommandContext } from '../../command.ts';
 import { openClient } from '../../connection/open-client.ts';
 import { shellLine } from '../../print/shell-line.ts';
+import { noteServing } from '../../serve/serving-text.ts';
 import { hasScreen } from '../../shell/shell.ts';
 import { openScreen, type Shown } from '../../ui/open-screen.ts';
 import { localContext, saveLocalContext } from '../local-context.ts';
@@ -10,7 +11,7 @@ import { isReady } from '../local-node.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
 import type { NodesHere } from './cluster-members.ts';
 import { ClusterClaim } from './cluster-note.ts';
-import { type ClusterRow, noteCluster } from './cluster-text.ts';
+import { type ClusterRow, clusterText } from './cluster-text.ts';
 import type { ClusterPlan } from './plan-cluster.ts';
 import { type LocalCluster, startCluster } from './start-cluster.ts';
 
@@ -121,7 +122,7 @@ async function showScreen(
 
 async function* announced(row: ClusterRow, context: CommandContext): Rows {
   const named = { ...row, context: localContext };
-  noteCluster(named, context);
+  noteServing(clusterText(named), context);
   yield named;
 }
 

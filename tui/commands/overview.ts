@@ -25,7 +25,7 @@ export interface WindowQuery {
 }
 
 export interface ListWindow<Item> {
-  readonly items: Item[];
+  readonly items: readonly Item[];
   /** The index of this page's first item in the whole list of search results. */
   readonly start: number;
   readonly total: number;

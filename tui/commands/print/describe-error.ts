@@ -1,4 +1,5 @@
 import { type ErrorCode, errorCatalogue, isErrorCode } from '../../../proto/error-catalogue.ts';
+import type { ChasquiErrorOptions } from '../../client/chasqui-error.ts';
 import { CommandError, exitCodeOf } from '../command-error.ts';
 import { defaultUrl } from '../connection/context-of.ts';
 
@@ -14,15 +15,7 @@ export interface ErrorReport {
 }
 
 /** The shape of the SDK's `ChasquiError`. Matching by shape avoids loading the SDK just to report an error. */
-interface NodeError extends Error {
-  readonly code: string;
-  readonly detail?: string | undefined;
-  /** The request that the node refused. Absent if the client refused it before sending. */
-  readonly about?: string | undefined;
-  readonly requestId?: string | undefined;
-  readonly retryAfterMs?: number | undefined;
-  readonly issues?: readonly { readonly path: string; readonly message: string }[];
-}
+type NodeError = Error & ChasquiErrorOptions & { readonly code: string };
 
 function isNodeError(error: unknown): error is NodeError {
   return error instanceof Error && isErrorCode(String((error as Partial<NodeError>).code));
@@ -41,6 +34,7 @@ function describeNodeError({ code, detail, about, requestId, retryAfterMs, issue
   // Other codes concern one field, and their sentence already names it.
   const wrong = code === 'invalid_request' ? issues.filter(({ message }) => !detail?.includes(message)) : [];
   // The catalogue's sentence would blame the broker or a request body here, so only the detail is shown.
+  // `about` is absent if the client refused the request before sending it.
   const isSaidByDetail =
     detail !== undefined && (code === 'internal' || (code === 'invalid_request' && about === undefined));
   return {

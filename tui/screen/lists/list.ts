@@ -1,3 +1,4 @@
+import type { ListWindow } from '../../commands/overview.ts';
 import { errorText } from '../connection.ts';
 import { ask } from '../dialogs/question.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
@@ -9,14 +10,6 @@ import { clamp, formatCount } from '../terminal/numbers.ts';
 import { truncateText } from '../terminal/text.ts';
 import { type Column, nothing, tableLines } from './columns.ts';
 import { matcher, openPrompt } from './search.ts';
-
-/** A part of a long list. */
-export interface Window<Row> {
-  readonly items: readonly Row[];
-  /** The position of the first item in the whole list. */
-  readonly start: number;
-  readonly total: number;
-}
 
 export interface WindowQuery {
   readonly search: string;
@@ -36,7 +29,7 @@ type Source<Row> =
     }
   | {
       /** Fetches the rows near the cursor from a node that searches and sorts. */
-      window(query: WindowQuery, call: CallOptions): Promise<Window<Row>>;
+      window(query: WindowQuery, call: CallOptions): Promise<ListWindow<Row>>;
     };
 
 export type ListSpec<Row> = Source<Row> & {
@@ -79,7 +72,7 @@ export class List<Row> implements Pane {
   #scope: string | undefined;
   #search = '';
   #order: Column<Row> | undefined;
-  #window: Window<Row> = noRows;
+  #window: ListWindow<Row> = noRows;
   /** The source's answer that `#window` was made from. */
   #answer: unknown;
   /** Identifies the poll of a window. A new number fetches the window again. */
@@ -245,7 +238,7 @@ export class List<Row> implements Pane {
   }
 
   /** Takes the source's rows. A ranking also notes a jump of the cursor, and keeps an unused one on the first page. */
-  #takeAnswer(answer: Window<Row> | readonly Row[], isUnasked = false): void {
+  #takeAnswer(answer: ListWindow<Row> | readonly Row[], isUnasked = false): void {
     const { id, isRanking } = this.#spec;
     const expected = isUnasked && this.#target === undefined ? this.#window.items[this.#index] : undefined;
     this.#take('items' in answer ? answer : this.#arrange(answer));
@@ -258,7 +251,7 @@ export class List<Row> implements Pane {
     this.#reload('first');
   }
 
-  #read(): Reading<Window<Row> | readonly Row[]> {
+  #read(): Reading<ListWindow<Row> | readonly Row[]> {
     const spec = this.#spec;
     const search = this.#search;
     if ('rows' in spec) return spec.rows({ search, wanted: this.#index + 2 * this.#height });
@@ -269,7 +262,7 @@ export class List<Row> implements Pane {
     );
   }
 
-  #arrange(all: readonly Row[]): Window<Row> {
+  #arrange(all: readonly Row[]): ListWindow<Row> {
     const searchText = 'rows' in this.#spec && this.#search !== '' ? this.#spec.searchText : undefined;
     const matches = matcher(this.#search);
     const items = all.filter((row) => searchText === undefined || matches(searchText(row)));
@@ -279,7 +272,7 @@ export class List<Row> implements Pane {
   }
 
   /** Replaces the rows. The cursor goes to the target, or stays on its row, or goes to the next row that is left. */
-  #take(window: Window<Row>): void {
+  #take(window: ListWindow<Row>): void {
     const { id } = this.#spec;
     const target = this.#target;
     const indexes = new Map(window.items.map((row, index) => [id(row), index]));

@@ -1,9 +1,11 @@
 // The parts that the views of queues, subscriptions and topics share.
+
 import { type ListSort, parseListSearch, trafficSecondsMax } from '../../../proto/list-search.ts';
+import type { ListWindow } from '../../commands/overview.ts';
 import { type Listed, listWindow } from '../../commands/overview.ts';
 import { verbs } from '../../commands/verbs.ts';
 import { type Column, nameColumn } from '../lists/columns.ts';
-import type { List, Window, WindowQuery } from '../lists/list.ts';
+import type { List, WindowQuery } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import type { Action, Page, Pane, Placed } from '../page.ts';
 import type { CallOptions } from '../polls.ts';
@@ -29,7 +31,7 @@ export async function fetchWindow<N extends Noun>(
   noun: N,
   query: WindowQuery,
   call: CallOptions,
-): Promise<Window<Listed[N]>> {
+): Promise<ListWindow<Listed[N]>> {
   const { problem } = parseListSearch(query.search);
   if (problem) throw new Error(problem);
   const sort = (query.sort ?? (noun === 'topic' ? 'name' : 'trouble')) as ListSort;

@@ -151,7 +151,7 @@ export interface Argument<V> extends FormHints {
   readonly arity: 'one' | 'optional' | 'many' | 'any';
   readonly choices?: readonly string[];
   /** The kind of resource that the value names, for shell completion. */
-  readonly names?: NamedThing;
+  readonly names?: NamedThing | undefined;
   readonly check?: (typed: string) => unknown;
   /** Carries the type of the argument's parsed value for type inference. Never set at run time. */
   readonly value?: V;
@@ -162,18 +162,20 @@ export type ArgumentsOf<S extends ArgumentSet> = {
   readonly [K in keyof S]: S[K] extends Argument<infer V> ? V : never;
 };
 
-export const one = (describe: string, names?: NamedThing): Argument<string> =>
-  naming({ describe, arity: 'one' }, names);
-export const optional = (describe: string, names?: NamedThing): Argument<string | undefined> =>
-  naming({ describe, arity: 'optional' }, names);
+export const one = (describe: string, names?: NamedThing): Argument<string> => ({ describe, arity: 'one', names });
+export const optional = (describe: string, names?: NamedThing): Argument<string | undefined> => ({
+  describe,
+  arity: 'optional',
+  names,
+});
 /** An argument with one or more values. It must come last. */
 export const many = (describe: string): Argument<readonly string[]> => ({ describe, arity: 'many' });
 /** An argument with zero or more values. It must come last. */
-export const any = (describe: string, names?: NamedThing): Argument<readonly string[]> =>
-  naming({ describe, arity: 'any' }, names);
-
-const naming = <V>(argument: Argument<V>, names: NamedThing | undefined): Argument<V> =>
-  names === undefined ? argument : { ...argument, names };
+export const any = (describe: string, names?: NamedThing): Argument<readonly string[]> => ({
+  describe,
+  arity: 'any',
+  names,
+});
 
 /** Defines a required positional argument that takes an integer of at least `min`. */
 export const oneInteger = (describe: string, min: number): Argument<number> => ({

@@ -1,5 +1,5 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
-import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { ChasquiError } from '../chasqui-error.ts';
@@ -132,13 +132,7 @@ export class ContextStore {
   async #write(all: Contexts): Promise<void> {
     const draft = `${this.file}.${randomBytes(6).toString('hex')}`;
     try {
-      const file = await open(draft, 'wx', 0o600);
-      try {
-        await file.writeFile(`${JSON.stringify(all, undefined, 2)}\n`);
-        await file.sync();
-      } finally {
-        await file.close();
-      }
+      await writeFile(draft, `${JSON.stringify(all, undefined, 2)}\n`, { flag: 'wx', mode: 0o600, flush: true });
       await rename(draft, this.file);
     } catch (error) {
       await rm(draft, { force: true });

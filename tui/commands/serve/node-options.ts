@@ -115,6 +115,7 @@ export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
  */
 export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean): NodeSettings {
   const given = withFilesFromHome({ ...typed, ...fromVariables(nodeOptions, typed, env) }, env);
+  const { webhookConnections, rateLimit, queueMetrics, maxFeatureLevel, adminPasswordFile } = given;
   const listen = given.listen.length === 0 ? [defaultUrl] : given.listen;
   const loopback = listen.every((address) => isLoopback(listenUrl(address).hostname));
   return {
@@ -130,11 +131,7 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
     ...(given.allowOrigin.length === 0 ? {} : { allowedOrigins: given.allowOrigin.map(parseOrigin) }),
     ...(given.trustedProxies.length === 0 ? {} : { trustedProxies: ranges('trusted-proxies', given.trustedProxies) }),
     ...(given.webhookAllow.length === 0 ? {} : { webhookAllow: ranges('webhook-allow', given.webhookAllow) }),
-    ...defined({ webhookConnections: given.webhookConnections }),
-    ...(given.rateLimit === undefined ? {} : { rateLimit: given.rateLimit }),
-    ...(given.queueMetrics === undefined ? {} : { queueMetrics: given.queueMetrics }),
-    ...(given.maxFeatureLevel === undefined ? {} : { maxFeatureLevel: given.maxFeatureLevel }),
-    ...(given.adminPasswordFile === undefined ? {} : { adminPasswordFile: given.adminPasswordFile }),
+    ...defined({ webhookConnections, rateLimit, queueMetrics, maxFeatureLevel, adminPasswordFile }),
     logLevel: given.logLevel ?? 'info',
     insecure: given.insecure,
     ...tlsOf(given),

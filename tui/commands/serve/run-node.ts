@@ -56,10 +56,8 @@ export function refusalToStart(error: unknown): unknown {
   if (name === 'SettingError' || name === 'ZooKeeperUrlError' || name === 'PluginError') {
     return new CommandError('usage', message);
   }
-  if (name === 'PeerNetworkError') {
+  if (name === 'PeerNetworkError' || name === 'ListenError')
     return new CommandError(reason === 'address_in_use' ? reason : 'usage', message);
-  }
-  if (name === 'ListenError') return new CommandError(reason === 'address_in_use' ? reason : 'usage', message);
   return new CommandError('node_failed', message, { cause: error });
 }
 

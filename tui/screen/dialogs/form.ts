@@ -1,3 +1,4 @@
+import { isJson } from '../../commands/parse/payload.ts';
 import { bytesText } from '../../commands/print/units.ts';
 import { type Field, FieldError, type Values } from '../../commands/verb.ts';
 import { errorText } from '../connection.ts';
@@ -243,12 +244,8 @@ class Form implements Pane {
 
 function payloadHint(text: string): string {
   const size = bytesText(Buffer.byteLength(text));
-  try {
-    JSON.parse(text);
-    return `JSON, ${size}`;
-  } catch {
-    return /^\s*[{[]/.test(text) ? `Not valid JSON, ${size}` : `Text, ${size}`;
-  }
+  if (isJson(text)) return `JSON, ${size}`;
+  return /^\s*[{[]/.test(text) ? `Not valid JSON, ${size}` : `Text, ${size}`;
 }
 
 function valueLines({ kind, name, choices = [] }: Field, text: TextField, width: number, isCurrent: boolean): Line[] {

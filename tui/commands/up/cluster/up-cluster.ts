@@ -3,6 +3,7 @@ import { unlessAborted } from '../../../client/transport/timers.ts';
 import type { CommandContext } from '../../command.ts';
 import { openClient } from '../../connection/open-client.ts';
 import { shellLine } from '../../print/shell-line.ts';
+import { countText } from '../../print/units.ts';
 import { noteServing } from '../../serve/serving-text.ts';
 import { hasScreen } from '../../shell/shell.ts';
 import { openScreen, type Shown } from '../../ui/open-screen.ts';
@@ -10,7 +11,7 @@ import { localContext, saveLocalContext } from '../local-context.ts';
 import { isReady } from '../local-node.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
 import type { NodesHere } from './cluster-members.ts';
-import { ClusterClaim } from './cluster-note.ts';
+import { ClusterClaim, type ServingCluster } from './cluster-note.ts';
 import { type ClusterRow, clusterText } from './cluster-text.ts';
 import type { ClusterPlan } from './plan-cluster.ts';
 import { type LocalCluster, startCluster } from './start-cluster.ts';
@@ -126,5 +127,4 @@ async function* announced(row: ClusterRow, context: CommandContext): Rows {
   yield named;
 }
 
-const nodesText = ({ nodes }: { readonly nodes: readonly unknown[] }): string =>
-  nodes.length === 1 ? '1 node' : `${nodes.length} nodes`;
+const nodesText = ({ nodes }: ServingCluster): string => countText(nodes.length, 'node');

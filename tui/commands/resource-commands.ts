@@ -1,7 +1,6 @@
 // The commands that queues, subscriptions and topics share.
 
 import type { Action } from '../../proto/access-table.ts';
-import { limits } from '../../proto/limits.ts';
 import { groupSorts, listSearchHelp, topicSorts } from '../../proto/list-search.ts';
 import type { OptionTable } from '../../proto/options.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
@@ -126,7 +125,7 @@ export const ls = (kind: ResourceKind) =>
     view: kind.table,
     async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
       const calls = kind.calls(await client());
-      yield* pageByPage(count, limits.pageLimitMax, async (page) => {
+      yield* pageByPage(count, 'rows', async (page) => {
         const answer = await calls.list({ ...defined(query), ...page }, call);
         return { rows: (answer as Named)[`${kind.word}s`] as never[], cursor: answer.cursor };
       });

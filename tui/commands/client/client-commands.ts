@@ -1,5 +1,4 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
-import { limits } from '../../../proto/limits.ts';
 import type { MqttClient } from '../../client/client.ts';
 import { defineCommand, type Invocation } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
@@ -67,7 +66,7 @@ export const ls = defineCommand({
   async *run({ options: { user, state, search, count = Number.POSITIVE_INFINITY }, context }) {
     const query = defined({ owner: user, search, connected: state && state === 'connected' });
     const { clients } = await context.client();
-    yield* pageByPage(count, limits.pageLimitMax, async (page) => {
+    yield* pageByPage(count, 'rows', async (page) => {
       const { clients: rows, cursor, downNodes } = await clients.list({ ...query, ...page }, context.call);
       if (downNodes.length > 0 && page.cursor === undefined) context.note(downText(downNodes));
       return { rows, cursor };

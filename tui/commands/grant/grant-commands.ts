@@ -1,5 +1,4 @@
 import { rights as allRights, type Right } from '../../../proto/access-table.ts';
-import { limits } from '../../../proto/limits.ts';
 import type { Grant } from '../../client/client.ts';
 import { defineCommand, type Need } from '../command.ts';
 import { usageError } from '../command-error.ts';
@@ -42,10 +41,7 @@ export const ls = defineCommand({
     ]),
   async *run({ args: { username }, options: { name, count = Number.POSITIVE_INFINITY }, context: { client, call } }) {
     const { grants } = await client();
-    yield* pageByPage(count, limits.pageLimitMax, async (page) => {
-      const { grants: rows, cursor } = await grants.list({ ...defined({ username, name }), ...page }, call);
-      return { rows, cursor };
-    });
+    yield* pageByPage(count, 'grants', (page) => grants.list({ ...defined({ username, name }), ...page }, call));
   },
 });
 

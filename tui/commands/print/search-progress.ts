@@ -16,7 +16,7 @@ export async function* searchWithProgress<Message>(context: CommandContext, coun
   using progress = new ProgressLine(context);
   let looked = 0;
   let total: number | undefined;
-  return yield* pageByPage(count, limits.browsePayloadsMax, async (request) => {
+  const ask = async (request: PageRequest) => {
     const page = await search.ask(request);
     looked += page.looked ?? 0;
     if (page.messages.length > 0) progress.clear();
@@ -25,6 +25,7 @@ export async function* searchWithProgress<Message>(context: CommandContext, coun
       // New messages may have arrived since they were counted.
       progress.show(looked, Math.max(total, looked), `${countText(looked, 'message')} looked at`);
     }
-    return { rows: page.messages, cursor: page.cursor };
-  });
+    return page;
+  };
+  return yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
 }

@@ -1,4 +1,3 @@
-import { limits } from '../../../proto/limits.ts';
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { NewSchedule, Schedule } from '../../client/client.ts';
 import { payloadBytes } from '../../client/receive/payload-bytes.ts';
@@ -107,11 +106,8 @@ export const ls = defineCommand({
       { title: 'LAST RUN', cell: (schedule) => lastRunText(schedule, relativeText) },
     ]),
   async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
-    const calls = (await client()).schedules;
-    yield* pageByPage(count, limits.pageLimitMax, async (page) => {
-      const { schedules, cursor } = await calls.list({ ...defined(query), ...page }, call);
-      return { rows: schedules, cursor };
-    });
+    const { schedules } = await client();
+    yield* pageByPage(count, 'schedules', (page) => schedules.list({ ...defined(query), ...page }, call));
   },
 });
 

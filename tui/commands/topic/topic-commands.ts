@@ -5,7 +5,7 @@ import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
-import { pageByPage } from '../connection/page-by-page.ts';
+import { type PageRequest, pageByPage } from '../connection/page-by-page.ts';
 import { tailCommand } from '../feed/tail-command.ts';
 import { parseAddress, payloadArgument, sendOptions, storedForm, topicName } from '../message/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../message/send-payloads.ts';
@@ -200,10 +200,8 @@ export const latest = defineCommand({
   async *run({ args, options: { count = Number.POSITIVE_INFINITY }, context }) {
     const filter = topicName.test(args.filter) ? `${args.filter}/#` : storedForm(args.filter);
     const { topics } = await context.client();
-    yield* pageByPage(count, limits.browsePayloadsMax, async (page) => {
-      const { messages, cursor } = await topics.latest({ filter, ...page }, context.call);
-      return { rows: messages, cursor };
-    });
+    const ask = (page: PageRequest) => topics.latest({ filter, ...page }, context.call);
+    yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
   },
 });
 

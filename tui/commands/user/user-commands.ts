@@ -1,5 +1,4 @@
 import type { HandoverCounts } from '../../../proto/http/users.ts';
-import { limits } from '../../../proto/limits.ts';
 import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
 import { type AnyCommand, defineCommand } from '../command.ts';
 import { namesOptions } from '../common-options.ts';
@@ -26,10 +25,7 @@ export const ls = defineCommand({
   view: () => userTable,
   async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
     const { users } = await client();
-    yield* pageByPage(count, limits.pageLimitMax, async (page) => {
-      const { users: rows, cursor } = await users.list({ ...defined(query), ...page }, call);
-      return { rows, cursor };
-    });
+    yield* pageByPage(count, 'users', (page) => users.list({ ...defined(query), ...page }, call));
   },
 });
 

@@ -151,7 +151,7 @@ const readersEveryMs = ({ connection }: Screen): number =>
 /** The subscriptions of a topic, once they are loaded. The node cannot list them by topic. */
 function readersOf(screen: Screen, topic: string): Reader[] | undefined {
   const fetchByTopic = async (call: CallOptions) => {
-    const all = await allPages<Reader>(async (page) => {
+    const all = await allPages('rows', async (page) => {
       const { subscriptions, cursor } = await screen.client.subscriptions.list(page, call);
       return {
         rows: subscriptions.map((sub) => ({ name: sub.name, filter: sub.filter, waiting: waitingIn(sub) })),

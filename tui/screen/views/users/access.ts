@@ -15,9 +15,7 @@ const rightsColumn: Column<Grant | ServiceToken> = { title: 'rights', text: ({ r
 
 export function openGrants(screen: Screen, username: string): void {
   const fetchGrants: Fetch<Grant[]> = (call) =>
-    allPages((page) =>
-      screen.client.grants.list({ username, ...page }, call).then(({ grants: rows, cursor }) => ({ rows, cursor })),
-    );
+    allPages('grants', (page) => screen.client.grants.list({ username, ...page }, call));
   const list = new List<Grant>(screen, {
     title: `Grants of ${username}`,
     noun: 'grant',

@@ -35,9 +35,7 @@ function userList(screen: Screen): List<User> {
   let me: User | undefined;
   const fetchUsers: Fetch<User[]> = async (call) => {
     me = await users.me(call);
-    return me.admin
-      ? allPages((page) => users.list(page, call).then(({ users: rows, cursor }) => ({ rows, cursor })))
-      : [me];
+    return me.admin ? allPages('users', (page) => users.list(page, call)) : [me];
   };
   return new List<User>(screen, {
     title: () => [

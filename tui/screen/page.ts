@@ -59,6 +59,11 @@ export interface Page {
 /** A page that consists of one pane. */
 export const pageOf = (pane: Pane): Page => ({ layout: (area) => [[pane, area]] });
 
+/** A page of one list, whose rows can be selected by name. */
+export function listPage(list: Pane & { select(name: string): void }): Page {
+  return { ...pageOf(list), select: (name) => list.select(name) };
+}
+
 /** The actions that move a cursor or scroll. The first and the last row are an infinite distance away. */
 export function moveActions(pageRows: number, move: (by: number) => void, isInstant = (_by: number) => true): Action[] {
   const moves = [

@@ -3,8 +3,9 @@
 import { type ListSort, parseListSearch, trafficSecondsMax } from '../../../proto/list-search.ts';
 import type { ListWindow } from '../../commands/overview.ts';
 import { type Listed, listWindow } from '../../commands/overview.ts';
+import { bytesText } from '../../commands/print/units.ts';
 import { verbs } from '../../commands/verbs.ts';
-import { type Column, nameColumn } from '../lists/columns.ts';
+import { type Column, nameColumn, nothing } from '../lists/columns.ts';
 import type { List, WindowQuery } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import type { Action, Page, Pane, Placed } from '../page.ts';
@@ -46,6 +47,13 @@ export async function fetchWindow<N extends Noun>(
 
 export const resourceColumns = {
   name: nameColumn<Resource>(({ name }) => name, { sort: 'name' }),
+  bytes: {
+    title: 'bytes',
+    align: 'right',
+    minWidth: 7,
+    sort: 'bytes',
+    text: ({ bytes }) => (bytes ? bytesText(bytes) : nothing),
+  },
   lastMinute: {
     title: 'last 60 s',
     minWidth: 12,

@@ -7,17 +7,14 @@ import { asOwner, isLoggedOut } from '../../connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
 import { nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { type Action, type Page, pageOf } from '../../page.ts';
+import { type Action, listPage, type Page } from '../../page.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 
 export const contextsView: View = {
   name: 'contexts',
   narrowTab: 'ctx',
-  open: (screen) => {
-    const list = contextList(screen);
-    return { ...pageOf(list), select: (name) => list.select(name) };
-  },
+  open: (screen) => listPage(contextList(screen)),
   watch: (screen) => screen.keep(loginWatcher)(),
   commands: (screen, typed) => [
     addAction(screen),

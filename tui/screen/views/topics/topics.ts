@@ -4,15 +4,7 @@ import { waitingIn } from '../../../commands/group/group-kind.ts';
 import { optionDetails } from '../../../commands/option-flags.ts';
 import { bytesText, durationText } from '../../../commands/print/units.ts';
 import { allPages } from '../../lists/all-pages.ts';
-import {
-  type Column,
-  countColumn,
-  countText,
-  nameColumn,
-  nothing,
-  plainTable,
-  rateColumn,
-} from '../../lists/columns.ts';
+import { type Column, countColumn, countText, nameColumn, plainTable, rateColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { openFeed } from '../../messages/feed.ts';
 import { TopicBrowser } from '../../messages/topic-browser.ts';
@@ -50,14 +42,7 @@ function topicPage(screen: Screen): Page {
     columns: [
       resourceColumns.name,
       countColumn('kept', ({ kept }) => kept, { sort: 'kept' }),
-      {
-        title: 'bytes',
-        align: 'right',
-        minWidth: 7,
-        sort: 'bytes',
-        drop: 3,
-        text: ({ bytes }) => (bytes ? bytesText(bytes) : nothing),
-      },
+      { ...resourceColumns.bytes, drop: 3 },
       { title: 'subs', align: 'right', drop: 2, text: ({ name }) => readerCount(readersOf(screen, name)) },
       rateColumn('in/s', ({ inPerSecond }) => inPerSecond, { sort: 'in', drop: 1 }),
       { title: 'retention', align: 'right', drop: 4, text: ({ options }) => durationText(options.retentionMs) },

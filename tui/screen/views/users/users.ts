@@ -3,7 +3,7 @@ import type { VerbName } from '../../../commands/verbs.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { type Action, pageOf } from '../../page.ts';
+import { type Action, listPage } from '../../page.ts';
 import type { Fetch } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
@@ -13,10 +13,7 @@ import { createToken, openGrants, openTokens } from './access.ts';
 
 export const usersView: View = {
   name: 'users',
-  open: (screen) => {
-    const list = userList(screen);
-    return { ...pageOf(list), select: (name) => list.select(name) };
-  },
+  open: (screen) => listPage(userList(screen)),
   commands: (screen) => [
     { name: 'tokens', label: 'List your tokens for programs', run: () => openTokens(screen) },
     {

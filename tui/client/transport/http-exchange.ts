@@ -136,10 +136,6 @@ class Exchange implements Dispatcher.DispatchHandler {
   }
 }
 
-interface SystemError extends Error {
-  readonly code?: string;
-}
-
 const unknownAuthority = 'its certificate is signed by an unknown authority';
 /** Readable explanations of connection errors. */
 const reasons: Readonly<Record<string, string>> = {
@@ -154,6 +150,6 @@ const reasons: Readonly<Record<string, string>> = {
 
 function describe(error: Error): string {
   if (error instanceof AggregateError && error.errors.length > 0) return describe(error.errors[0]);
-  const { code, message } = error as SystemError;
+  const { code, message } = error as NodeJS.ErrnoException;
   return reasons[code ?? ''] ?? (message === '' ? (code ?? 'connection lost') : message);
 }

@@ -1,16 +1,14 @@
 // The commands that queues, subscriptions and topics share.
 
 import type { Action } from '../../proto/access-table.ts';
-import { limits } from '../../proto/limits.ts';
 import { groupSorts, listSearchHelp, topicSorts } from '../../proto/list-search.ts';
 import type { OptionTable } from '../../proto/options.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
 import { defineCommand, type Need } from './command.ts';
-import { usageError } from './command-error.ts';
+import { hasCode, usageError } from './command-error.ts';
+import { namesOptions } from './common-options.ts';
 import { confirmFlag } from './confirm.ts';
-import { hasCode } from './connection/has-code.ts';
 import { pageByPage } from './connection/page-by-page.ts';
-import { namesOptions } from './names-options.ts';
 import { type Argument, choice, flag, integer, type OptionSet, one, text as textOption } from './option.ts';
 import { flagsOf, forUpdate, optionSummary, readFlags, typedValues } from './option-flags.ts';
 import { defined } from './parse/defined.ts';
@@ -127,7 +125,7 @@ export const ls = (kind: ResourceKind) =>
     view: kind.table,
     async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
       const calls = kind.calls(await client());
-      yield* pageByPage(count, limits.pageLimitMax, async (page) => {
+      yield* pageByPage(count, 'rows', async (page) => {
         const answer = await calls.list({ ...defined(query), ...page }, call);
         return { rows: (answer as Named)[`${kind.word}s`] as never[], cursor: answer.cursor };
       });

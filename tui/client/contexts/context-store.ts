@@ -1,10 +1,10 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
-import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { ChasquiError } from '../chasqui-error.ts';
 import { type ContextMark, isContextMark, markOf } from './context-mark.ts';
-import { withFileLock } from './file-lock.ts';
+import { contentOf, withFileLock } from './file-lock.ts';
 
 /** A saved client connection. Without a refresh token the access token is used as it is (a service token). */
 export interface Context extends ContextMark {
@@ -64,14 +64,8 @@ export class ContextStore {
    * @throws ChasquiError `invalid_request` when the file is damaged.
    */
   async read(): Promise<Contexts> {
-    let text: string;
-    try {
-      text = await readFile(this.file, 'utf8');
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { contexts: {} };
-      throw error;
-    }
-    return parseContexts(text, this.file);
+    const text = await contentOf(this.file);
+    return text === undefined ? { contexts: {} } : parseContexts(text, this.file);
   }
 
   /**
@@ -138,13 +132,7 @@ export class ContextStore {
   async #write(all: Contexts): Promise<void> {
     const draft = `${this.file}.${randomBytes(6).toString('hex')}`;
     try {
-      const file = await open(draft, 'wx', 0o600);
-      try {
-        await file.writeFile(`${JSON.stringify(all, undefined, 2)}\n`);
-        await file.sync();
-      } finally {
-        await file.close();
-      }
+      await writeFile(draft, `${JSON.stringify(all, undefined, 2)}\n`, { flag: 'wx', mode: 0o600, flush: true });
       await rename(draft, this.file);
     } catch (error) {
       await rm(draft, { force: true });

@@ -68,7 +68,7 @@ function isStale(held: string, staleMs: number): boolean {
   return Number.isNaN(pid) || Number.isNaN(since) || Date.now() - since! > staleMs || !isAlive(pid!);
 }
 
-function isAlive(pid: number): boolean {
+export function isAlive(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;
@@ -77,7 +77,8 @@ function isAlive(pid: number): boolean {
   }
 }
 
-async function contentOf(path: string): Promise<string | undefined> {
+/** Reads a text file. Returns undefined if it does not exist. */
+export async function contentOf(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {

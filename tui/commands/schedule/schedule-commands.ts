@@ -1,16 +1,14 @@
-import { limits } from '../../../proto/limits.ts';
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { NewSchedule, Schedule } from '../../client/client.ts';
 import { payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
-import { usageError } from '../command-error.ts';
+import { hasCode, usageError } from '../command-error.ts';
+import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
-import { hasCode } from '../connection/has-code.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
 import { messageValues } from '../group/resend.ts';
 import { payloadArgument, sendOptions } from '../message/send-options.ts';
 import { givenPayload, receiptView } from '../message/send-payloads.ts';
-import { namesOptions } from '../names-options.ts';
 import { flag, integer, type OptionSet, one, text as textOption, type ValuesOf } from '../option.ts';
 import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
@@ -108,11 +106,8 @@ export const ls = defineCommand({
       { title: 'LAST RUN', cell: (schedule) => lastRunText(schedule, relativeText) },
     ]),
   async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
-    const calls = (await client()).schedules;
-    yield* pageByPage(count, limits.pageLimitMax, async (page) => {
-      const { schedules, cursor } = await calls.list({ ...defined(query), ...page }, call);
-      return { rows: schedules, cursor };
-    });
+    const { schedules } = await client();
+    yield* pageByPage(count, 'schedules', (page) => schedules.list({ ...defined(query), ...page }, call));
   },
 });
 

@@ -11,7 +11,7 @@ import { parseOrigin } from './allowed-origin.ts';
 import { clusterOptions, clusterSettings, secretVariable } from './cluster-options.ts';
 import { refuseForgottenStore, type StorePlace } from './forgotten-store.ts';
 import { type ConfigFile, type Env, fromHome, mergeVariables, readConfigFile, variableName } from './node-variables.ts';
-import { refusalToStart } from './run-node.ts';
+import { unlessRefused } from './run-node.ts';
 
 const registrations = ['open', 'closed'] as const;
 const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
@@ -115,6 +115,7 @@ export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
  */
 export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean): NodeSettings {
   const given = withFilesFromHome({ ...typed, ...fromVariables(nodeOptions, typed, env) }, env);
+  const { webhookConnections, rateLimit, queueMetrics, maxFeatureLevel, adminPasswordFile } = given;
   const listen = given.listen.length === 0 ? [defaultUrl] : given.listen;
   const loopback = listen.every((address) => isLoopback(listenUrl(address).hostname));
   return {
@@ -130,11 +131,7 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
     ...(given.allowOrigin.length === 0 ? {} : { allowedOrigins: given.allowOrigin.map(parseOrigin) }),
     ...(given.trustedProxies.length === 0 ? {} : { trustedProxies: ranges('trusted-proxies', given.trustedProxies) }),
     ...(given.webhookAllow.length === 0 ? {} : { webhookAllow: ranges('webhook-allow', given.webhookAllow) }),
-    ...defined({ webhookConnections: given.webhookConnections }),
-    ...(given.rateLimit === undefined ? {} : { rateLimit: given.rateLimit }),
-    ...(given.queueMetrics === undefined ? {} : { queueMetrics: given.queueMetrics }),
-    ...(given.maxFeatureLevel === undefined ? {} : { maxFeatureLevel: given.maxFeatureLevel }),
-    ...(given.adminPasswordFile === undefined ? {} : { adminPasswordFile: given.adminPasswordFile }),
+    ...defined({ webhookConnections, rateLimit, queueMetrics, maxFeatureLevel, adminPasswordFile }),
     logLevel: given.logLevel ?? 'info',
     insecure: given.insecure,
     ...tlsOf(given),
@@ -172,7 +169,7 @@ export async function prepareStore(typed: ValuesOf<typeof anyStoreOptions>, shel
   const { plugin = typed.plugin } = fromVariables(anyStoreOptions, typed, env);
   const files = plugin.map((file) => fromHome(file, env));
   const { loadStorePlugins } = await import('../../../broker/plugins/load-plugins.ts');
-  await loadStorePlugins(files, [place.store, ...otherStores]).catch((error) => Promise.reject(refusalToStart(error)));
+  await unlessRefused(loadStorePlugins(files, [place.store, ...otherStores]));
   return place;
 }
 

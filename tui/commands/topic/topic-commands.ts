@@ -3,8 +3,9 @@ import { changeableTopicOptions, newTopicOptions, topicMessageOptions, topicOpti
 import type { PurgeResult, Topic, TopicMessageJson } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
+import { searchOption } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
-import { pageByPage } from '../connection/page-by-page.ts';
+import { type PageRequest, pageByPage } from '../connection/page-by-page.ts';
 import { tailCommand } from '../feed/tail-command.ts';
 import { parseAddress, payloadArgument, sendOptions, storedForm, topicName } from '../message/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../message/send-payloads.ts';
@@ -12,12 +13,11 @@ import { type Argument, flag, integer, type Option, one, text as textOption } fr
 import { optionColumns, optionDetails } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
 import { instantOf, unixTime } from '../parse/instant.ts';
-import { SearchProgress } from '../print/search-progress.ts';
+import { searchWithProgress } from '../print/search-progress.ts';
 import { bytesText, countText, rateText } from '../print/units.ts';
 import { details, table, text } from '../print/view.ts';
 import { payloadText } from '../queue/message-view.ts';
 import { type Creatable, type ResourceKind, right } from '../resource-commands.ts';
-import { searchOption } from '../search-option.ts';
 
 const topicArgument: Argument<string> = one('Name of the topic', 'topic');
 
@@ -171,11 +171,9 @@ export const read = defineCommand({
       throw usageError('--newest cannot be combined with --from or --search.');
     const query = { ...defined(place), ...(newest ? ({ order: 'newest' } as const) : {}) };
     const { topics } = await context.client();
-    using progress = new SearchProgress(context, async () => (await topics.info(topic, context.call)).kept);
-    const isMore = yield* pageByPage(count, limits.browsePayloadsMax, async (page) => {
-      const answer = await topics.read(topic, { ...query, ...page }, context.call);
-      await progress.answered(answer);
-      return { rows: answer.messages, cursor: answer.cursor };
+    const isMore = yield* searchWithProgress(context, count, {
+      ask: (page) => topics.read(topic, { ...query, ...page }, context.call),
+      countAll: async () => (await topics.info(topic, context.call)).kept,
     });
     if (isMore) context.note('There are more; see further with --count or --from.');
   },
@@ -202,10 +200,8 @@ export const latest = defineCommand({
   async *run({ args, options: { count = Number.POSITIVE_INFINITY }, context }) {
     const filter = topicName.test(args.filter) ? `${args.filter}/#` : storedForm(args.filter);
     const { topics } = await context.client();
-    yield* pageByPage(count, limits.browsePayloadsMax, async (page) => {
-      const { messages, cursor } = await topics.latest({ filter, ...page }, context.call);
-      return { rows: messages, cursor };
-    });
+    const ask = (page: PageRequest) => topics.latest({ filter, ...page }, context.call);
+    yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
   },
 });
 

@@ -1,9 +1,8 @@
 import type { HandoverCounts } from '../../../proto/http/users.ts';
-import { limits } from '../../../proto/limits.ts';
 import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
 import { type AnyCommand, defineCommand } from '../command.ts';
+import { namesOptions } from '../common-options.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
-import { namesOptions } from '../names-options.ts';
 import { flag, integer, one, optional } from '../option.ts';
 import { defined } from '../parse/defined.ts';
 import { countText } from '../print/units.ts';
@@ -26,10 +25,7 @@ export const ls = defineCommand({
   view: () => userTable,
   async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
     const { users } = await client();
-    yield* pageByPage(count, limits.pageLimitMax, async (page) => {
-      const { users: rows, cursor } = await users.list({ ...defined(query), ...page }, call);
-      return { rows, cursor };
-    });
+    yield* pageByPage(count, 'users', (page) => users.list({ ...defined(query), ...page }, call));
   },
 });
 

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { contentOf } from '../../../client/contexts/file-lock.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
 import { shellLine } from '../../print/shell-line.ts';
@@ -52,7 +53,7 @@ export async function startCluster(options: StartOptions): Promise<LocalCluster>
     const kept = zookeeper && keepZooKeeper(zookeeper, startingAgain(zookeeper, options));
     return keepAll(serving, { members, secret, zookeeper: kept }, options);
   } catch (error) {
-    await zookeeper?.process.stop();
+    await zookeeper?.stop();
     throw error;
   }
 }
@@ -85,7 +86,7 @@ function startingAgain(
       const port = Number(first.address.split(':')[1]);
       const place = { program: provideZooKeeper(context), data: first.data, port, signal };
       const again = await startZooKeeper({ ...place, spawned: (pid) => claim.add('zookeeper', pid) });
-      await claim.servesAgain('zookeeper', again.process.pid);
+      await claim.servesAgain('zookeeper', again.pid);
       return again;
     },
   };
@@ -155,8 +156,8 @@ function describe(coordinator: string, members: readonly Member[], zookeeper?: L
     }),
   );
   if (zookeeper === undefined) return { coordinator, nodes };
-  const { address, data, process } = zookeeper;
-  return { coordinator, zookeeper: { address, pid: process.pid, data }, nodes };
+  const { address, pid, data } = zookeeper;
+  return { coordinator, zookeeper: { address, pid, data }, nodes };
 }
 
 interface Processes {
@@ -196,20 +197,10 @@ const secretBytes = 32;
 /** Returns the path of the cluster's secret file. Creates the file if needed, readable only by its owner. */
 async function ensureClusterSecret(data: string): Promise<string> {
   const file = join(data, 'cluster.secret');
-  if (await isThere(file)) return file;
+  // An empty file is safe to replace: no data in ZooKeeper can depend on an empty secret.
+  if ((await contentOf(file))?.trim()) return file;
   const draft = `${file}.${process.pid}`;
   await writeFile(draft, `${randomBytes(secretBytes).toString('base64url')}\n`, { mode: 0o600, flush: true });
   await rename(draft, file);
   return file;
-}
-
-/** Whether the cluster's secret file exists and is not empty. */
-async function isThere(file: string): Promise<boolean> {
-  // An empty file is safe to replace: no data in ZooKeeper can depend on an empty secret.
-  try {
-    return (await readFile(file, 'utf8')).trim() !== '';
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false;
-    throw error;
-  }
 }

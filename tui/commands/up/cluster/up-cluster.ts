@@ -1,15 +1,18 @@
 import { join } from 'node:path';
+import { unlessAborted } from '../../../client/transport/timers.ts';
 import type { CommandContext } from '../../command.ts';
 import { openClient } from '../../connection/open-client.ts';
 import { shellLine } from '../../print/shell-line.ts';
+import { countText } from '../../print/units.ts';
+import { noteServing } from '../../serve/serving-text.ts';
 import { hasScreen } from '../../shell/shell.ts';
 import { openScreen, type Shown } from '../../ui/open-screen.ts';
 import { localContext, saveLocalContext } from '../local-context.ts';
 import { isReady } from '../local-node.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
 import type { NodesHere } from './cluster-members.ts';
-import { ClusterClaim } from './cluster-note.ts';
-import { type ClusterRow, noteCluster } from './cluster-text.ts';
+import { ClusterClaim, type ServingCluster } from './cluster-note.ts';
+import { type ClusterRow, clusterText } from './cluster-text.ts';
 import type { ClusterPlan } from './plan-cluster.ts';
 import { type LocalCluster, startCluster } from './start-cluster.ts';
 
@@ -69,7 +72,8 @@ async function* upOwnCluster(plan: ClusterPlan, claim: ClusterClaim, context: Co
       );
     else {
       yield* announced(row, context);
-      await endOf(cluster, context.signal);
+      const failure = await unlessAborted(cluster.members.over, context.signal).catch(() => undefined);
+      if (failure !== undefined) throw failure;
     }
   } finally {
     for (const sentence of losses) context.note(sentence);
@@ -119,21 +123,8 @@ async function showScreen(
 
 async function* announced(row: ClusterRow, context: CommandContext): Rows {
   const named = { ...row, context: localContext };
-  noteCluster(named, context);
+  noteServing(clusterText(named), context);
   yield named;
 }
 
-/**
- * Waits while a local cluster runs, until the signal aborts.
- * @throws CommandError `node_failed` when no node is left
- */
-function endOf({ members: { over } }: LocalCluster, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve, reject) => {
-    if (signal.aborted) resolve();
-    signal.addEventListener('abort', () => resolve(), { once: true });
-    over.then(reject);
-  });
-}
-
-const nodesText = ({ nodes }: { readonly nodes: readonly unknown[] }): string =>
-  nodes.length === 1 ? '1 node' : `${nodes.length} nodes`;
+const nodesText = ({ nodes }: ServingCluster): string => countText(nodes.length, 'node');

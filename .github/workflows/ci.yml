@@ -1,0 +1,39 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  check:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      # The tests install Debian 12's packages as root. Some tests need an old Node; the project downloads the new one.
+      image: node:20-bookworm
+      # --privileged: tests create network namespaces and mount disks. --init: tests wait for orphaned processes to end.
+      options: --privileged --init --shm-size=1g
+    env:
+      LANG: C.UTF-8
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Let root use the checkout, which the runner's user owns
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - name: Install the basic tools that the image lacks
+        run: apt-get update && apt-get install --yes --no-install-recommends iproute2 jq less procps
+      - name: Install micromamba, with which the tests get MySQL
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/run

@@ -1,8 +1,10 @@
-// Generates the protobuf code where a .proto file changed, compiles the TypeScript into dist/, and links the SDK.
+// Generates the protobuf code where a .proto file changed, compiles the TypeScript into dist/, copies the script of the
+// page /docs, and links the SDK.
 // After `install-once.cjs --runtime` it compiles only the program, without tests and without checking types.
 const { spawnSync } = require('node:child_process');
 const { createHash } = require('node:crypto');
 const { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } = require('node:fs');
+const { runInNewContext } = require('node:vm');
 
 const isRuntimeOnly = existsSync('node_modules/.installed-runtime');
 const pbjsOptions =
@@ -27,6 +29,17 @@ function generate(name, ...options) {
   writeFileSync(stamp, wanted);
 }
 
+/** Copies the script of the page /docs, below its licence. Scalar's package has it only as a string in its source. */
+function copyScalar() {
+  const read = (file) => readFileSync(`node_modules/@scalar/fastify-api-reference/${file}`, 'utf8');
+  const literal = read('dist/index.js').match(/^var standalone_default = ("[^\n]*");$/m)?.[1];
+  if (literal === undefined) throw new Error('This version of Scalar keeps its script elsewhere. Adapt copyScalar.');
+  const script = `/*! Scalar API Reference\n\n${read('LICENSE')}*/\n${runInNewContext(literal)}`;
+  const file = 'dist/scalar.js';
+  // A running node may be reading the file.
+  if (!existsSync(file) || readFileSync(file, 'utf8') !== script) writeFileSync(file, script);
+}
+
 /** Makes dist/ importable as `chasqui-client`, so that the manual's samples run in the clone and in a user's project. */
 function linkClient() {
   const folder = 'node_modules/chasqui-client';
@@ -46,4 +59,5 @@ generate('log', ...declarations);
 generate('peer', ...declarations, '-r', 'chasqui-peer');
 run('typescript/bin/tsc', ['-b', isRuntimeOnly ? '.ci/tsconfig.runtime.json' : 'tsconfig.json']);
 cpSync('proto/generated', 'dist/proto/generated', { recursive: true, filter: (path) => !path.endsWith('.sha256') });
+copyScalar();
 linkClient();

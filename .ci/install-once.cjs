@@ -1,11 +1,11 @@
 // Installs the locked dependencies once per lock file and platform.
 //   --runtime           leaves out the tools for tests and lint, unless they are installed already
 //   --unless-installed  accepts a node_modules that the user filled with npm install
-const { spawnSync } = require('node:child_process');
 const { createHash } = require('node:crypto');
 const { existsSync, readFileSync, renameSync, rmSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
-const { downloadNode, installPackages, keepOnlyPlatform, linkNode, nodeVersion } = require('./install-runtime.cjs');
+const { checkLibatomic, downloadNode, nodeVersion } = require('./download-node.cjs');
+const { installPackages, keepOnlyPlatform, linkNode, scalar } = require('./install-runtime.cjs');
 const { runNpm, withRetry } = require('./run-npm.cjs');
 
 const fullStamp = 'node_modules/.installed-lock';
@@ -40,7 +40,7 @@ async function installRuntime() {
   say(`downloading libraries${needsNode ? ` and Node ${nodeVersion}` : ''} into node_modules (once) …`);
   rmSync(draft, { recursive: true, force: true });
   const onProgress = (done, total) => showProgress(`${done} of ${total} libraries`);
-  const tools = ['typescript', 'protobufjs-cli'];
+  const tools = ['typescript', 'protobufjs-cli', scalar];
   const results = await Promise.allSettled([
     needsNode && downloadNode(join(draft, 'node'), platform, signal).then(() => say(`Node is ready (${seconds()})`)),
     installPackages(draft, { tools, signal, onProgress }).then(() => say(`the libraries are ready (${seconds()})`)),
@@ -56,15 +56,7 @@ async function installRuntime() {
   rmSync('node_modules', { recursive: true, force: true });
   renameSync(join(draft, 'node_modules'), 'node_modules');
   rmSync(draft, { recursive: true });
-  checkLibatomic();
-}
-
-/** Stops with advice if the new Node lacks libatomic. Node 20 runs without it, and small Linux systems omit it. */
-function checkLibatomic() {
-  const { stderr } = spawnSync('node_modules/.bin/node', ['--version'], { encoding: 'utf8' });
-  if (!stderr?.includes('libatomic.so.1')) return;
-  say(`Node ${nodeVersion} needs a library. Run apt install libatomic1 or dnf install libatomic, then start again.`);
-  process.exit(1);
+  checkLibatomic('node_modules/.bin/node');
 }
 
 async function main() {

@@ -1,14 +1,15 @@
-import { spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { spawn, spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { secondNode } from './commands/shell/second-node.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
 
-/** Runs this program again on the Node in node_modules, with the same arguments. This file must work on Node 18. */
+/** Runs this program again on a newer Node, with the same arguments. This file must work on Node 18. */
 export function runWithNewerNode(): void {
-  const node = process.env[secondNode] === undefined ? findInstalledNode() : undefined;
+  const node = process.env[secondNode] === undefined ? (findInstalledNode() ?? downloadNode()) : undefined;
   if (node === undefined) {
     const problem = `Chasqui needs Node 24.7 or newer; this is ${process.versions.node}.`;
     process.stderr.write(`chasqui: ${problem} ${howToGetNode()} (failure)\n`);
@@ -38,20 +39,33 @@ function parentFolders(folder = dirname(fileURLToPath(import.meta.url))): string
 }
 
 /** The folder of the clone or the package, then that of the project that has installed the package. */
-function projectFolders(): string[] {
+function projectFolders(): [own: string, project?: string] {
   const own = parentFolders().find((folder) => existsSync(join(folder, 'package.json')))!;
   return basename(dirname(own)) === 'node_modules' ? [own, dirname(dirname(own))] : [own];
 }
 
 function findInstalledNode(): string | undefined {
   return projectFolders()
-    .map((folder) => join(folder, 'node_modules', '.bin', 'node'))
-    .find((node) => existsSync(node));
+    .map((folder) => join(folder!, 'node_modules', '.bin', 'node'))
+    .find((node) => existsSync(node) && realpathSync(node) !== process.execPath);
+}
+
+/** Gets a Node for an installed package, once. It goes into the user's cache, because root may own the package. */
+function downloadNode(): string | undefined {
+  const [own, project] = projectFolders();
+  if (project === undefined) return undefined;
+  const version = JSON.parse(readFileSync(join(own, 'package.json'), 'utf8')).devDependencies.node;
+  const cache = process.env.XDG_CACHE_HOME || join(homedir(), '.cache');
+  const folder = resolve(cache, 'chasqui', `node-${version}-${process.platform}-${process.arch}`);
+  const node = join(folder, 'bin', 'node');
+  const script = join(own, '.ci', 'download-node.cjs');
+  if (!existsSync(node)) spawnSync(process.execPath, [script, folder], { stdio: ['ignore', 2, 2] });
+  return existsSync(node) ? node : undefined;
 }
 
 function howToGetNode(): string {
   const [own, project] = projectFolders();
   return project === undefined
     ? `Run npm start in ${own}: it downloads a newer Node.`
-    : `Run npm install node@26 in ${project}: Chasqui then uses that Node.`;
+    : 'Install a newer Node, then start again.';
 }

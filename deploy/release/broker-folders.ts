@@ -7,15 +7,24 @@ import { copyGccLibraries } from './gcc-libraries.ts';
 export const platforms = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64'] as const;
 type Platform = (typeof platforms)[number];
 
+const load = (file: string) => createRequire(import.meta.url)(resolve('.ci', file));
+
 /** The installer of `npm start`. A release gets the same libraries and the same Node. */
 const installer: {
   installPackages(folder: string): Promise<void>;
   downloadNode(folder: string, platform: Platform): Promise<void>;
   keepOnlyPlatform(folder: string, platform: Platform): void;
   linkNode(folder: string): void;
-} = createRequire(import.meta.url)(resolve('.ci/install-runtime.cjs'));
+} = { ...load('install-runtime.cjs'), ...load('download-node.cjs') };
 
-const copiedFiles = ['chasqui', 'LICENSE', '*.md', 'docs/*.md', 'deploy/*.{md,service,env,sh,cfg,json,yaml}'];
+const copiedFiles = [
+  'chasqui',
+  'dist/scalar.js',
+  'LICENSE',
+  '*.md',
+  'docs/*.md',
+  'deploy/*.{md,service,env,sh,cfg,json,yaml}',
+];
 const sourceFiles = '{broker,migrations,proto,storage-adapters,tui}/**/*.{ts,tsx}';
 const notShipped = /\.test\.|\.d\.ts$|\/(?:test|bench|conformance)\/|^tui\/(?:pictures|reference)\//;
 

@@ -221,6 +221,7 @@ test('the node serves the whole reference page itself', () =>
     const script = await app.inject('/docs/js/scalar.js');
     assert.match(String(script.headers['content-type']), /javascript/);
     assert.ok(script.body.length > 1_000_000);
+    assert.match(script.body.slice(0, 200), /MIT License\s+Copyright .* Scalar/);
   }));
 
 test.run();

@@ -1,6 +1,6 @@
-import Fastify, { type FastifyInstance } from 'fastify';
+import { readFile } from 'node:fs/promises';
+import type { FastifyInstance } from 'fastify';
 import { BrokerError } from '../../core/broker-error.ts';
-import { sendFailure } from './error-responses.ts';
 
 /** Settings that keep the REST API reference page offline: no web fonts, no telemetry, no hosted client. */
 const configuration = {
@@ -28,19 +28,12 @@ Scalar.createApiReference('#app', { ...${JSON.stringify(configuration)}, ...plac
 </body>
 </html>`;
 
-async function buildReference(): Promise<FastifyInstance> {
-  const { default: scalar } = await import('@scalar/fastify-api-reference');
-  const reference = Fastify();
-  await reference.register(scalar, { routePrefix: '/docs', configuration: { url: '/openapi.json' } });
-  return reference;
-}
+/** The build copies this file out of Scalar's package: see `.ci/build.cjs`. */
+const scriptFile = new URL('../../../scalar.js', import.meta.url);
 
-/**
- * Serves the API reference at `/docs/`. Its script is loaded on first use, in a separate Fastify instance: loading
- * takes most of a second and 20 MB, and most nodes never need it.
- */
+/** Serves the API reference at `/docs/`. Its script has 4 MB and is read on first use: most nodes never need it. */
 export function referencePages(app: FastifyInstance): void {
-  let reference: Promise<FastifyInstance> | undefined;
+  let script: Buffer | undefined;
   // Browsers are redirected to the reference. Programs get a 404.
   app.get('/', { schema: { hide: true } }, async ({ headers }, reply) => {
     if (headers.accept?.includes('text/html') !== true) throw new BrokerError('route_not_found');
@@ -48,11 +41,8 @@ export function referencePages(app: FastifyInstance): void {
   });
   app.get('/docs', { schema: { hide: true } }, (_request, reply) => reply.redirect('docs/', 301));
   app.get('/docs/', { schema: { hide: true } }, (_request, reply) => reply.type('text/html; charset=utf-8').send(page));
-  const program = '/docs/js/scalar.js';
-  app.get(program, { schema: { hide: true } }, async (_request, reply) => {
-    reference ??= buildReference();
-    const { statusCode, headers, rawPayload } = await (await reference).inject(program);
-    if (statusCode >= 400) return sendFailure(reply, { code: 'internal' });
-    return reply.code(statusCode).headers(headers).send(rawPayload);
+  app.get('/docs/js/scalar.js', { schema: { hide: true } }, async (_request, reply) => {
+    script ??= await readFile(scriptFile);
+    return reply.type('application/javascript; charset=utf-8').send(script);
   });
 }

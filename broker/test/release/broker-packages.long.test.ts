@@ -77,10 +77,10 @@ test('in an empty root folder the archive delivers a message, and chasqui up sho
 test('the archive can load each of its modules, and the libraries that load on demand', async () => {
   const program = `
     import { globSync } from 'node:fs';
-    const programs = /(tui.main|sqlite-worker|vacuum-into)\\.js$/;
+    const programs = /(tui.main|sqlite-worker|vacuum-into|dist.scalar)\\.js$/;
     const files = globSync('/opt/chasqui/dist/**/*.js').filter((file) => !programs.test(file));
     for (const file of files) await import(file);
-    for (const name of ['pg', 'mysql2', 'mysql2/promise', '@scalar/fastify-api-reference']) await import(name);
+    for (const name of ['pg', 'mysql2', 'mysql2/promise']) await import(name);
     console.log(files.length);`;
   const script = 'cd /opt/chasqui && node_modules/.bin/node --input-type=module --eval "$0"';
   const place = { env: { ...env, LD_LIBRARY_PATH } };

@@ -139,13 +139,13 @@ if (isFullMatrix) {
     await assertTypesResolve(withTypes, ownTsc, ['nodenext', 'bundler'], 'node');
   });
 
-  test("the last commit installs from its git URL: chasqui/client works, and the command's advice helps", async () => {
+  test("the last commit installs from its git URL: chasqui/client works, and the command uses the project's Node", async () => {
     const cwd = await newProject('whole', `git+file://${process.cwd()}`);
     await assertProgramsRun(cwd, ['node'], 'chasqui/client');
-    const command = [await installNode('22.12.0'), 'node_modules/.bin/chasqui', '--version'] as const;
-    assert.match(await run(command, { cwd }).catch(String), `Run npm install node@26 in ${cwd}`);
     await npmInstall(cwd, 'node@26');
-    assert.match(await run(command, { cwd }), /^\d+\.\d+\.\d+/);
+    const command = [await installNode('22.12.0'), 'node_modules/.bin/chasqui', '--version'] as const;
+    const XDG_CACHE_HOME = '/dev/null'; // A download would fail.
+    assert.match(await run(command, { cwd, env: { ...userEnv, XDG_CACHE_HOME } }), /^\d+\.\d+\.\d+/);
   });
 }
 

@@ -1,12 +1,14 @@
-import { cpSync, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../rig/wait-until.ts';
 import {
   assertMessageArrives,
+  assertServesDocs,
   installNode,
   isFullMatrix,
+  newClone,
   newFolder,
   run,
   stopwatch,
@@ -17,14 +19,6 @@ import {
 /** Half of a full install. Node itself takes 143 MiB of it. */
 const mebibytesMax = 235;
 
-/** Copies the sources as a fresh clone has them, but with uncommitted changes. */
-async function newClone(name: string): Promise<string> {
-  const folder = newFolder(name);
-  const files = (await run(['git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard'])).split('\0');
-  for (const file of files) if (existsSync(file)) cpSync(file, join(folder, file));
-  return folder;
-}
-
 /** Runs `npm start` in a fresh clone and sends a message. Returns the clone. */
 async function startClone(name: string, PATH: string): Promise<string> {
   const [cwd, home] = [await newClone(name), newFolder(`${name}-home`)];
@@ -32,11 +26,12 @@ async function startClone(name: string, PATH: string): Promise<string> {
   const env = { ...userEnv, ...folders, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' };
   assert.match(await run(['./chasqui', '--version'], { cwd }).catch(String), 'Run npm start in');
   const printTime = stopwatch(name);
-  await whileServing(['npm', 'start'], { cwd, env, data: join(home, 'chasqui') }, async (_, output) => {
+  await whileServing(['npm', 'start'], { cwd, env, data: join(home, 'chasqui') }, async (address, output) => {
     await waitUntil('the context is saved', () => output().includes('context '));
     assert.match(output(), /downloading libraries.*the libraries are ready.*compiling/s);
     await assertMessageArrives(['./chasqui'], { cwd, env });
     printTime();
+    await assertServesDocs(address);
   });
   assert.not.match(await run(['sh', '-c', 'npm run prestart 2>&1'], { cwd, env }), /downloading|compiling/);
   return cwd;

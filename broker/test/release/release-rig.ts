@@ -1,6 +1,6 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -41,6 +41,14 @@ process.once('exit', () => rmSync(scratch, { recursive: true, force: true, maxRe
 export function newFolder(name: string): string {
   mkdirSync(join(scratch, name));
   return join(scratch, name);
+}
+
+/** Copies the sources as a fresh clone has them, but with uncommitted changes. */
+export async function newClone(name: string): Promise<string> {
+  const folder = newFolder(name);
+  const files = (await run(['git', 'ls-files', '-z', '--cached', '--others', '--exclude-standard'])).split('\0');
+  for (const file of files) if (existsSync(file)) cpSync(file, join(folder, file));
+  return folder;
 }
 
 /** Runs `npm run release` for these packages, and returns their folder. The tests have built the program already. */
@@ -95,6 +103,13 @@ export async function assertMessageArrives(chasqui: Command, place: Place): Prom
   await run([...chasqui, 'queue', 'create', 'orders'], place);
   await run([...chasqui, 'queue', 'send', 'orders', '{"n":1}'], place);
   assert.equal(JSON.parse(await run([...chasqui, 'queue', 'receive', 'orders', '--ack'], place)).payload, { n: 1 });
+}
+
+/** Checks that a node has the script of the page /docs, with its licence. */
+export async function assertServesDocs(address: string): Promise<void> {
+  const script = await (await fetch(`${address}/docs/js/scalar.js`)).text();
+  assert.match(script.slice(0, 200), 'MIT License');
+  assert.ok(script.includes('createApiReference'));
 }
 
 /** Starts a stopwatch. The returned function prints the time, to compare the packages. */

@@ -145,14 +145,7 @@ export const rooms: readonly Room[] = [
       'proto/',
       ...coreErrors,
     ],
-    packages: [
-      'fastify',
-      '@fastify/ajv-compiler',
-      '@fastify/swagger',
-      '@scalar/fastify-api-reference',
-      'type:pino',
-      'typebox',
-    ],
+    packages: ['fastify', '@fastify/ajv-compiler', '@fastify/swagger', 'type:pino', 'typebox'],
     node: true,
   },
   {

@@ -1,0 +1,87 @@
+import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { waitUntil } from '../rig/wait-until.ts';
+import {
+  assertMessageArrives,
+  assertServesDocs,
+  installNode,
+  isFullMatrix,
+  newClone,
+  newFolder,
+  npmInstall,
+  run,
+  userEnv,
+  whileServing,
+} from './release-rig.ts';
+
+/** Versions of Node, each with the npm that it comes with. */
+const systems = [
+  { node: '20.18.1', npm: '10.8.2', isTooOld: true },
+  { node: '22.12.0', npm: '10.9.0', isTooOld: true },
+  { node: '24.7.0', npm: '11.5.1', isTooOld: false },
+  { node: '26', npm: '11', isTooOld: false },
+];
+type System = (typeof systems)[number];
+
+function once<T>(create: () => T): () => T {
+  let value: T | undefined;
+  return () => (value ??= create());
+}
+
+const repository = once(async () => {
+  const cwd = await newClone('repository');
+  await run(['sh', '-c', 'git init && git add . && git -c user.name=a -c user.email=a@localhost commit -m a'], { cwd });
+  return cwd;
+});
+
+const sources = {
+  'a git URL': async () => `git+file://${await repository()}`,
+  'npm pack': once(async () => {
+    const folder = newFolder('packed');
+    await run(['npm', 'pack', '--silent', '--pack-destination', folder], { cwd: await repository() });
+    return join(folder, readdirSync(folder)[0]!);
+  }),
+};
+
+/** Installs a Node and its npm, and returns a PATH that starts with them. */
+async function installSystem({ node, npm }: System): Promise<string> {
+  const folder = newFolder(`npm-${npm}`);
+  await npmInstall(folder, '--prefix', folder, `npm@${npm}`);
+  return [dirname(await installNode(node)), join(folder, 'node_modules/.bin'), userEnv.PATH].join(delimiter);
+}
+
+async function assertInstallRuns(source: string, isGlobal: boolean, PATH: string, isTooOld: boolean): Promise<void> {
+  const cwd = newFolder('user');
+  const folders = { XDG_DATA_HOME: cwd, XDG_CONFIG_HOME: join(cwd, 'config'), XDG_CACHE_HOME: join(cwd, 'cache') };
+  const place = { cwd, env: { ...userEnv, ...folders, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' } };
+  const chasqui = join(cwd, isGlobal ? 'bin/chasqui' : 'node_modules/.bin/chasqui');
+  try {
+    writeFileSync(join(cwd, 'package.json'), '{}');
+    const where = isGlobal ? ['-g', '--prefix', cwd] : [];
+    await run(['npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...where, source], place);
+    await whileServing([chasqui, 'up'], { ...place, data: join(cwd, 'chasqui') }, async (address, output) => {
+      await waitUntil('the context is saved', () => output().includes('context '));
+      assert.is(/is too old\. Downloading Node/.test(output()), isTooOld, output());
+      await assertMessageArrives([chasqui], place);
+      await assertServesDocs(address);
+    });
+    assert.match(await run(['sh', '-c', '"$0" --version 2>&1', chasqui], place), /^[\d.]+\n$/, 'no second download');
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
+}
+
+for (const system of systems) {
+  const path = once(() => installSystem(system));
+  for (const [name, source] of Object.entries(sources)) {
+    for (const isGlobal of [true, false]) {
+      if (!isFullMatrix && !(system === systems[0] && name === 'a git URL' && isGlobal)) continue;
+      test(`on Node ${system.node}, chasqui up runs after an install from ${name} ${isGlobal ? 'with -g' : 'in a project'}`, async () =>
+        assertInstallRuns(await source(), isGlobal, await path(), system.isTooOld));
+    }
+  }
+}
+
+test.run();

@@ -28,9 +28,10 @@ function checkLibatomic(node) {
   process.exit(1);
 }
 
-/** Downloads into another folder first, so that `folder` is complete or missing, even if several commands start at once. */
+/** Downloads into another folder first, so that `folder` is never half filled. Commands may start at once. */
 async function downloadForPackage(folder) {
-  console.error(`chasqui: Node ${process.versions.node} is too old. Downloading Node ${nodeVersion} into ${folder} (once) …`);
+  const problem = `Node ${process.versions.node} is too old.`;
+  console.error(`chasqui: ${problem} Downloading Node ${nodeVersion} into ${folder} (once) …`);
   const stop = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stop.abort());
   mkdirSync(dirname(folder), { recursive: true });

@@ -4,9 +4,9 @@ const { existsSync, mkdirSync, realpathSync, unlinkSync } = require('node:fs');
 const { basename, join } = require('node:path');
 
 /**
- * Repairs `npm install -g GIT-URL` (https://github.com/npm/cli/issues/6984). npm clones into a temporary folder and runs
- * `npm install` there, which inherits `-g`. That command installs no dependencies. It replaces the package's folder by a
- * link to the clone, and npm deletes the clone soon after.
+ * Repairs `npm install -g GIT-URL` (https://github.com/npm/cli/issues/6984). npm clones into a temporary folder and
+ * runs `npm install` there, which inherits `-g`. That command installs no dependencies. It replaces the package's
+ * folder by a link to the clone, and npm deletes the clone soon after.
  *
  * The repair needs `bundleDependencies` in package.json. Without it, npm unpacks libraries into the package's folder
  * while that folder is being replaced, and they are lost.

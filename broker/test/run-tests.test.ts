@@ -146,6 +146,24 @@ test('a fragment that matches nothing is an error, and so is an unknown option',
     assert.is(run(['--no-logn']).status, 2);
   }));
 
+test('neighbours that load the broker share a process, but no settings, and those after a failure get a new one', () =>
+  withRepository(({ add, folder, run }) => {
+    const noting = (rest: string) => `import 'fastify'; import fs from 'node:fs';
+      test('notes', () => fs.appendFileSync('notes', JSON.stringify({ pid: process.pid, ...process.env }) + '\\n'));
+      process.env.LEAK = (process.env.LEAK ?? '') + 'x'; ${rest}`;
+    add('a.test.ts', noting(passing));
+    add('b.test.ts', noting(`setInterval(() => {}, 1000); ${failing}`));
+    add('c.test.ts', noting(''));
+    const { lines, status } = run();
+    assert.equal([lines.at(-1), status], ['4 passed, 1 failed, 0 skipped', 1]);
+    assert.match(lines.join('\n'), /FAIL {2}proto\/b.test.ts +1 passed, 1 failed.*\n.*after proto\/a.test.ts\)/);
+    const [a, b, c] = readFileSync(join(folder, 'notes'), 'utf8')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    assert.equal([a.pid === b.pid, b.pid === c.pid, a.HOME === b.HOME, b.LEAK], [true, false, false, 'x']);
+  }));
+
 test('the file that was slowest starts first', () =>
   withRepository(({ add, folder, run }) => {
     // In the order of their names, the waiting files would fill the pool for ever.

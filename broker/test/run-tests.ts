@@ -6,10 +6,11 @@ import { missingPackage } from './rig/test-unless.ts';
 import { patienceMs } from './rig/wait-until.ts';
 import { shareZooKeeper, zookeeperPackages } from './rig/with-zookeeper.ts';
 import { saveDurations, slowestFirst } from './runner/durations.ts';
+import { groupNeighbours } from './runner/group-neighbours.ts';
 import { listTestFiles, type TestFile } from './runner/list-test-files.ts';
 import { parseArguments, type Request, selectFiles } from './runner/parse-arguments.ts';
 import { runPool } from './runner/run-pool.ts';
-import { runTestFile } from './runner/run-test-file.ts';
+import { runTestFiles } from './runner/run-test-file.ts';
 import {
   describeFailures,
   describeResult,
@@ -28,14 +29,26 @@ const runsCluster = ({ source, isLong }: TestFile) =>
 
 async function runFiles(files: readonly TestFile[], compileCache: string, signal: AbortSignal): Promise<NamedResult[]> {
   const results: NamedResult[] = [];
-  const run = async (file: TestFile) => {
-    if (signal.aborted) return;
-    const options = { limitMs: limitMsOf(file), compileCache, signal };
-    const result = { source: file.source, ...(await runTestFile(file.program, options)) };
-    results.push(result);
-    if (!signal.aborted) console.log(describeResult(result));
+  const run = async (group: readonly TestFile[]): Promise<void> => {
+    if (signal.aborted || group.length === 0) return;
+    const programs = group.map(({ program }) => program);
+    const ran = await runTestFiles(programs, { limitMs: limitMsOf(group[0]!), compileCache, signal });
+    for (const [index, { failure, ...counts }] of ran.entries()) {
+      const hint =
+        index === 0
+          ? ''
+          : ` (in one process after ${group
+              .slice(0, index)
+              .map(({ source }) => source)
+              .join(' ')})`;
+      results.push({ source: group[index]!.source, ...counts, failure: failure && failure + hint });
+      if (!signal.aborted) console.log(describeResult(results.at(-1)!));
+    }
+    // The files after a failed one have not started. They get a clean process.
+    return run(group.slice(ran.length));
   };
-  const jobs = slowestFirst(files).map((file) => ({ isCluster: runsCluster(file), run: () => run(file) }));
+  const groups = slowestFirst(groupNeighbours(files));
+  const jobs = groups.map((group) => ({ isCluster: runsCluster(group[0]!), run: () => run(group) }));
   // Two files for each core, because most files spend half their time waiting for a disk or a process.
   const cores = Math.min(availableParallelism(), 4);
   const runAll = () => runPool(jobs, { jobs: 2 * cores, clusters: cores });

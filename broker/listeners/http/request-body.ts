@@ -207,9 +207,14 @@ const thoroughOnes = new WeakMap<Validate, Validate>();
  * refused. Validation stops at the first fault, so a hostile body of 16 MiB cannot produce a million errors.
  */
 export const buildExactValidator: BuildCompilerFromPool = (schemas) => {
-  const body = () => compile(schemas, { customOptions: { ...rules, coerceTypes: false } });
-  const thoroughBody = () => compile(schemas, { customOptions: { ...rules, coerceTypes: false, allErrors: true } });
-  const text = () => compile(schemas, { customOptions: { ...rules, coerceTypes: 'array' } });
+  const compilerWith = (options: object) => {
+    // Looking up a compiler serialises all schemas, which takes milliseconds.
+    let compiler: ReturnType<typeof compile> | undefined;
+    return () => (compiler ??= compile(schemas, { customOptions: { ...rules, ...options } }));
+  };
+  const body = compilerWith({ coerceTypes: false });
+  const thoroughBody = compilerWith({ coerceTypes: false, allErrors: true });
+  const text = compilerWith({ coerceTypes: 'array' });
   return (route) => {
     if ((route as { httpPart?: string }).httpPart !== 'body') return lazily(() => text()(route));
     const validate = lazily(() => body()(route));

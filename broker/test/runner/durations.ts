@@ -10,11 +10,12 @@ function readDurations(): Record<string, number> {
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
 }
 
-/** Sorts the slowest files to the front, so that the quick ones keep the cores busy until the end. */
-export function slowestFirst(files: readonly TestFile[]): TestFile[] {
+/** Sorts the slowest groups of files to the front, so that the quick ones keep the cores busy until the end. */
+export function slowestFirst(groups: readonly TestFile[][]): TestFile[][] {
   const durations = readDurations();
-  const secondsOf = ({ source, isLong }: TestFile) => durations[source] ?? (isLong ? slowSeconds : 0);
-  return files.toSorted((a, b) => secondsOf(b) - secondsOf(a));
+  const secondsOf = (group: readonly TestFile[]) =>
+    group.reduce((sum, { source, isLong }) => sum + (durations[source] ?? (isLong ? slowSeconds : 1)), 0);
+  return groups.toSorted((a, b) => secondsOf(b) - secondsOf(a));
 }
 
 /** Records the durations of the files that passed, and forgets files that no longer exist. */

@@ -6,6 +6,7 @@ import { SourceMap } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { patienceMs } from '../rig/wait-until.ts';
 import { importsPackage } from './imports-package.ts';
 import { killProcesses, leftoverProcesses, testRunMark } from './leftover-processes.ts';
@@ -41,37 +42,62 @@ interface Ended {
   readonly leftovers: number;
 }
 
+const cleanEnd = { exitCode: 0, signalName: null, killedBecause: undefined, leftovers: 0 };
 const seedProperties = import.meta.resolve('./seed-properties.js');
 /** These options save about a quarter of a short test's CPU time. The other cores are busy with other files. */
 const garbageOptions = ['--single-threaded-gc', '--min-semi-space-size=32'];
 const afterFailureMs = 2_000;
 const outputLengthMax = 4 * 1024 * 1024;
 
+const runInTurn = fileURLToPath(import.meta.resolve('./run-in-turn.js'));
+/** The line that run-in-turn.ts prints before each file, with the age of the process in ms. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: no test prints this character
+const turnLine = /\u001d(\d+)\n/;
+
 /** Runs one compiled test file in a process group, home and temporary folder of its own, and judges how it ended. */
 export async function runTestFile(program: string, options: RunOptions): Promise<FileResult> {
+  return (await runTestFiles([program], options))[0]!;
+}
+
+/** Runs test files in one process, until one fails. Returns the results of the files that have started, at least one. */
+export async function runTestFiles(programs: readonly string[], options: RunOptions): Promise<FileResult[]> {
   const startedAt = performance.now();
-  if (!existsSync(program)) {
-    const failure = `${program} is missing: is the build current?`;
-    return { passed: 0, failed: 1, skips: [], seconds: 0, output: '', failure };
+  if (!existsSync(programs[0]!)) {
+    const failure = `${programs[0]} is missing: is the build current?`;
+    return [{ passed: 0, failed: 1, skips: [], seconds: 0, output: '', failure }];
   }
   const folder = mkdtempSync(join(tmpdir(), 'chasqui-test-'));
   chmodSync(folder, 0o711); // Database servers run as another user, who must reach a folder inside.
   try {
-    const ended = await runToItsEnd(program, folder, options);
-    return judge(ended, (performance.now() - startedAt) / 1000);
+    const ended = await runToItsEnd(programs, folder, options);
+    const totalMs = performance.now() - startedAt;
+    const [before, ...parts] = ended.output.split(turnLine);
+    if (parts.length === 0) return [judge({ ...ended, output: before! }, totalMs / 1000)];
+    // `parts` alternates between a file's start time and its output. How the process ended concerns the last file.
+    return Array.from({ length: parts.length / 2 }, (_, index) => {
+      const [fromMs, output, untilMs] = parts.slice(2 * index) as [string, string, string?];
+      const seconds = (Number(untilMs ?? totalMs) - Number(fromMs)) / 1000;
+      return judge({ ...(untilMs === undefined ? ended : cleanEnd), output }, seconds);
+    });
   } finally {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
-async function runToItsEnd(program: string, folder: string, options: RunOptions): Promise<Ended> {
+async function runToItsEnd(programs: readonly string[], folder: string, options: RunOptions): Promise<Ended> {
   const mark = randomUUID();
-  const preloads = importsPackage(program, 'fast-check') ? ['--import', seedProperties] : [];
-  const child = spawn(process.execPath, [...garbageOptions, ...preloads, program], {
-    detached: true,
-    stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...testEnvironment(folder, mark), NODE_COMPILE_CACHE: options.compileCache },
-  });
+  const preloads = programs.some((program) => importsPackage(program, 'fast-check'))
+    ? ['--import', seedProperties]
+    : [];
+  const child = spawn(
+    process.execPath,
+    [...garbageOptions, ...preloads, ...(programs.length > 1 ? [runInTurn] : []), ...programs],
+    {
+      detached: true,
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: { ...testEnvironment(folder, mark), NODE_COMPILE_CACHE: options.compileCache },
+    },
+  );
   const { limitMs, exitMs = patienceMs, leftoversMs = 30_000 } = options;
   const closed = once(child, 'close');
   const killAll = () => killProcesses([-child.pid!, ...leftoverProcesses(child.pid!, mark)]);
@@ -84,10 +110,12 @@ async function runToItsEnd(program: string, folder: string, options: RunOptions)
       killAll();
     }, ms);
   };
-  killAfter(limitMs, `did not end within ${limitMs / 1000} s`);
+  const beginFile = () => killAfter(limitMs, `did not end within ${limitMs / 1000} s`);
+  beginFile();
   const output = collectOutput(child);
   const watchForSummary = (chunk: string) => {
-    const summary = chunk.includes('Duration:') ? readUvuSummary(output()) : undefined;
+    if (turnLine.test(chunk)) beginFile();
+    const summary = chunk.includes('Duration:') ? readUvuSummary(output().split(turnLine).at(-1)!) : undefined;
     if (summary === undefined) return;
     const failed = summary.total - summary.passed;
     // A failed test often leaves a server open. That is no second fault, and not worth a wait.
@@ -144,10 +172,14 @@ function testEnvironment(folder: string, mark: string): NodeJS.ProcessEnv {
   };
 }
 
+/** Collects stdout and stderr. Of a file that prints without end, it keeps the last part. */
 function collectOutput(child: ChildProcess): () => string {
   let text = '';
   const add = (chunk: string) => {
-    text = (text + chunk).slice(-outputLengthMax);
+    text += chunk;
+    if (text.length < 2 * outputLengthMax) return;
+    const fileStart = text.includes('\u001d') ? text.indexOf('\n', text.lastIndexOf('\u001d')) + 1 : 0;
+    text = text.slice(0, fileStart) + text.slice(fileStart).slice(-outputLengthMax);
   };
   child.stdout!.setEncoding('utf8').on('data', add);
   child.stderr!.setEncoding('utf8').on('data', add);

@@ -1,0 +1,20 @@
+// Runs the test files in its arguments one after another, so that they load and warm up the broker only once.
+// A file's turn ends when it has left nothing open, just as its own process would. The first failure ends the run.
+import { once } from 'node:events';
+import { mkdtempSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+
+const environment = { ...process.env };
+
+for (const program of process.argv.splice(2)) {
+  for (const name of Object.keys(process.env)) delete process.env[name];
+  Object.assign(process.env, environment, { HOME: mkdtempSync(`${environment.HOME}-`) });
+  // uvu keeps the suites that have run, and would run them again.
+  Object.assign(globalThis, { UVU_QUEUE: [[null]] });
+  console.log(`\u001d${Math.round(performance.now())}`);
+  await setImmediate();
+  await import(pathToFileURL(program).href);
+  await once(process, 'beforeExit');
+  if (process.exitCode) break;
+}

@@ -27,11 +27,12 @@ export function isInPlace(fold: GroupFold): boolean {
 /** Checks that listings match the catalog's log. */
 export async function auditListing(simulation: Audited): Promise<void> {
   const { world, ledger, catalog } = simulation;
-  const query = { sort: 'name', order: 'asc', limit: 500 } as const;
+  const query = { limit: 500 };
+  const byName = { ...query, sort: 'name', order: 'asc' } as const;
   const listed = await simulation.wait(
     'a listing',
     world.call('audit', async (router) => [
-      ...(await router.listQueues(world.actor, query)).items.map((view) => `queue ${nameOf(view)}`),
+      ...(await router.listQueues(world.actor, byName)).items.map((view) => `queue ${nameOf(view)}`),
       ...(await router.topics.list(world.actor, query)).items.map((view) => `topic ${nameOf(view)}`),
       ...(await router.subscriptions.list(world.actor, query)).items.map((view) => `subscription ${nameOf(view)}`),
     ]),

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { processIsAlive } from '../../broker/test/rig/process-is-alive.ts';
 import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
-import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { longPatienceMs, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import type { ClusterNote } from '../commands/up/cluster/cluster-note.ts';
 import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
@@ -22,7 +22,7 @@ function withScreenOnCluster(body: (rig: Rig) => Promise<void>): Promise<void> {
     try {
       await withTmuxTerminal({ size: wide, command, env }, async (terminal) => {
         await terminal.until(/waiting for ZooKeeper/);
-        await terminal.until(/● live/);
+        await terminal.until(/● live/, longPatienceMs);
         await body({ terminal, folder });
       });
     } finally {

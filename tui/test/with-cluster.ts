@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { adminToken } from '../../broker/test/rig/test-users.ts';
-import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { slowly, waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withZooKeeper } from '../../broker/test/rig/with-zookeeper.ts';
 import { type Chasqui, connect } from '../client/client.ts';
 import { type Spawned, spawnChasqui } from '../commands/test/spawn-chasqui.ts';
@@ -36,9 +36,14 @@ export async function withCluster(body: (cluster: TestCluster) => Promise<void>)
       const address = (name: Name): string => addressOf(join(folder, name), processes.get(name)!.pid);
       try {
         for (const name of names) await start(name);
-        const token = await waitUntil('the cluster is born', () => adminToken(address('n1'), join(folder, 'n1')), {
-          everyMs: 200,
-        });
+        const token = await waitUntil(
+          'the cluster serves',
+          () => adminToken(address('n1'), join(folder, 'n1')),
+          {
+            everyMs: 200,
+          },
+          slowly,
+        );
         await using client = await connect({ nodes: names.map(address), token });
         await waitUntil('all copies are in sync', () => isSound(client), { everyMs: 200 });
         await body({ address, token, folder, client, kill, start });

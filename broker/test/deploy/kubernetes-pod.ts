@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { parseAllDocuments } from 'yaml';
 import { commandsOf } from '../readme/document-commands.ts';
-import { waitUntil } from '../rig/wait-until.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
 import { environmentOf, readDockerfile } from './read-dockerfile.ts';
 
@@ -107,7 +107,11 @@ export class Pod implements AsyncDisposable {
   async ready(): Promise<void> {
     const { startupProbe, livenessProbe, readinessProbe } = this.#container;
     for (const { httpGet } of [startupProbe, livenessProbe, readinessProbe]) {
-      const status = await waitUntil(`${httpGet.path} answers`, () => this.#child.exitCode ?? this.#probe(httpGet));
+      const status = await waitUntil(
+        `${httpGet.path} answers`,
+        () => this.#child.exitCode ?? this.#probe(httpGet),
+        slowly,
+      );
       if (status !== 200) throw new Error(`${httpGet.path} gave ${status}, and the node said:\n${this.#output}`);
     }
   }

@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../rig/process-is-alive.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
-import { waitUntil } from '../rig/wait-until.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
 
@@ -33,11 +33,15 @@ async function start(folder: string, home: string): Promise<Started> {
       output += text;
     });
   }
-  const note = await waitUntil('the node says where it is', () => {
-    if (npm.exitCode !== null) throw new Error(`npm start ended:\n${output}`);
-    const file = readFileSync(join(home, '.local/share/chasqui/node.json'), 'utf8');
-    return JSON.parse(file) as { address: string; pid: number };
-  });
+  const note = await waitUntil(
+    'the node says where it is',
+    () => {
+      if (npm.exitCode !== null) throw new Error(`npm start ended:\n${output}`);
+      const file = readFileSync(join(home, '.local/share/chasqui/node.json'), 'utf8');
+      return JSON.parse(file) as { address: string; pid: number };
+    },
+    slowly,
+  );
   await waitUntil('it has printed how to connect', () => output.includes('context '));
   return { npm, ...note, output: () => output };
 }

@@ -4,7 +4,7 @@ import { MqttWorkload } from '../faults/cluster/mqtt-workload.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { patienceMs, waitUntil } from '../rig/wait-until.ts';
+import { patienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 import { withEmptyCluster } from '../rig/with-cluster.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { Random } from '../simulation/random.ts';
@@ -69,7 +69,7 @@ test('10,000 QoS 2 messages pass once each way while nodes are killed and every 
     try {
       await workload.start();
       for (const count of [2_000, 6_000]) {
-        await waitUntil(`${count} messages are sent`, () => sent.length >= count);
+        await waitUntil(`${count} messages are sent`, () => sent.length >= count, slowly);
         const { body } = await rig.call('n1', 'GET', `/v1/topics/${topic}`);
         const { leader } = (await rig.settled('n1')).partitions.find((one) => one.partition === body.partitions[0])!;
         await rig.nodes.get(leader)!.kill('SIGKILL');

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { patienceMs } from '../rig/wait-until.ts';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
 import { installProgram } from './install-program.ts';
 import { readShellBlocks, type ShellCommand } from './read-shell-blocks.ts';
@@ -25,7 +26,7 @@ export function runPages(pages: readonly string[]): Promise<void> {
       return withShell({ folder, env }, async (shell) => {
         await shell.run(`SYSTEM_NODE='${process.env.npm_node_execpath ?? process.execPath}'`);
         const here = (text: string) => text.replaceAll('http://127.0.0.1:7470', address);
-        await runCommands(shell, pages.flatMap(commandsOf), here);
+        await runCommands(shell, pages.flatMap(commandsOf), here, { deadlineMs: patienceMs });
       });
     }),
   );

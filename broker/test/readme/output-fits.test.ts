@@ -27,4 +27,8 @@ test('blanks at the end of a line and of the output do not count', () => {
   assert.ok(outputFits(['a  ', 'b', ''], 'a \r\nb\n\n'));
 });
 
+test('a note about a retry does not count as output', () => {
+  assert.ok(outputFits(['done'], 'http://127.0.0.1:1: connection refused; trying again\ndone\n'));
+});
+
 test.run();

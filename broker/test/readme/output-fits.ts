@@ -1,6 +1,7 @@
 /**
  * Whether a command's output matches the documented output, ignoring trailing white space. `…` matches any text within
- * a line, or any number of lines if it stands alone.
+ * a line, or any number of lines if it stands alone. Notes about retries are ignored: a command prints them only if a
+ * node is slow.
  */
 export function outputFits(expected: readonly string[], output: string): boolean {
   const wanted = expected.map((line) => line.trimEnd());
@@ -17,6 +18,9 @@ function linePattern(line: string): string {
 }
 
 function normalised(output: string): string {
-  const text = output.replace(/[ \t\r]+$/gm, '').trimEnd();
+  const text = output
+    .replace(/^.*; trying again.*\n/gm, '')
+    .replace(/[ \t\r]+$/gm, '')
+    .trimEnd();
   return text === '' ? '' : `${text}\n`;
 }

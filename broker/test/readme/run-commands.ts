@@ -1,9 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import * as assert from 'uvu/assert';
-import { patienceMs } from '../rig/wait-until.ts';
+import { slowly } from '../rig/wait-until.ts';
 import { outputFits } from './output-fits.ts';
 import type { ShellCommand } from './read-shell-blocks.ts';
-import type { Shell } from './with-shell.ts';
+import type { Limit, Shell } from './with-shell.ts';
 
 /**
  * Runs a document's commands in order, and fails at the first error or unexpected output. `here` adapts commands and
@@ -13,27 +13,28 @@ export async function runCommands(
   shell: Shell,
   commands: readonly ShellCommand[],
   here = (text: string): string => text,
+  limit: Limit = slowly,
 ): Promise<void> {
   assert.ok(commands.length > 0, 'the document shows commands');
   for (const { section, line, command, expected } of commands) {
     const where = `"${section}", line ${line}: ${command}`;
     const wanted = expected.map(here);
     if (/&\s*$/.test(command)) {
-      const { fits, output } = await shell.start(here(command), wanted);
+      const { fits, output } = await shell.start(here(command), wanted, limit);
       assert.ok(fits, `${where}\nprinted:\n${output}`);
       continue;
     }
-    const { output, exitCode } = await runUntilSettled(shell, here(command));
+    const { output, exitCode } = await runUntilSettled(shell, here(command), limit);
     assert.is(exitCode, 0, `${where}\nended with ${exitCode}:\n${output}`);
     assert.ok(wanted.length === 0 || outputFits(wanted, output), `${where}\nprinted:\n${output}`);
   }
 }
 
 /** Runs a command. Repeats a readiness check while it warns, because copies on a busy machine need time to catch up. */
-async function runUntilSettled(shell: Shell, command: string): ReturnType<Shell['run']> {
-  const deadline = performance.now() + patienceMs;
+async function runUntilSettled(shell: Shell, command: string, limit: Limit): ReturnType<Shell['run']> {
+  const deadline = performance.now() + limit.deadlineMs;
   for (;;) {
-    const ran = await shell.run(command);
+    const ran = await shell.run(command, limit);
     if (!command.includes('/readyz') || !ran.output.includes('"warning"') || performance.now() > deadline) return ran;
     await pause(500);
   }

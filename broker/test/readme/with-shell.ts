@@ -18,7 +18,7 @@ export interface Shell {
   ): Promise<{ readonly output: string; readonly fits: boolean }>;
 }
 
-type Limit = { readonly deadlineMs: number };
+export type Limit = { readonly deadlineMs: number };
 
 interface ShellOptions {
   readonly folder: string;

@@ -11,7 +11,7 @@ import { withShell } from '../readme/with-shell.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { patienceMs, waitUntil } from '../rig/wait-until.ts';
+import { patienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 import { withZooKeeper, type ZooKeeperEnsemble } from '../rig/with-zookeeper.ts';
 
 const program = resolve('dist/tui/main.js');
@@ -40,7 +40,7 @@ export class Served {
 
   /** Waits until the node is ready. Fails if its process ends. */
   async ready(): Promise<void> {
-    await waitUntil('the node is ready', async () => !this.runs || (await fetch(`${this.address}/readyz`)).ok);
+    await waitUntil('the node is ready', async () => !this.runs || (await fetch(`${this.address}/readyz`)).ok, slowly);
     assert.ok(this.runs, this.output);
   }
 

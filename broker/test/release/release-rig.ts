@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
-import { waitUntil } from '../rig/wait-until.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
 
 /** Whether to try all platforms and all versions of Node and TypeScript. `npm run test-release` sets it. */
 export const isFullMatrix = process.env.RELEASE_MATRIX === 'yes';
@@ -82,7 +82,7 @@ export async function whileServing(
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
   try {
-    const address = await waitUntil('the node is ready', () => readyAddress(child, place.data));
+    const address = await waitUntil('the node is ready', () => readyAddress(child, place.data), slowly);
     assert.is.not(address, 'ended', output);
     await body(address, () => output);
   } finally {

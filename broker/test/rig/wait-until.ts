@@ -9,8 +9,11 @@ export const patienceMs = Number(
   process.env.CHASQUI_TEST_PATIENCE_MS ?? (process.env.CI === 'true' ? 300_000 : 30_000),
 );
 
-/** How long a test waits for work that takes many seconds even on a quiet machine, such as an installation. */
+/** How long a test waits for work that takes many seconds even on a quiet machine, such as starting a cluster. */
 export const longPatienceMs = Math.max(300_000, 2 * patienceMs);
+
+/** The options of a wait for such work. */
+export const slowly = { deadlineMs: longPatienceMs } as const;
 
 interface WaitOptions {
   readonly deadlineMs?: number;

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import type { NodeSettings } from '../../main.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
 import { adminToken, registerUser } from './test-users.ts';
-import { patienceMs, waitUntil } from './wait-until.ts';
+import { patienceMs, slowly, waitUntil } from './wait-until.ts';
 import { testNodeSettings } from './with-node.ts';
 
 type Exit = { readonly code: number | null; readonly signal: NodeJS.Signals | null };
@@ -69,6 +69,7 @@ export class NodeProcess {
       });
     }
     const address = await waitUntil('the node serves', () => (this.runs ? this.#readyAddress() : 'ended'), {
+      ...slowly,
       seen: () => this.#output,
     });
     if (address === 'ended') throw new Error(`the node ended at its start:\n${this.#output}`);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Release } from '../../compat/releases.ts';
 import { missingNetworkNamespaces, NetworkNamespaces } from '../../rig/network-namespaces.ts';
 import { missingSmallDisk, mountDisk, unmountDisk } from '../../rig/small-disk.ts';
-import { longPatienceMs, waitUntil } from '../../rig/wait-until.ts';
+import { longPatienceMs, slowly, waitUntil } from '../../rig/wait-until.ts';
 import { ensembleInNamespaces, startEnsemble, type ZooKeeperEnsemble } from '../../rig/with-zookeeper.ts';
 import { ClusterClient } from './cluster-client.ts';
 import { NodeDatabases } from './node-databases.ts';
@@ -81,7 +81,7 @@ export class FaultCluster {
     }
     if (this.#shape.databases) await this.#databases.open();
     for (let index = 0; index < this.#shape.nodes; index++) this.addNode();
-    await waitUntil('every node serves', () => this.nodes.every(({ address }) => address !== undefined));
+    await waitUntil('every node serves', () => this.nodes.every(({ address }) => address !== undefined), slowly);
     await this.client.register();
     await this.healthy(longPatienceMs);
   }

@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert';
 import { processIsAlive } from '../../../../broker/test/rig/process-is-alive.ts';
 import { withTemporaryFolder } from '../../../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
+import { longPatienceMs } from '../../../../broker/test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../../../broker/test/rig/with-zookeeper.ts';
 import { connect } from '../../../client/client.ts';
 import { withTmuxTerminal } from '../../../pictures/tmux-terminal.ts';
@@ -22,7 +23,7 @@ test('a cluster that is kept running outlives its terminal, up joins it, and dow
     await withTmuxTerminal(
       { size: wide, command, env: { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' } },
       async (terminal) => {
-        await terminal.until(/● live/);
+        await terminal.until(/● live/, longPatienceMs);
         assert.is(await terminal.format('#{mouse_any_flag}'), '0');
         await using program = await connect({ context: 'local' });
         await program.queues.create({ name: 'orders' }, { ifNotExists: true });

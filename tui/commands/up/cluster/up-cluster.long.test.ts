@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
-import { waitUntil } from '../../../../broker/test/rig/wait-until.ts';
+import { slowly, waitUntil } from '../../../../broker/test/rig/wait-until.ts';
 import { withZooKeeper, zookeeperPackages } from '../../../../broker/test/rig/with-zookeeper.ts';
 import { spawnShell } from '../../test/spawn-chasqui.ts';
 import type { ClusterRow } from './cluster-text.ts';
@@ -90,10 +90,14 @@ test('the printed command restarts a node at its old address', () =>
     const line = await waitUntil('it is told how', () => /to start it again: (.*)\n/.exec(up.err())?.[1]);
     const started = spawnShell(line, { env: rig.env });
     try {
-      const note = await waitUntil('it serves', () => {
-        const found = JSON.parse(readFileSync(join(second.data, 'node.json'), 'utf8'));
-        return found.pid !== second.pid && found;
-      });
+      const note = await waitUntil(
+        'it serves',
+        () => {
+          const found = JSON.parse(readFileSync(join(second.data, 'node.json'), 'utf8'));
+          return found.pid !== second.pid && found;
+        },
+        slowly,
+      );
       assert.is(note.address, second.address);
       await using n2 = await rig.client(second.address);
       await waitUntil('both have every message', async () => (await n2.cluster()).underReplicated === 0);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { processIsAlive } from '../../../../../broker/test/rig/process-is-alive.ts';
 import { withTemporaryFolder } from '../../../../../broker/test/rig/temporary-folder.ts';
-import { waitUntil } from '../../../../../broker/test/rig/wait-until.ts';
+import { slowly, waitUntil } from '../../../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../../../../client/client.ts';
 import { type Spawned, spawnChasqui } from '../../../test/spawn-chasqui.ts';
 import type { ClusterNote } from '../cluster-note.ts';
@@ -29,7 +29,7 @@ export class UpRig {
     const up = spawnChasqui(['up', '--data', this.data, '--mqtt-port', '0', ...options], { env: this.env });
     this.#started.push(up);
     await Promise.race([
-      waitUntil('it prints where it serves', () => up.out().endsWith('\n')),
+      waitUntil('it prints where it serves', () => up.out().endsWith('\n'), slowly),
       up.ended.then((how) => {
         if (up.out() === '') throw new Error(`up ended with ${how}: ${up.err()}`);
       }),

@@ -36,14 +36,10 @@ export async function withCluster(body: (cluster: TestCluster) => Promise<void>)
       const address = (name: Name): string => addressOf(join(folder, name), processes.get(name)!.pid);
       try {
         for (const name of names) await start(name);
-        const token = await waitUntil(
-          'the cluster serves',
-          () => adminToken(address('n1'), join(folder, 'n1')),
-          {
-            everyMs: 200,
-          },
-          slowly,
-        );
+        const token = await waitUntil('the cluster serves', () => adminToken(address('n1'), join(folder, 'n1')), {
+          ...slowly,
+          everyMs: 200,
+        });
         await using client = await connect({ nodes: names.map(address), token });
         await waitUntil('all copies are in sync', () => isSound(client), { everyMs: 200 });
         await body({ address, token, folder, client, kill, start });

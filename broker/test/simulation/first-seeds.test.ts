@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import { testSeeds } from './seed-tests.ts';
 
-testSeeds(1, 10, false);
-testSeeds(1, 5, true);
+testSeeds(1, 6, false);
+testSeeds(1, 2, true);
 
 test.run();

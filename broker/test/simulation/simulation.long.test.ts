@@ -4,8 +4,8 @@ import { runSeed, testSeeds } from './seed-tests.ts';
 
 // The first seeds run in first-seeds.test.ts.
 for (const { name, cluster, first, last } of [
-  { name: 'standalone node', cluster: false, first: 11, last: 100 },
-  { name: 'cluster', cluster: true, first: 6, last: 60 },
+  { name: 'standalone node', cluster: false, first: 7, last: 100 },
+  { name: 'cluster', cluster: true, first: 3, last: 60 },
 ]) {
   for (let from = first; from <= last; from += 20) testSeeds(from, Math.min(from + 19, last), cluster);
 

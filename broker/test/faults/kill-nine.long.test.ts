@@ -1,0 +1,10 @@
+import { test } from 'uvu';
+import { expectKept } from './expect-kept.ts';
+import { killSettings, slowCommitMs } from './kill-nine.ts';
+
+const { kills, seed } = killSettings(2);
+
+test('kill -9 loses nothing where commits are slow, so that an answer before its commit would show', () =>
+  expectKept(Math.ceil(kills / 2), seed, slowCommitMs));
+
+test.run();

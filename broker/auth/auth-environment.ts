@@ -27,5 +27,6 @@ export interface AuthLog {
   warn(details: object, message: string): void;
 }
 
+/** A random id or secret. It never begins with `-`, which a command would take for an option. */
 export const randomText = ({ random }: AuthEnvironment, bytes: number): string =>
-  Buffer.from(random(bytes)).toString('base64url');
+  Buffer.from(random(bytes)).toString('base64url').replace(/^-/, '_');

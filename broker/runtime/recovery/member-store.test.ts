@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert';
 import { encodeEntries } from '../../../proto/encode-entries.ts';
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
+import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { definitionChanges } from '../../core/catalog/definition-changes.ts';
 import { defaultGroupOptions } from '../../core/group/group-options.ts';
@@ -12,6 +13,7 @@ import type { RecoveredStore } from '../../core/recovery/cluster-history.ts';
 import { noteOf } from '../../core/recovery/test/reports.ts';
 import { markAsBackup } from '../store/store-notes.ts';
 import { MemberStore } from './member-store.ts';
+import { reportCopy } from './report-store.ts';
 
 const queue = (name: string): IEntry => ({
   groupDefined: { name, owner: 'o', createdAt: 1, options: defaultGroupOptions },
@@ -161,6 +163,27 @@ test('a store without a note is a member only if it lacks partitions', async () 
   assert.is((await storeWith(catalog)).note.place, '');
   assert.is((await storeWith(catalog, fillers(1))).note.place, undefined);
   assert.is((await storeWith()).note.place, undefined);
+});
+
+test("a copy's report lists its definitions, and the checksum of each epoch's first entry", async () => {
+  const store = await memberStore();
+  const { content, epochs, end } = await reportCopy(store, store.replicas[0]!);
+  assert.equal(content!.definitions, [
+    { id: 2, kind: 'queue', name: 'kept', partitions: [1] },
+    { id: 3, kind: 'queue', name: 'old', partitions: [1] },
+  ]);
+  assert.equal([end, epochs.map(({ crc }) => crc)], [4, [crc32(encodeEntries(catalog)[0]!)]]);
+});
+
+test('a copy that is damaged or lacks entries is reported without content, so a recovery cannot choose it', async () => {
+  const store = await memberStore();
+  const state = store.replicas[1]!;
+  assert.ok((await reportCopy(store, state)).content);
+  const read = store.storage.read.bind(store.storage);
+  store.storage.read = async (...asked) => (await read(...asked)).filter(({ offset }) => offset !== 5);
+  assert.is((await reportCopy(store, state)).content, undefined);
+  store.storage.read = () => Promise.reject(new StorageError('corrupt', 'A checksum is wrong.'));
+  assert.is((await reportCopy(store, state)).content, undefined);
 });
 
 test.run();

@@ -28,8 +28,9 @@ const showProgress = (text) => clearLine && process.stderr.write(`${clearLine}ch
 
 async function installEverything() {
   say('installing all dependencies, with the tools for tests (once) …');
-  process.env.CHASQUI_BUILDS_LATER = 'yes';
-  await withRetry(() => runNpm(['ci', '--include=dev'], { signal, stdout: 2 }));
+  // Only the package `node` needs its script. npm 10 would also run node-gyp for SQLite, which needs Python and make.
+  await withRetry(() => runNpm(['ci', '--include=dev', '--ignore-scripts'], { signal, stdout: 2 }));
+  await withRetry(() => runNpm(['rebuild', 'node'], { signal }));
   writeFileSync(fullStamp, wanted);
 }
 

@@ -23,5 +23,4 @@ function repairGlobalInstall() {
 }
 
 repairGlobalInstall();
-// After install-once.cjs the npm script builds. A type error here would look like a failed installation.
-if (process.env.CHASQUI_BUILDS_LATER === undefined && existsSync('node_modules/typescript')) require('./build.cjs');
+if (existsSync('node_modules/typescript')) require('./build.cjs');

@@ -20,6 +20,8 @@ export const openRequestsFeatureLevel = 4;
 export const keyReplacementFeatureLevel = 5;
 /** The feature level of the first release that checks a cluster's history. Older ones cannot join after a recovery. */
 export const recoveryFeatureLevel = 5;
+/** The feature level of address grants, quotas, cluster settings, and rights that belong to a thing and not its name. */
+export const teamsFeatureLevel = 5;
 
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;
@@ -27,6 +29,7 @@ export const firstFeatureLevel = 1;
 /** The log format version that the cluster must have enabled before this entry may enter its catalog. */
 export function levelNeededBy(entry: IEntry): number {
   if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
+  if (entry.settingsDefined) return teamsFeatureLevel;
   if (entry.scheduleDefined || entry.scheduleRemoved) return 4;
   if (entry.topicDefined?.automatic) return mqttFeatureLevel;
   if ((entry.grantDefined?.grant ?? entry.sessionDefined?.scope)?.rights?.includes('watch')) return 4;

@@ -22,6 +22,7 @@ export class KnownUser implements Identity {
   readonly expiresAt: number;
   readonly scope: Grant | undefined;
   readonly token: Identity['token'];
+  client: string | undefined;
   readonly #catalog: Pick<CatalogWriter, 'fold'>;
   readonly #keyId: string | undefined;
 

@@ -5,7 +5,7 @@ import { hashText } from '../../proto/partition-hash.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { mayReadAll } from '../core/catalog/allowed.ts';
 import type { TopicRecord } from '../core/catalog/catalog-record.ts';
-import type { Actor } from '../core/catalog/may.ts';
+import { type Actor, may } from '../core/catalog/may.ts';
 import { coreFilters, isAddress, markPrivate } from '../core/routing/filter.ts';
 import type { Directory } from './directory.ts';
 import { contentFault } from './input-checks.ts';
@@ -93,7 +93,7 @@ export class MqttTopics {
   }
 
   mayPublish(actor: Actor, name: string): boolean {
-    return this.#automatic.may(actor, 'send', topicOfName(name));
+    return may(actor, 'send', this.#automatic.thingOf(topicOfName(name)));
   }
 
   /**
@@ -103,14 +103,14 @@ export class MqttTopics {
   mayRead(actor: Actor, name: string, byWildcard: boolean): boolean {
     const topic = topicOfName(name);
     if (byWildcard && this.#directory.catalog.topics.get(topic)?.options.private) return false;
-    return this.#automatic.may(actor, 'browse', topic);
+    return may(actor, 'browse', this.#automatic.thingOf(topic));
   }
 
   /** Throws `forbidden` unless the actor may subscribe to the filter. */
   mustRead(actor: Actor, filter: string): void {
     const topic = topicOfMqttFilter(filter);
     if (topic === undefined) mayReadAll(actor);
-    else if (!this.#automatic.may(actor, 'browse', topic)) {
+    else if (!may(actor, 'browse', this.#automatic.thingOf(topic))) {
       throw new BrokerError('forbidden', { detail: `The right to consume the topic ${topic} is missing.` });
     }
   }
@@ -121,12 +121,17 @@ export class MqttTopics {
     const topic = topicOfMqttFilter(filter);
     try {
       await this.#directory.retryIfOutdated(() => this.mustRead(actor, filter));
-      if (topic !== undefined) await this.#automatic.ensure(topic);
+      if (topic !== undefined) await this.#automatic.ensure(actor, topic);
     } catch (error) {
       // A filter also works if its topic is created later.
       if (!isTemporary(asBrokerError(error).code)) throw error;
     }
     this.mustRead(actor, filter);
+  }
+
+  /** The canonical filters whose messages a persistent session collects for the actor's valid MQTT filter. */
+  routesOf(_actor: Actor, filter: string): string[] {
+    return coreFilters(filter)!;
   }
 
   /** Opens a reader of new messages. One reader serves all clients of the node. */
@@ -142,7 +147,7 @@ export class MqttTopics {
     const topic = this.#directory.catalog.topics.get(name);
     const refused = refusalOf(message, address);
     if (refused !== undefined) finish(refused);
-    else if (!this.#automatic.may(actor, 'send', name)) {
+    else if (!may(actor, 'send', this.#automatic.thingOf(name))) {
       finish(refusal('forbidden', `The right to publish to the topic ${name} is missing.`));
     } else if (this.#held.has(name)) this.#held.get(name)!.push(unanswered);
     else if (topic !== undefined) this.#enqueue(unanswered, topic, address);
@@ -202,7 +207,7 @@ export class MqttTopics {
 
   async #holdForCreation(name: string, first: Unanswered): Promise<void> {
     this.#held.set(name, [first]);
-    const create = () => this.#automatic.ensure(name);
+    const create = () => this.#automatic.ensure(first.actor, name);
     const error = await retrying(this.#directory.runtime, () => this.#dropAbandoned(name), create).catch(asBrokerError);
     const held = this.#held.get(name)!;
     this.#held.delete(name);

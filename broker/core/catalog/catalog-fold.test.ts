@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert';
 import { levelNeededBy } from '../../../proto/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { defaultGroupOptions } from '../group/group-options.ts';
+import { isKnownEntry } from './catalog-entries.ts';
 import { CatalogFold } from './catalog-fold.ts';
 
 const options = defaultGroupOptions;
@@ -419,7 +420,7 @@ test('a feature level of a later release stops the fold, in the log and in a che
   const part = { group: 3, state: Entry.encode(raised(99)).finish() };
   assert.throws(() => foldOf(raised(99)), advice);
   assert.throws(() => new CatalogFold().restore(new Uint8Array(), [part]), advice);
-  assert.not(CatalogFold.takes(raised(99)));
+  assert.not(isKnownEntry(raised(99)));
 });
 
 test('a new owner needs feature level 2, and survives an update that was written before the change', () => {

@@ -14,6 +14,7 @@ import {
   filterOf,
 } from '../session/client-record.ts';
 import { ClientRecords, collectsFrom, placed } from '../session/client-records.ts';
+import { isAsExpected, mayTakeRights } from './catalog-entries.ts';
 import {
   type CatalogRecord,
   type DefinitionRecord,
@@ -26,9 +27,11 @@ import {
   groupOf,
   partOf,
   type QueueRecord,
+  type SettingsRecord,
   type SigningKeyRecord,
   type SubscriptionRecord,
   sessionOf,
+  settingsOf,
   signingKeyOf,
   type TopicRecord,
   topicOf,
@@ -95,6 +98,8 @@ export class CatalogFold implements Fold {
   /** The cluster's identity, or undefined before the cluster is created. */
   cluster: ClusterRecord | undefined;
   #featureLevel: FeatureLevelRecord | undefined;
+  /** The settings of the whole cluster. Their id is 0 until one is changed. */
+  settings = settingsOf({}, 0);
 
   /** `recentMax` is how many recent changes of queues, topics and subscriptions to cache. Tests lower it. */
   constructor({ recentMax = recentChangesMax }: { readonly recentMax?: number } = {}) {
@@ -176,12 +181,6 @@ export class CatalogFold implements Fold {
     return this.subscriptions.withKey(topic)[0];
   }
 
-  /** Whether this release can append and apply a catalog entry. An entry from a newer release may be unknown. */
-  static takes(entry: IEntry): boolean {
-    if (entry.featureLevelRaised) return (entry.featureLevelRaised.level ?? 0) <= supportedFeatureLevel;
-    return kinds.some((kind) => entry[kind] != null);
-  }
-
   apply(offset: number, entry: IEntry): void {
     this.#recent.noteOffset(offset);
     this.clientChanges.noteOffset(offset);
@@ -208,6 +207,7 @@ export class CatalogFold implements Fold {
     else if (entry.clientSubscribed) this.#subscribe(offset, entry.clientSubscribed);
     else if (entry.scheduleDefined) this.#applySchedule(offset, entry.scheduleDefined);
     else if (entry.scheduleRemoved) this.#removeSchedule(offset, entry.scheduleRemoved.id ?? 0);
+    else if (entry.settingsDefined) this.#put(settingsOf(entry.settingsDefined, this.settings.id || offset));
     else if (entry.epochStart?.isPadding) this.#forgetChanges();
     else assert(entry.epochStart != null || entry.trimmed != null, `entry ${offset} has no place in the catalog`);
   }
@@ -428,11 +428,12 @@ export class CatalogFold implements Fold {
     if (record.kind === 'feature-level') {
       assert(record.level <= supportedFeatureLevel, levelTooNewText(record.level));
       this.#featureLevel = record;
-    } else if (record.kind === 'signing-key') this.#signingKeys.set(record.id, record);
+    } else if (record.kind === 'settings') this.settings = record;
+    else if (record.kind === 'signing-key') this.#signingKeys.set(record.id, record);
     else this.#byKind[record.kind].set(record as never);
   }
 
-  #remove(record: Exclude<CatalogRecord, FeatureLevelRecord> | undefined): void {
+  #remove(record: Exclude<CatalogRecord, FeatureLevelRecord | SettingsRecord> | undefined): void {
     if (record === undefined) return;
     this.#dirty.add(partOf(record));
     this.#records.delete(partOf(record));
@@ -447,39 +448,8 @@ export class CatalogFold implements Fold {
     this.rightsMark = {};
     this.cluster = undefined;
     this.#featureLevel = undefined;
+    this.settings = settingsOf({}, 0);
   }
 }
 
-export function isClientEntry({ clientAttached, clientDetached, clientSubscribed }: IEntry): boolean {
-  return Boolean(clientAttached ?? clientDetached ?? clientSubscribed);
-}
-
-function mayTakeRights({ userDefined, sessionRemoved, grantDefined, groupDefined, ownerChanged }: IEntry): boolean {
-  return Boolean(userDefined?.id || sessionRemoved || grantDefined || groupDefined?.id || ownerChanged);
-}
-
-/** Whether a definition still has the version that a conditional change expects. True if unconditional. */
-function isAsExpected({ catalogOffset }: DefinitionRecord, { ifDefinedAt }: { ifDefinedAt?: number | null }): boolean {
-  return !ifDefinedAt || ifDefinedAt === catalogOffset;
-}
-
-/** The kinds of entry that may be appended to the catalog. An unknown kind would stop every node permanently. */
-const kinds = [
-  'groupDefined',
-  'groupRemoved',
-  'topicDefined',
-  'topicRemoved',
-  'scheduleDefined',
-  'scheduleRemoved',
-  'ownerChanged',
-  'userDefined',
-  'sessionDefined',
-  'sessionRemoved',
-  'grantDefined',
-  'signingKeyDefined',
-  'clusterDefined',
-] as const satisfies readonly (keyof IEntry)[];
-
-function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && a.every((byte, index) => byte === b[index]);
-}
+const equalBytes = (a: Uint8Array, b: Uint8Array) => a.length === b.length && a.every((byte, at) => byte === b[at]);

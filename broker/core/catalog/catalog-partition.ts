@@ -2,7 +2,8 @@ import type { IEntry } from '../../../proto/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { InputOf, PartitionEffect, Refused } from '../partition/partition-input.ts';
 import { PendingOperations } from '../partition/pending-operations.ts';
-import { CatalogFold, isClientEntry } from './catalog-fold.ts';
+import { isClientEntry, isKnownEntry } from './catalog-entries.ts';
+import type { CatalogFold } from './catalog-fold.ts';
 import { completeEntry } from './complete-entry.ts';
 
 export type CatalogInput =
@@ -81,7 +82,7 @@ export class CatalogPartition {
 
   #refusalOf(entry: IEntry): Refused | undefined {
     if (!this.#hasEnoughReplicas) return { refused: 'not_enough_replicas' };
-    if (CatalogFold.takes(entry)) return undefined;
+    if (isKnownEntry(entry)) return undefined;
     return { refused: 'catalog_unavailable', detail: 'The node that leads the catalog is of an older version.' };
   }
 

@@ -102,12 +102,26 @@ export interface FeatureLevelRecord {
   readonly level: number;
 }
 
+/** The settings that hold for the whole cluster. */
+export interface ClusterSettings {
+  /** New queues, topics and subscriptions are private, and creating one needs a grant. */
+  readonly closed: boolean;
+  /** The session of an absent MQTT client keeps no QoS 0 messages. */
+  readonly dropsAbsentQos0: boolean;
+}
+
+export interface SettingsRecord extends ClusterSettings {
+  readonly kind: 'settings';
+  readonly id: number;
+}
+
 /** A definition that partitions copy into their own logs. */
 export type DefinitionRecord = GroupRecord | TopicRecord | ScheduleRecord;
 
 export type CatalogRecord =
   | ClientRecord
   | FeatureLevelRecord
+  | SettingsRecord
   | DefinitionRecord
   | UserRecord
   | SessionRecord
@@ -208,6 +222,10 @@ export function signingKeyOf(definition: Definition<'signingKeyDefined'>, offset
   };
 }
 
+export function settingsOf({ closed, dropsAbsentQos0 }: Definition<'settingsDefined'>, id: number): SettingsRecord {
+  return { kind: 'settings', id, closed: closed ?? false, dropsAbsentQos0: dropsAbsentQos0 ?? false };
+}
+
 /** The key under which a checkpoint stores a catalog record: the log offset of its creation. */
 export function partOf(record: CatalogRecord): number {
   return record.kind === 'session' || record.kind === 'signing-key' ? record.offset : record.id;
@@ -237,6 +255,8 @@ function entryOf(record: CatalogRecord): IEntry {
       return { grantDefined: { ...record, grant: { pattern: record.pattern, rights: [...record.rights] } } };
     case 'feature-level':
       return { featureLevelRaised: record };
+    case 'settings':
+      return { settingsDefined: record };
     case 'signing-key':
       return { signingKeyDefined: record };
   }
@@ -262,6 +282,7 @@ export function decodeRecord(part: number, state: Uint8Array): CatalogRecord {
   if (sessionDefined) return sessionOf(sessionDefined, part);
   if (entry.clientState) return clientOf(entry.clientState, part);
   if (grantDefined) return grantOf(grantDefined, part);
+  if (entry.settingsDefined) return settingsOf(entry.settingsDefined, part);
   if (entry.featureLevelRaised) return { kind: 'feature-level', id: part, level: entry.featureLevelRaised.level ?? 0 };
   assert(signingKeyDefined != null, `part ${part} of the catalog's checkpoint holds no definition`);
   return signingKeyOf(signingKeyDefined, part);

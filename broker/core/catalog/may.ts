@@ -20,6 +20,8 @@ export interface Actor {
   readonly scope?: Grant | undefined;
   /** Id and name of the service token. Set together with `scope`. */
   readonly token?: { readonly id: string; readonly name: string } | undefined;
+  /** The MQTT client id, for `%c` in address patterns. Undefined for other protocols. */
+  readonly client?: string | undefined;
 }
 
 /**

@@ -81,7 +81,7 @@ export class Client implements ClientState, ConnectionHandler {
     this.context = host.context;
     this.connection = connection;
     this.login = login;
-    this.actor = login.identify();
+    this.actor = Object.assign(login.identify(), { client: this.id });
     this.counts = new ClientCounts(this.context, (problem) => host.logProblem(connection, problem, this));
     this.outbox = new Outbox(connection, this.context, this.counts, properties.receiveMaximum);
     this.wantsReasons = properties.requestProblemInformation !== 0;

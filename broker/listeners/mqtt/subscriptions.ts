@@ -158,7 +158,7 @@ export class Subscriptions {
 
   /** Writes filters into a persistent session. If they exceed its limits, they are added to `refusals`. */
   async #store(requests: readonly FilterRequest[], refusals: Map<string, MqttError>): Promise<void> {
-    const { session, connection } = this.#client;
+    const { session, connection, context, actor } = this.#client;
     if (!session.isPersistent || connection.isClosed) return;
     const stored = requests.map((request) => {
       const { filter, qos, subscriptionId, noLocal, retainAsPublished } = request;
@@ -168,7 +168,7 @@ export class Subscriptions {
         qos,
         flags,
         subscriptionId,
-        routes: this.#pathOf(request) === 'session' ? coreFilters(filter)! : [],
+        routes: this.#pathOf(request) === 'session' ? context.router.mqttTopics.routesOf(actor, filter) : [],
       };
     });
     await session.subscribe(stored, []).catch((error) => {

@@ -4,7 +4,7 @@ import { reservedTopic } from '../../../proto/mqtt-names.ts';
 import { type TopicOptions, topicOptions, withDefaults } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
-import { type Action, type Actor, may } from '../../core/catalog/may.ts';
+import { type Action, type Actor, may, type Thing } from '../../core/catalog/may.ts';
 import type { Directory } from '../directory.ts';
 
 const options = withDefaults(topicOptions, { retentionMs: 3600_000, retentionBytes: 64 * 1024 * 1024 });
@@ -19,13 +19,13 @@ export class AutomaticTopics {
     this.#directory = directory;
   }
 
-  /** Whether the actor may do the action to a topic. A missing topic counts as public. */
-  may(actor: Actor, action: Action, name: string): boolean {
-    return may(actor, action, this.#directory.catalog.topics.get(name) ?? { name, owner: '', options });
+  /** The topic of this name, on which rights are checked. A missing topic counts as it would be created. */
+  thingOf(name: string): Thing {
+    return this.#directory.catalog.topics.get(name) ?? { kind: 'topic', name, owner: '', options };
   }
 
   /** Creates the topic if it is missing, unless creation is turned off. Concurrent calls share one attempt. */
-  async ensure(name: string): Promise<void> {
+  async ensure(_actor: Actor, name: string): Promise<void> {
     if (this.#directory.catalog.topics.get(name) !== undefined) return;
     if (!this.#creating.has(name))
       this.#creating.set(
@@ -40,7 +40,7 @@ export class AutomaticTopics {
    * protocols need this because users cannot create that topic.
    */
   async ensureReserved(actor: Actor, action: Action): Promise<void> {
-    if (this.may(actor, action, reservedTopic)) await this.ensure(reservedTopic);
+    if (may(actor, action, this.thingOf(reservedTopic))) await this.ensure(actor, reservedTopic);
   }
 
   async #create(name: string): Promise<void> {

@@ -1,0 +1,51 @@
+// Questions about a catalog entry that need no state of the catalog.
+import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import type { IEntry } from '../../../proto/log-messages.ts';
+import type { DefinitionRecord } from './catalog-record.ts';
+
+export function isClientEntry({ clientAttached, clientDetached, clientSubscribed }: IEntry): boolean {
+  return Boolean(clientAttached ?? clientDetached ?? clientSubscribed);
+}
+
+/** Whether an entry can take a right away. */
+export function mayTakeRights({
+  userDefined,
+  sessionRemoved,
+  grantDefined,
+  groupDefined,
+  ownerChanged,
+}: IEntry): boolean {
+  return Boolean(userDefined?.id || sessionRemoved || grantDefined || groupDefined?.id || ownerChanged);
+}
+
+/** Whether a definition still has the version that a conditional change expects. True if unconditional. */
+export function isAsExpected(
+  { catalogOffset }: DefinitionRecord,
+  { ifDefinedAt }: { ifDefinedAt?: number | null },
+): boolean {
+  return !ifDefinedAt || ifDefinedAt === catalogOffset;
+}
+
+/** The kinds of entry that may be appended to the catalog. An unknown kind would stop every node permanently. */
+const kinds = [
+  'groupDefined',
+  'groupRemoved',
+  'topicDefined',
+  'topicRemoved',
+  'scheduleDefined',
+  'scheduleRemoved',
+  'ownerChanged',
+  'userDefined',
+  'sessionDefined',
+  'sessionRemoved',
+  'grantDefined',
+  'signingKeyDefined',
+  'clusterDefined',
+  'settingsDefined',
+] as const satisfies readonly (keyof IEntry)[];
+
+/** Whether this release can append and apply a catalog entry. An entry from a newer release may be unknown. */
+export function isKnownEntry(entry: IEntry): boolean {
+  if (entry.featureLevelRaised) return (entry.featureLevelRaised.level ?? 0) <= supportedFeatureLevel;
+  return kinds.some((kind) => entry[kind] != null);
+}

@@ -42,3 +42,9 @@ export const accessTable = {
 } as const satisfies Record<string, AccessRule>;
 
 export type Action = keyof typeof accessTable;
+
+const isAboutThings = ({ who, right }: AccessRule) => right !== undefined || who === 'owner';
+/** The rights and actions that `access explain` takes. */
+export const explainedActions = [
+  ...new Set([...rights, ...(Object.keys(accessTable) as Action[]).filter((name) => isAboutThings(accessTable[name]))]),
+];

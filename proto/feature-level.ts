@@ -1,3 +1,4 @@
+import { everyUser, isAddressPattern } from './address-pattern.ts';
 import type { IEntry } from './log-messages.ts';
 import { groupOptions, type OptionTable, topicOptions } from './options.ts';
 
@@ -29,7 +30,7 @@ export const firstFeatureLevel = 1;
 /** The log format version that the cluster must have enabled before this entry may enter its catalog. */
 export function levelNeededBy(entry: IEntry): number {
   if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
-  if (entry.settingsDefined) return teamsFeatureLevel;
+  if (entry.settingsDefined || isNewKindOfGrant(entry)) return teamsFeatureLevel;
   if (entry.scheduleDefined || entry.scheduleRemoved) return 4;
   if (entry.topicDefined?.automatic) return mqttFeatureLevel;
   if ((entry.grantDefined?.grant ?? entry.sessionDefined?.scope)?.rights?.includes('watch')) return 4;
@@ -37,6 +38,11 @@ export function levelNeededBy(entry: IEntry): number {
   if (entry.groupDefined?.options) return levelOfOptions(groupOptions, entry.groupDefined.options);
   if (entry.topicDefined?.options) return levelOfOptions(topicOptions, entry.topicDefined.options);
   return firstFeatureLevel;
+}
+
+function isNewKindOfGrant({ grantDefined, sessionDefined }: IEntry): boolean {
+  const pattern = (grantDefined?.grant ?? sessionDefined?.scope)?.pattern ?? '';
+  return isAddressPattern(pattern) || Boolean(grantDefined?.owner) || grantDefined?.user === everyUser;
 }
 
 function levelOfOptions(table: OptionTable, options: object): number {

@@ -7,6 +7,7 @@ export const limits = {
   topicPattern: '^(?!\\.{1,2}$)(?:[A-Za-z0-9._-]{1,128}|@mqtt)$',
   /** The pattern for the target of a permission grant: a name, or a prefix followed by `*`. */
   grantPattern: '^(?!\\.{1,2}$)(?:[A-Za-z0-9._-]{0,127}[A-Za-z0-9._*-]|@mqtt)$',
+  addressPatternBytesMax: 256,
   usernameLengthMax: 64,
   usernamePattern: '^(?!\\.{1,2}$)[A-Za-z0-9._@-]{1,64}$',
   passwordBytesMin: 8,
@@ -118,7 +119,10 @@ export const limits = {
   serviceTokensPerUserMax: 100,
   serviceTokenMsDefault: 90 * 24 * 3600_000,
   serviceTokenMsMax: 5 * 366 * 24 * 3600_000,
-  grantsPerUserMax: 100,
+  /** The grants that one user may get from admins, and from each owner. */
+  grantsPerUserMax: 1_000,
+  /** The address grants that one owner may give. Admins have no such limit. */
+  addressGrantsPerOwnerMax: 10_000,
   /** Feeds (live, non-consuming message views) per user. Readers of the same queue or filter share a feed. */
   feedsPerUserMax: 100,
   feedsMax: 1_000,

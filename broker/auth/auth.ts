@@ -26,7 +26,7 @@ export interface AlteredUser extends UserView {
 
 /** Manages users, sessions and tokens. Methods report failures as `BrokerError`. */
 export interface Auth {
-  readonly grants: Pick<Grants, 'list' | 'put' | 'remove'>;
+  readonly grants: Pick<Grants, 'list' | 'put' | 'remove' | 'explain'>;
   readonly serviceTokens: Pick<ServiceTokens, 'create' | 'list' | 'remove'>;
   readonly feedTickets: Pick<FeedTickets, 'issue' | 'verify'>;
   /** Creates a user. When registration is closed, `by` must be an admin. */

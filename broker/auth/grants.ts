@@ -1,9 +1,20 @@
+import {
+  everyUser,
+  isAddressPattern,
+  nameOfPattern,
+  patternFault,
+  topicOfPattern,
+} from '../../proto/address-pattern.ts';
+import { teamsFeatureLevel } from '../../proto/feature-level.ts';
+import type { AccessExplanation, AccessQuery } from '../../proto/http/access.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { mayShare } from '../core/catalog/allowed.ts';
-import { type GrantRecord, grantName } from '../core/catalog/catalog-record.ts';
-import type { Actor } from '../core/catalog/may.ts';
-import { type Grant, isNamedBy, may, type Right, refusalOf } from '../core/catalog/may.ts';
+import { mayShare, mayShareAll } from '../core/catalog/allowed.ts';
+import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog-record.ts';
+import { revocationOf } from '../core/catalog/complete-entry.ts';
+import { explainAccess } from '../core/catalog/explain-access.ts';
+import { type Actor, type Grant, isNamedBy, may, type Right, refusalOf } from '../core/catalog/may.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/lists/page-of-names.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
@@ -11,6 +22,8 @@ import type { AuthEnvironment } from './auth-environment.ts';
 export interface GrantView extends Grant {
   readonly username: string;
   readonly createdAt: number;
+  /** Says why a new grant keeps nobody out, and how to change that. */
+  readonly warning?: string;
 }
 
 interface ListGrants extends Omit<ListNames, 'owner' | 'prefix'> {
@@ -30,58 +43,141 @@ export class Grants {
   list(by: Actor, username: string | undefined, { name, ...query }: ListGrants): Page<GrantView> {
     const { fold } = this.#env.catalog;
     const user = username && (fold.users.find(username)?.name ?? username);
+    const seesAll = user === by.user || user === everyUser || may(by, 'manageGrants');
+    const records = fold.named(name ?? '');
     // The first owner of a name keeps seeing its grants when somebody else creates a namesake.
-    if (user !== by.user) this.#mustBeAllowed(by, name, Math.min(...fold.named(name ?? '').map(({ id }) => id)));
+    const oldest = Math.min(...records.map(({ id }) => id));
+    const isFirst = mayManageAll(fold, by, name ?? '', oldest);
+    if (!seesAll && !isFirst) mustShare(fold, by, name ?? '');
+    const isWanted = ({ pattern, owner }: GrantRecord) =>
+      (seesAll || (owner ? owner === by.user : isFirst)) && (name === undefined || appliesTo(pattern, name));
     const prefix = user === undefined ? '' : grantName(user, '');
-    const isWanted = ({ pattern }: GrantRecord) => name === undefined || isNamedBy(pattern, name);
     const { items, cursor } = pageOfNames<GrantRecord>(fold.grants, { ...query, prefix }, isWanted);
     return { items: items.map(viewOf), cursor };
   }
 
-  /** Grants the user named `wanted` these rights on names that match `pattern`, replacing that pattern's old grant. */
-  async put(by: Actor, wanted: string, pattern: string, rights: readonly Right[]): Promise<GrantView> {
+  /**
+   * Grants rights to a user, or to every user. It replaces the grants for the same user and pattern that the caller may
+   * revoke. An admin may name the `owner` to whose things the grant is limited.
+   */
+  async put(by: Actor, wanted: string, pattern: string, rights: readonly Right[], owner?: string): Promise<GrantView> {
     const { catalog, clock } = this.#env;
+    checkPattern(pattern, rights);
     await catalog.catchUp();
-    this.#mustBeAllowed(by, pattern);
-    const username = catalog.fold.users.find(wanted)?.name;
-    if (username === undefined) throw new BrokerError('user_not_found');
-    const name = grantName(username, pattern);
-    if (
-      catalog.fold.grants.get(name) === undefined &&
-      catalog.fold.grants.of(username).length >= limits.grantsPerUserMax
-    ) {
-      const detail = `A user has at most ${limits.grantsPerUserMax} grants (grantsPerUserMax); a pattern may end with *.`;
-      throw new BrokerError('limit_reached', { detail });
-    }
-    const createdAt = clock.now();
-    await catalog.append({ grantDefined: { user: username, grant: { pattern, rights: [...rights] }, createdAt } });
-    return { username, pattern, rights, createdAt };
+    const { fold } = catalog;
+    const isAdmin = may(by, 'manageGrants');
+    if (!isAdmin) mustShare(fold, by, pattern);
+    const user = wanted === everyUser ? wanted : nameOfUser(fold, wanted);
+    const named = owner && nameOfUser(fold, owner);
+    if (named && named !== by.user && !isAdmin) throw refusalOf(by, 'manageGrants');
+    const bound = named || (!isAdmin && fold.featureLevel >= teamsFeatureLevel && by.user);
+    const grant = { user, pattern, rights, createdAt: clock.now(), ...(bound && { owner: bound }) };
+    if (fold.grants.get(grantName(user, pattern, grant.owner)) === undefined) mustHaveRoom(fold, grant);
+    const replaced = revocable(fold, by, user, pattern).filter(
+      (old) => old.owner !== grant.owner && !(named && old.owner),
+    );
+    await catalog.append(grantEntry(grant));
+    await Promise.all(replaced.map((old) => catalog.append(revocationOf(old))));
+    const warning = rights.includes('admin') ? undefined : warningOf(fold, grant);
+    return { ...viewOf(grant), ...(warning && { warning }) };
   }
 
-  /** Revokes a user's rights for a name pattern. Succeeds even if nothing was granted. */
+  /** Revokes a user's rights for a pattern. Succeeds even if nothing was granted. */
   async remove(by: Actor, username: string, pattern: string): Promise<void> {
     const { catalog } = this.#env;
+    checkPattern(pattern, []);
     await catalog.catchUp();
-    const user = catalog.fold.users.find(username)?.name ?? username;
-    // A namesake that is newer than the grant does not stop the owner from revoking it.
-    this.#mustBeAllowed(by, pattern, catalog.fold.grants.get(grantName(user, pattern))?.id);
-    await catalog.append({ grantDefined: { user, grant: { pattern, rights: [] } } });
+    const { fold } = catalog;
+    const user = fold.users.find(username)?.name ?? username;
+    const grants = revocable(fold, by, user, pattern);
+    if (grants.length === 0 && !may(by, 'manageGrants')) mustShare(fold, by, pattern);
+    if (grants.length === 0 && fold.grants.get(grantName(user, pattern)) !== undefined)
+      throw refusalOf(by, 'manageGrants');
+    await Promise.all(grants.map((grant) => catalog.append(revocationOf(grant))));
   }
 
-  /**
-   * Throws unless the caller may manage grants for this name: an admin, or the owner of every queue, topic and
-   * subscription of that name. Resources created after catalog offset `upTo` are ignored.
-   */
-  #mustBeAllowed(by: Actor, name = '', upTo?: number): void {
-    const { fold } = this.#env.catalog;
-    if (may(by, 'manageGrants') || mayShare(fold, by, name) || mayShare(fold, by, name, upTo)) return;
-    if (name === '' || by.scope !== undefined) throw refusalOf(by, 'manageGrants');
-    const detail =
-      'Ask an admin. You manage grants only for an exact name whose queue, topic and subscription are all yours.';
-    throw new BrokerError('forbidden', { detail });
+  /** Says whether a user may do an action, and by which rule. */
+  async explain(by: Actor, query: AccessQuery): Promise<AccessExplanation> {
+    const { catalog } = this.#env;
+    await catalog.catchUp();
+    return explainAccess(catalog.fold, by, query);
   }
 }
 
-const viewOf = ({ user, pattern, rights, createdAt }: GrantRecord): GrantView => ({
-  ...{ username: user, pattern, rights, createdAt },
-});
+/** Throws `invalid_request` unless a grant or a token may have this pattern with these rights. */
+export function checkPattern(pattern: string, rights: readonly Right[]): void {
+  const needsName = isAddressPattern(pattern) && rights.includes('admin');
+  const detail = patternFault(pattern) ?? (needsName && 'The right admin needs a name or a prefix, not an address.');
+  if (detail) throw new BrokerError('invalid_request', { detail });
+}
+
+function nameOfUser(fold: CatalogFold, wanted: string): string {
+  const user = fold.users.find(wanted);
+  if (user === undefined) throw new BrokerError('user_not_found');
+  return user.name;
+}
+
+/** Throws `forbidden` unless the caller may give rights to own things with this pattern. */
+function mustShare(fold: CatalogFold, by: Actor, pattern: string): void {
+  if (mayShare(fold, by, pattern)) return;
+  if (pattern === '' || by.scope !== undefined) throw refusalOf(by, 'manageGrants');
+  const detail =
+    'Ask an admin. You manage grants only for the exact names that you own, and for addresses in your topics.';
+  throw new BrokerError('forbidden', { detail });
+}
+
+/** Whether the caller owns everything that a pattern named at the catalog offset `upTo`, or that it names now. */
+function mayManageAll(fold: CatalogFold, by: Actor, pattern: string, upTo: number): boolean {
+  const records = fold.namedBy(pattern);
+  const older = records.filter(({ id }) => id <= upTo);
+  return mayShareAll(fold, by, records) || mayShareAll(fold, by, older);
+}
+
+/** The grants for a user and a pattern that the caller may revoke. A newer namesake does not stop an owner. */
+function revocable(fold: CatalogFold, by: Actor, user: string, pattern: string): GrantRecord[] {
+  const mayRevoke = ({ id, owner }: GrantRecord) =>
+    may(by, 'manageGrants') || (owner ? owner === by.user && !by.scope : mayManageAll(fold, by, pattern, id));
+  return fold.grants.givenTo(user).filter((grant) => grant.pattern === pattern && mayRevoke(grant));
+}
+
+function mustHaveRoom({ grants }: CatalogFold, { user, pattern, owner }: Grant & { readonly user: string }): void {
+  const { grantsPerUserMax, addressGrantsPerOwnerMax } = limits;
+  const isOwn = (grant: Grant) => grant.owner === owner;
+  if (grants.givenTo(user).filter(isOwn).length >= grantsPerUserMax) {
+    const detail = `A user has at most ${grantsPerUserMax} grants (grantsPerUserMax); a pattern may end with * or #.`;
+    throw new BrokerError('limit_reached', { detail });
+  }
+  if (!owner || !isAddressPattern(pattern)) return;
+  const given = grants.sorted().filter((grant) => isOwn(grant) && isAddressPattern(grant.pattern));
+  if (given.length < addressGrantsPerOwnerMax) return;
+  const detail = `An owner gives at most ${addressGrantsPerOwnerMax} address grants (addressGrantsPerOwnerMax). One grant for the user * with %u can replace many.`;
+  throw new BrokerError('limit_reached', { detail });
+}
+
+/** Whether a grant's pattern matches a name, or any address of the topic of that name. */
+function appliesTo(pattern: string, name: string): boolean {
+  return isAddressPattern(pattern) ? (topicOfPattern(pattern) ?? name) === name : isNamedBy(pattern, name);
+}
+
+/** Warns of a grant that changes nothing, because every user may use its public queue or topic anyway. */
+function warningOf(fold: CatalogFold, { pattern, owner }: Grant): string | undefined {
+  const name = nameOfPattern(pattern);
+  const records = fold.namedBy(pattern).filter((record) => record.owner === (owner ?? record.owner));
+  const [record] = records;
+  if (records.some(({ options }) => options.private)) return undefined;
+  const create = `chasqui topic create ${name} --private yes`;
+  if (record === undefined) {
+    if (fold.settings.closed || !isAddressPattern(pattern)) return undefined;
+    if (topicOfPattern(pattern))
+      return `The topic ${name} would be public, and a grant keeps nobody out. Run: ${create}`;
+    return 'A grant keeps nobody out of a public topic. To make new topics private, run: chasqui cluster settings --closed yes';
+  }
+  const update = `chasqui ${record.kind === 'queue' ? 'queue' : 'sub'} update ${name} --private yes`;
+  const cure = record.kind !== 'topic' ? update : record.automatic ? create : `chasqui topic rm ${name} && ${create}`;
+  const loss = record.kind === 'topic' && !record.automatic ? ' It cannot become private with its messages.' : '';
+  return `The ${record.kind} ${name} is public, and a grant keeps nobody out.${loss} Run: ${cure}`;
+}
+
+function viewOf({ user, pattern, rights, createdAt, owner }: Omit<GrantRecord, 'kind' | 'id' | 'name'>): GrantView {
+  return { username: user, pattern, rights, createdAt, ...(owner && { owner }) };
+}

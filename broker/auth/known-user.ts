@@ -43,7 +43,8 @@ export class KnownUser implements Identity {
   }
 
   get grants(): readonly Grant[] {
-    return this.scope !== undefined && this.#isAdmin ? [this.scope] : this.#catalog.fold.grants.of(this.user);
+    const grants = this.#catalog.fold.grants.of(this.user);
+    return this.scope !== undefined && this.#isAdmin ? [this.scope, ...grants] : grants;
   }
 
   get isKeyReplaced(): boolean {

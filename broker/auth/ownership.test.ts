@@ -49,8 +49,8 @@ test("another user's topic of the same name neither ends a queue's grants nor hi
     assert.is((await eve('DELETE', '/v1/topics/bills')).status, 204);
     assert.is((await bob('GET', '/v1/grants?username=Bob')).body.grants.length, 1);
     await eve('POST', '/v1/topics', { json: { name: 'bills' } });
-    assert.is((await eve('GET', '/v1/grants?name=bills')).status, 403);
-    assert.is((await eve('DELETE', '/v1/grants/bob/bills')).status, 403);
+    assert.equal((await eve('GET', '/v1/grants?name=bills')).body.grants, []);
+    await eve('DELETE', '/v1/grants/bob/bills');
     assert.is((await alice('GET', '/v1/grants?name=bills')).body.grants.length, 1);
     assert.is((await alice('DELETE', '/v1/grants/bob/bills')).status, 204);
   }));

@@ -5,6 +5,7 @@ import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import { type Grant, mustBeAllowed } from '../core/catalog/may.ts';
 import { formatShortToken, hashSecret } from './access-tokens.ts';
 import { randomText } from './auth-environment.ts';
+import { checkPattern } from './grants.ts';
 import type { Identity } from './known-user.ts';
 import type { SessionDependencies } from './sessions.ts';
 
@@ -38,6 +39,7 @@ export class ServiceTokens {
     mustBeAllowed(by, 'manageTokens');
     const { env, perUser, tokens, live } = this.#deps;
     const { name, pattern, rights, lifetimeMs } = request;
+    checkPattern(pattern, rights);
     if (request.short && env.catalog.fold.featureLevel < mqttFeatureLevel) {
       const detail = `Short tokens need feature level ${mqttFeatureLevel}. Upgrade every node, or create an ordinary token.`;
       throw new BrokerError('upgrade_needed', { detail });

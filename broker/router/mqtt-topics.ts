@@ -3,9 +3,9 @@ import { limits } from '../../proto/limits.ts';
 import { addressOfName, firstLevel, topicOfMqttFilter, topicOfName } from '../../proto/mqtt-names.ts';
 import { hashText } from '../../proto/partition-hash.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { mayReadAll } from '../core/catalog/allowed.ts';
 import type { TopicRecord } from '../core/catalog/catalog-record.ts';
-import { type Actor, may } from '../core/catalog/may.ts';
+import { type Actor, may, publicTopics, type Thing } from '../core/catalog/may.ts';
+import { mayRead, mustReadPart, type ReadablePart, readableParts, routesOfParts } from '../core/catalog/readers.ts';
 import { coreFilters, isAddress, markPrivate } from '../core/routing/filter.ts';
 import type { Directory } from './directory.ts';
 import { contentFault } from './input-checks.ts';
@@ -93,26 +93,33 @@ export class MqttTopics {
   }
 
   mayPublish(actor: Actor, name: string): boolean {
-    return may(actor, 'send', this.#automatic.thingOf(topicOfName(name)));
+    return may(actor, 'send', this.#automatic.thingOf(topicOfName(name)), addressOfName(name));
   }
 
-  /**
-   * Whether the caller may receive messages of this MQTT topic. `byWildcard` means that the subscriber's filter begins
-   * with a wildcard, which never matches a private topic.
-   */
+  /** Whether the actor gets a message of this MQTT topic. `byWildcard` means that its filter begins with a wildcard. */
   mayRead(actor: Actor, name: string, byWildcard: boolean): boolean {
-    const topic = topicOfName(name);
-    if (byWildcard && this.#directory.catalog.topics.get(topic)?.options.private) return false;
-    return may(actor, 'browse', this.#automatic.thingOf(topic));
+    return mayRead(actor, 'browse', this.#automatic.thingOf(topicOfName(name)), addressOfName(name), byWildcard);
   }
 
-  /** Throws `forbidden` unless the actor may subscribe to the filter. */
+  /** Whether the actor gets every message of the topic that stores this MQTT topic name. */
+  readsWholeTopic(actor: Actor, name: string, byWildcard: boolean): boolean {
+    const topic = this.#automatic.thingOf(topicOfName(name));
+    return mayRead(actor, 'browse', topic, `${topic.name}/#`, byWildcard);
+  }
+
+  /** The parts of a filter that the actor may read. */
+  partsOf(actor: Actor, filter: string): ReadablePart[] {
+    return readableParts(actor, 'browse', this.#topicOf(filter), filter);
+  }
+
+  /** Throws `forbidden` unless the actor may read at least a part of the filter. */
   mustRead(actor: Actor, filter: string): void {
-    const topic = topicOfMqttFilter(filter);
-    if (topic === undefined) mayReadAll(actor);
-    else if (!may(actor, 'browse', this.#automatic.thingOf(topic))) {
-      throw new BrokerError('forbidden', { detail: `The right to consume the topic ${topic} is missing.` });
-    }
+    mustReadPart(actor, 'browse', this.#topicOf(filter), filter);
+  }
+
+  /** Whether the actor may read everything that the filter matches. A leading wildcard stands for all public topics. */
+  coversFilter(actor: Actor, filter: string): boolean {
+    return may(actor, 'browse', this.#topicOf(filter) ?? publicTopics, addressOfName(filter));
   }
 
   /** Checks a new filter and creates its topic. Rejects with `invalid_filter`, `forbidden` or `limit_reached`. */
@@ -130,13 +137,19 @@ export class MqttTopics {
   }
 
   /** The canonical filters whose messages a persistent session collects for the actor's valid MQTT filter. */
-  routesOf(_actor: Actor, filter: string): string[] {
-    return coreFilters(filter)!;
+  routesOf(actor: Actor, filter: string): string[] {
+    return routesOfParts(this.partsOf(actor, filter));
   }
 
   /** Opens a reader of new messages. One reader serves all clients of the node. */
   openReader(listener: LiveListener): LiveReader {
     return new LiveReader(this.#directory, this, listener);
+  }
+
+  /** The topic that a filter reads. Undefined if the filter begins with a wildcard. */
+  #topicOf(filter: string): Thing | undefined {
+    const name = topicOfMqttFilter(filter);
+    return name === undefined ? undefined : this.#automatic.thingOf(name);
   }
 
   /** Refuses a message, queues it for its partition, or holds it until its topic exists. */
@@ -147,8 +160,8 @@ export class MqttTopics {
     const topic = this.#directory.catalog.topics.get(name);
     const refused = refusalOf(message, address);
     if (refused !== undefined) finish(refused);
-    else if (!may(actor, 'send', this.#automatic.thingOf(name))) {
-      finish(refusal('forbidden', `The right to publish to the topic ${name} is missing.`));
+    else if (!may(actor, 'send', topic ?? this.#automatic.thingOf(name), address)) {
+      finish(refusal('forbidden', `The right to publish to ${message.name} in the topic ${name} is missing.`));
     } else if (this.#held.has(name)) this.#held.get(name)!.push(unanswered);
     else if (topic !== undefined) this.#enqueue(unanswered, topic, address);
     else if (isCaughtUp) finish(refusal('topic_not_found', `Create the topic ${name} first.`));

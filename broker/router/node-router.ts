@@ -29,7 +29,7 @@ import { groupView, groupViews } from './lists/views.ts';
 import type { FeedQuery, FeedView } from './messages/feed-types.ts';
 import { type FeedNodes, gatherFeed } from './messages/gather-feed.ts';
 import type { MessageStatus, OutgoingMessage, SendIdentity } from './messages/message-types.ts';
-import { feedName, mustReadFeed, pollFeed } from './messages/poll-feed.ts';
+import { checkedAgain, pollFeed } from './messages/poll-feed.ts';
 import { messageStatus } from './messages/read-messages.ts';
 import { readEnds } from './messages/read-results.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
@@ -162,10 +162,7 @@ export class NodeRouter implements Router {
       const call = { type: 'feed', actor: plainActor(actor), query } as const;
       return (await membership.calls.ask(node, call, signal)) as FeedView;
     };
-    const view = await gatherFeed({ own, others, ask, after }, query, signal);
-    // The other nodes only know the rights that the actor had when the call began.
-    if (view.messages.length > 0) mustReadFeed(this.#directory, actor, feedName(query));
-    return view;
+    return checkedAgain(this.#directory, actor, query, await gatherFeed({ own, others, ask, after }, query, signal));
   }
 
   async cluster(_actor: Actor): Promise<ClusterView> {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual as isDeepEqual } from 'node:util';
 import { reservedTopic } from '../../proto/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { allowed, isShownTo, mayReadAll, privateTopicOf } from '../core/catalog/allowed.ts';
+import { isShownTo, mustReadAll, privateTopicOf } from '../core/catalog/allowed.ts';
 import type { SubscriptionStart as LoggedStart } from '../core/catalog/catalog-record.ts';
 import { fillOf } from '../core/catalog/definition-changes.ts';
 import type { Actor } from '../core/catalog/may.ts';
@@ -110,8 +110,7 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     const { catalog } = this.#directory;
     const name = topicOfFilter(filter.split('/'));
     const topic = catalog.topics.get(name ?? '');
-    if (name === undefined) mayReadAll(actor);
-    else if (topic !== undefined) allowed(catalog, actor, 'browse', topic);
+    if (name === undefined || topic !== undefined) mustReadAll(actor, topic, filter);
     else throw new BrokerError('topic_not_found', { detail: `The filter begins with ${name}.` });
   }
 

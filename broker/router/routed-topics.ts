@@ -11,7 +11,7 @@ import type { ListPage, ListRequest, Page, SearchedPage } from './lists/list-typ
 import { listPage } from './lists/listing.ts';
 import type { TopicView } from './lists/view-types.ts';
 import { topicView, topicViews } from './lists/views.ts';
-import { readTopic } from './messages/read-messages.ts';
+import { readOwnPart } from './messages/read-messages.ts';
 import { removeSharesOf } from './shared-subscriptions.ts';
 import { topicUpdate } from './topics/automatic-topics.ts';
 import { readRetained } from './topics/read-retained.ts';
@@ -71,7 +71,7 @@ export class RoutedTopics implements api.TopicCalls {
   }
 
   read(actor: Actor, name: string, query: api.ReadTopic): Promise<SearchedPage<api.TopicMessage>> {
-    return this.#directory.use(actor, 'browse', 'topic', name, (target) => readTopic(target, query));
+    return this.#directory.use(actor, 'see', 'topic', name, (target) => readOwnPart(actor, target, query));
   }
 
   latest(actor: Actor, query: api.ReadRetained): Promise<Page<api.TopicMessage>> {

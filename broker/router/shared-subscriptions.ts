@@ -85,14 +85,20 @@ export class SharedSubscriptions {
       directory.find(actor, 'receive', 'subscription', group);
       return { name: group, consumer: actor, judge: () => (this.#mayReceive(actor, group) ? 'wanted' : 'forbidden') };
     }
+    this.#topics.mustRead(actor, filter);
+    if (!this.#topics.coversFilter(actor, filter)) {
+      throw new BrokerError('forbidden', {
+        detail: 'A shared subscription needs a grant that covers its whole filter.',
+      });
+    }
     await this.#topics.prepare(actor, filter);
     // A subscription has one filter. A leading `#` also covers the names below the reserved topic.
     const name = await this.#ensure(share, second === undefined ? stored : `${anyLevels}/${stored}`);
     const judge = (topic: string) => {
       const byWildcard = topicOfMqttFilter(filter) === undefined;
       if (!matchesMqttFilter(filter, topic)) return 'unwanted';
-      if (this.#topics.mayRead(actor, topic, byWildcard)) return 'wanted';
-      return byWildcard ? 'unwanted' : 'forbidden';
+      if (!this.#topics.coversFilter(actor, filter)) return 'forbidden';
+      return !byWildcard || this.#topics.mayRead(actor, topic, true) ? 'wanted' : 'unwanted';
     };
     return { name, consumer: broker, judge };
   }

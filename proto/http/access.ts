@@ -1,15 +1,23 @@
 import { type Static, Type } from 'typebox';
-import { rights } from '../access-table.ts';
+import { explainedActions, rights } from '../access-table.ts';
 import { limits } from '../limits.ts';
 import { component, exact, Instant, oneOf, optionalInteger, optionalString, PageQuery, QueueName } from './shared.ts';
 import { Username } from './users.ts';
 
-/** Selects queues, topics and subscriptions by name. */
+/** Selects queues, topics and subscriptions by name, or a part of a topic by address. */
 export const Pattern = Type.String({
-  pattern: limits.grantPattern,
-  description: 'A name, or a prefix followed by `*`',
+  minLength: 1,
+  maxLength: limits.addressPatternBytesMax,
+  description:
+    'A name, a prefix followed by `*`, or an address pattern: an MQTT filter with `%u` for the user and `%c` for the client id',
   examples: ['orders.*'],
 });
+const Grantee = Type.String({
+  pattern: `^\\*$|${limits.usernamePattern}`,
+  description: 'A user, or `*` for every user',
+  examples: ['ann'],
+});
+const owner = 'The user to whose queues, topics and subscriptions the grant is limited';
 const Rights = Type.Array(oneOf(rights), {
   minItems: 1,
   maxItems: rights.length,
@@ -18,24 +26,65 @@ const Rights = Type.Array(oneOf(rights), {
     'publish: send; consume: receive, settle, read, watch; admin: create, change, purge, delete; watch: read the feed. Any right makes the resource visible',
 });
 
-export const GrantParams = exact({ username: Username, pattern: Pattern });
-export const GrantRequest = component('GrantRequest', { rights: Rights });
+export const GrantParams = exact({ username: Grantee, pattern: Pattern });
+export const GrantRequest = component('GrantRequest', {
+  rights: Rights,
+  owner: Type.Optional({ ...Username, description: `${owner}. Default: you, or nobody if you are an admin` }),
+});
 export type GrantRequest = Static<typeof GrantRequest>;
 export const Grant = component('Grant', {
   username: Type.String(),
   pattern: Type.String(),
   rights: Rights,
   createdAt: Instant,
+  owner: optionalString({ description: owner }),
+  warning: optionalString({ description: 'Only in the answer to a new grant: why it keeps nobody out, and the cure' }),
 });
 export type Grant = Static<typeof Grant>;
 export const GrantPage = component('GrantPage', { grants: Type.Array(Type.Ref('Grant')), cursor: optionalString() });
 export type GrantPage = { grants: Grant[]; cursor?: string };
 export const ListGrantsQuery = exact({
-  username: Type.Optional(Username),
-  name: Type.Optional({ ...QueueName, description: 'Only grants that apply to this name' }),
+  username: Type.Optional(Grantee),
+  name: Type.Optional({
+    ...QueueName,
+    pattern: limits.topicPattern,
+    description: 'Only grants that apply to this name',
+  }),
   ...PageQuery,
 });
 export type ListGrantsQuery = Static<typeof ListGrantsQuery>;
+
+export const AccessQuery = exact({
+  username: Username,
+  action: oneOf(explainedActions),
+  name: Type.String({
+    minLength: 1,
+    maxLength: limits.addressBytesMax,
+    description: 'The name of a queue, topic or subscription, an address, or an MQTT filter',
+    examples: ['fleet/ann/position'],
+  }),
+  client: optionalString({ maxLength: 256, description: 'The MQTT client id, for grants with `%c`' }),
+});
+export type AccessQuery = Static<typeof AccessQuery>;
+const AccessDecision = exact({
+  kind: Type.Optional(oneOf(['queue', 'topic', 'subscription'])),
+  name: Type.String(),
+  allowed: Type.Boolean(),
+  rule: Type.String({
+    description:
+      'If allowed: public, owner, admin, grant. Otherwise: none, token, disabled, not_found. Later versions may add rules',
+  }),
+  sentence: Type.String(),
+});
+export type AccessDecision = Static<typeof AccessDecision>;
+export const AccessExplanation = component('AccessExplanation', {
+  username: Type.String(),
+  action: Type.String(),
+  decisions: Type.Array(AccessDecision, {
+    description: 'One for each queue, topic and subscription of the name. If there is none, one without `kind`',
+  }),
+});
+export type AccessExplanation = Static<typeof AccessExplanation>;
 
 const serviceToken = {
   id: Type.String(),

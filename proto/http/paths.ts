@@ -13,6 +13,7 @@ export const userPaths = {
 } as const;
 
 export const accessPaths = {
+  explain: '/v1/access',
   grants: '/v1/grants',
   grant: (username: string, pattern: string) => `/v1/grants/${segment(username)}/${segment(pattern)}`,
   tokens: '/v1/tokens',

@@ -110,7 +110,7 @@ export type ItemError = Static<typeof ItemError>;
 
 export const PageQuery = {
   limit: optionalInteger({ minimum: 1, maximum: limits.pageLimitMax }),
-  cursor: optionalString({ maxLength: 512 }),
+  cursor: optionalString({ maxLength: 1024 }),
 };
 
 /** The query fields of every list of named things. */

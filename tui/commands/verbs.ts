@@ -45,6 +45,7 @@ export const verbs = {
   ...verbsOf('client ', { disconnect: client.disconnect, rm: client.rm }),
   ...verbsOf('user ', user),
   ...verbsOf('grant ', { add: grant.add, rm: grant.rm }),
+  ...verbsOf('access ', { explain: grant.explain }),
   ...verbsOf('token ', { create: token.create, rm: token.rm }),
   ...verbsOf('context ', context),
   ...verbsOf('cluster ', { drain, lead }),

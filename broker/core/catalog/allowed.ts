@@ -1,9 +1,10 @@
+import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { LeaseHolder } from '../dispatch/group-dispatcher.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
-import { type Action, type Actor, may, mustBeAllowed, refusalOf, type Thing } from './may.ts';
+import { type Action, type Actor, hasRight, may, mustBeAllowed, publicTopics, refusalOf, type Thing } from './may.ts';
 
 type Catalog = Pick<CatalogFold, 'topics' | 'user' | 'grants'>;
 type AnyRecord = GroupRecord | TopicRecord;
@@ -43,22 +44,34 @@ export function privateTopicOf({ topics }: Catalog, filter: string): TopicRecord
   return topic?.options.private ? topic : undefined;
 }
 
-/** Refuses to read a subscription to a private topic unless its owner or the actor may read that topic. */
+/** Refuses to read a subscription to a private topic unless its owner or the actor may read its whole filter. */
 function mustStillReadTopic(catalog: Catalog, actor: Actor, action: Action, { filter, owner }: GroupRecord): void {
   const topic = privateTopicOf(catalog, filter);
-  if (topic === undefined || may(actor, action, topic)) return;
+  if (topic === undefined || may(actor, action, topic, filter)) return;
   const admin = catalog.user(owner)?.admin ?? false;
-  if (may({ user: owner, admin, grants: catalog.grants.of(owner) }, 'browse', topic)) return;
-  throw new BrokerError('forbidden', { detail: `Its owner may not read the topic ${topic.name} any more.` });
+  if (may({ user: owner, admin, grants: catalog.grants.of(owner) }, 'browse', topic, filter)) return;
+  throw new BrokerError('forbidden', {
+    detail: `Its owner may not read ${filter} in the topic ${topic.name} any more.`,
+  });
 }
 
 /**
- * Whether the actor may give others rights to this name. That takes the `share` right to every queue, topic and
- * subscription of the name (created up to catalog offset `upTo`), and to a private topic that the subscription reads.
+ * Whether the actor may give others rights to their own queue, topic and subscription of this name, or to a part of the
+ * topic. Below feature level 5 a grant applies by name alone, so all three must be theirs.
  */
-export function mayShare(catalog: CatalogFold, actor: Actor, name: string, upTo = Number.POSITIVE_INFINITY): boolean {
+export function mayShare(catalog: CatalogFold, actor: Actor, pattern: string): boolean {
+  const records = catalog.namedBy(pattern);
+  const isBound = catalog.featureLevel >= teamsFeatureLevel && !actor.admin;
+  return mayShareAll(catalog, actor, isBound ? records.filter(({ owner }) => owner === actor.user) : records);
+}
+
+/**
+ * Whether the actor has the `share` right to all these queues, topics and subscriptions, and to a private topic that a
+ * subscription reads. False if there are none.
+ */
+export function mayShareAll(catalog: CatalogFold, actor: Actor, all: readonly AnyRecord[]): boolean {
   // An automatic topic has no owner who would have to agree.
-  const records = catalog.named(name).filter(({ id, owner }) => id <= upTo && owner !== '');
+  const records = all.filter(({ owner }) => owner !== '');
   const topics = records.map((record) =>
     record.kind === 'subscription' ? privateTopicOf(catalog, record.filter) : undefined,
   );
@@ -66,10 +79,14 @@ export function mayShare(catalog: CatalogFold, actor: Actor, name: string, upTo 
   return things.length > 0 && things.every((thing) => isAllowed(catalog, actor, 'share', thing));
 }
 
-/** Throws `forbidden` unless the actor may read every public topic, as a filter with a leading wildcard does. */
-export function mayReadAll(actor: Actor, action: 'browse' | 'watch' = 'browse'): void {
-  if (may(actor, action, { name: '*', owner: '', options: { private: false } })) return;
-  throw new BrokerError('forbidden', { detail: 'This token reads only what its pattern names.' });
+/** Throws `forbidden` unless the actor may read everything that a canonical filter matches, as a subscription does. */
+export function mustReadAll(actor: Actor, topic: Thing | undefined, filter: string): void {
+  if (may(actor, 'browse', topic ?? publicTopics, filter)) return;
+  if (actor.scope && !hasRight(actor.scope, 'browse')) throw refusalOf(actor, 'browse');
+  const detail = topic
+    ? `A subscription needs the right to consume its whole filter, ${filter}.`
+    : 'This token reads only what its pattern names.';
+  throw new BrokerError('forbidden', { detail });
 }
 
 /** Throws `forbidden` unless the actor may create a queue, topic or subscription of this name. */
@@ -87,9 +104,10 @@ export function maySettle(catalog: CatalogFold, { group, user, token }: LeaseHol
 }
 
 /** The current rights of a user, or of one of their tokens. Undefined if the user is disabled or the token is deleted. */
-export function storedActor(catalog: CatalogFold, user: string, token: string | undefined): Actor | undefined {
+export function storedActor(catalog: CatalogFold, user: string, token?: string, client?: string): Actor | undefined {
   const account = catalog.user(user);
   const session = token === undefined ? undefined : catalog.sessions.get(token);
   if (account?.disabled || (token !== undefined && session === undefined)) return undefined;
-  return { user, admin: account?.admin ?? false, grants: catalog.grants.of(user), scope: session?.token?.scope };
+  const scope = session?.token?.scope;
+  return { user, admin: account?.admin ?? false, grants: catalog.grants.of(user), scope, client };
 }

@@ -1,4 +1,10 @@
-import { firstFeatureLevel, levelTooNewText, supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import { isAddressPattern, nameOfPattern } from '../../../proto/address-pattern.ts';
+import {
+  firstFeatureLevel,
+  levelTooNewText,
+  supportedFeatureLevel,
+  teamsFeatureLevel,
+} from '../../../proto/feature-level.ts';
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
@@ -23,6 +29,7 @@ import {
   endsWithKey,
   type FeatureLevelRecord,
   type GroupRecord,
+  grantEntry,
   grantOf,
   groupOf,
   partOf,
@@ -147,6 +154,11 @@ export class CatalogFold implements Fold {
     return all.filter((record) => record !== undefined);
   }
 
+  /** Lists the queue, topic and subscription that an exact name means, or the topic of an address pattern. */
+  namedBy(pattern: string): (GroupRecord | TopicRecord)[] {
+    return this.named(nameOfPattern(pattern)).filter(({ kind }) => kind === 'topic' || !isAddressPattern(pattern));
+  }
+
   /** Iterates over all topics, queues, subscriptions and schedules. */
   *definitions(): Generator<DefinitionRecord> {
     yield* this.topics.values();
@@ -161,6 +173,11 @@ export class CatalogFold implements Fold {
    */
   changesSince(offset: number): readonly RecentChange[] | undefined {
     return this.#recent.since(offset);
+  }
+
+  /** Finds a queue or subscription that was deleted recently. */
+  deletedGroup(id: number): GroupRecord | undefined {
+    return this.#recent.lastOf(id)?.removed;
   }
 
   user(name: string): UserRecord | undefined {
@@ -274,7 +291,7 @@ export class CatalogFold implements Fold {
     const group = this.groupById(id ?? 0);
     if (group === undefined || !isAsExpected(group, removed)) return;
     this.#remove(group);
-    this.#recent.add({ offset, id: group.id, removedBy: by ?? '' });
+    this.#recent.add({ offset, id: group.id, removedBy: by ?? '', removed: group });
   }
 
   #removeTopic(offset: number, removed: NonNullable<IEntry['topicRemoved']>): void {
@@ -408,8 +425,21 @@ export class CatalogFold implements Fold {
   }
 
   #raiseFeatureLevel(offset: number, { level }: NonNullable<IEntry['featureLevelRaised']>): void {
-    if (level && level > this.featureLevel)
-      this.#put({ kind: 'feature-level', id: this.#featureLevel?.id ?? offset, level });
+    if (!level || level <= this.featureLevel) return;
+    if (level >= teamsFeatureLevel && this.featureLevel < teamsFeatureLevel) this.#bindGrants();
+    this.#put({ kind: 'feature-level', id: this.#featureLevel?.id ?? offset, level });
+  }
+
+  /** Limits each older grant to the owner who had its name when it was given, unless that owner is an admin. */
+  #bindGrants(): void {
+    for (const grant of [...this.grants.values()]) {
+      const older = this.named(grant.pattern).filter(({ id, owner }) => id < grant.id && owner !== '');
+      const [owner, second] = new Set(older.map((record) => record.owner));
+      if (owner === undefined || second !== undefined || this.user(owner)?.admin) continue;
+      this.grants.delete(grant);
+      this.#put(grantOf(grantEntry({ ...grant, owner }).grantDefined, grant.id));
+    }
+    this.rightsMark = {};
   }
 
   #define(record: DefinitionRecord): void {

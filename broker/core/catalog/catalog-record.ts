@@ -74,8 +74,9 @@ export const endsWithKey = ({ token, form }: SessionRecord): boolean => token ==
 export interface GrantRecord extends Grant {
   readonly kind: 'grant';
   readonly id: number;
-  /** The grant's key: `user/pattern`. */
+  /** The grant's key, from `grantName`. */
   readonly name: string;
+  /** A user's name, or `*` for every user. */
   readonly user: string;
   readonly createdAt: number;
 }
@@ -195,15 +196,21 @@ export function sessionOf(definition: Definition<'sessionDefined'>, offset: numb
   };
 }
 
-export function grantOf({ user, grant, createdAt }: Definition<'grantDefined'>, id: number): GrantRecord {
+export function grantOf({ user, grant, createdAt, owner }: Definition<'grantDefined'>, id: number): GrantRecord {
   const { pattern, rights } = grantFrom(grant ?? {});
-  const name = grantName(user ?? '', pattern);
-  return { kind: 'grant', id, name, user: user ?? '', pattern, rights, createdAt: createdAt ?? 0 };
+  const name = grantName(user ?? '', pattern, owner ?? '');
+  const record = { kind: 'grant', id, name, user: user ?? '', pattern, rights, createdAt: createdAt ?? 0 } as const;
+  return owner ? { ...record, owner } : record;
 }
 
-/** The key of a grant. It is unambiguous because user names contain no `/`. */
-export function grantName(user: string, pattern: string): string {
-  return `${user}/${pattern}`;
+/** The key of a grant. It is unambiguous because user names contain no `/`, and patterns no line break. */
+export function grantName(user: string, pattern: string, owner = ''): string {
+  return `${user}/${pattern}${owner && `\n${owner}`}`;
+}
+
+/** Builds the entry that stores a grant. Without rights it revokes the grant. */
+export function grantEntry({ user, pattern, rights, owner, createdAt }: Omit<GrantRecord, 'kind' | 'id' | 'name'>) {
+  return { grantDefined: { user, grant: { pattern, rights: [...rights] }, createdAt, ...(owner && { owner }) } };
 }
 
 function grantFrom({ pattern, rights }: IGrant): Grant {
@@ -252,7 +259,7 @@ function entryOf(record: CatalogRecord): IEntry {
     case 'session':
       return { sessionDefined: sessionEntry(record) };
     case 'grant':
-      return { grantDefined: { ...record, grant: { pattern: record.pattern, rights: [...record.rights] } } };
+      return grantEntry(record);
     case 'feature-level':
       return { featureLevelRaised: record };
     case 'settings':

@@ -1,8 +1,17 @@
+import { isAddressPattern, nameOfPattern } from '../../../proto/address-pattern.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { Refused } from '../partition/partition-input.ts';
 import type { CatalogFold } from './catalog-fold.ts';
-import { type GroupRecord, groupOf, type TopicRecord, topicOf } from './catalog-record.ts';
+import {
+  type GrantRecord,
+  type GroupRecord,
+  grantEntry,
+  grantOf,
+  groupOf,
+  type TopicRecord,
+  topicOf,
+} from './catalog-record.ts';
 
 /** Validates a catalog change. Returns a refusal, or further entries to append with it, such as revoked grants. */
 export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): readonly IEntry[] | Refused {
@@ -13,13 +22,14 @@ export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): re
   // An unused automatic topic comes back with its next message, so its grants stay.
   if (topicRemoved?.ifDefinedAt) return [];
   if (groupRemoved || topicRemoved) return endedGrants(log, entry);
+  if (entry.ownerChanged) return movedGrants(log, entry.ownerChanged);
   return refuseSharedName(log, entry.groupDefined ?? entry.topicDefined) ?? [];
 }
 
 /**
- * Refuses to make a queue, topic or subscription private if its name has grants and another owner uses that name too.
- * Grants apply by name, so the other owner's grants would open it. The same holds for adopting an automatic topic: its
- * new owner would also gain control of those grants.
+ * Refuses to make a queue, topic or subscription private if another owner uses its name too, and a grant applies to that
+ * name whatever the owner. Such a grant would open it. The same holds for adopting an automatic topic: its new owner
+ * would also gain control of that grant.
  */
 function refuseSharedName(log: PartitionLog<CatalogFold>, definition: IEntry['groupDefined'] | IEntry['topicDefined']) {
   const { id, name = '', options } = definition ?? {};
@@ -27,9 +37,7 @@ function refuseSharedName(log: PartitionLog<CatalogFold>, definition: IEntry['gr
   const isAdoption = Boolean(definition?.owner) && fold.topicById(id ?? 0)?.automatic;
   if (!(options?.private || isAdoption) || !name) return undefined;
   const appended = log.suffix().map(({ entry }) => entry);
-  const isGranted = ({ grantDefined }: IEntry) =>
-    grantDefined?.grant?.pattern === name && grantDefined.grant.rights?.length;
-  if (fold.grants.withKey(name).length === 0 && !appended.some(isGranted)) return undefined;
+  if (!grantsFor(fold, appended, name).some(({ pattern, owner }) => pattern === name && !owner)) return undefined;
   const existing = id ? (fold.groupById(id) ?? fold.topicById(id)) : undefined;
   const owner = existing?.owner || definition?.owner;
   const namesakes = [...fold.named(name), ...createdBy(appended).filter((record) => record.name === name)];
@@ -56,14 +64,42 @@ function endedGrants(log: PartitionLog<CatalogFold>, removal: IEntry): readonly 
   if (record === undefined || isVoid(fold, appended, removal)) return [];
   // A grant that is older than the record was given for an older namesake. Otherwise any user could end the grants for a
   // queue by creating and deleting a topic of the same name.
-  const hasOlderNamesake = fold.named(record.name).some((other) => other.id < id && !isRemoved(appended, other.id));
-  const ended = fold.grants.withKey(record.name).filter((grant) => !hasOlderNamesake || grant.id > id);
-  const users = new Set(ended.map(({ user }) => user));
-  for (const { grantDefined } of appended) {
-    if (grantDefined?.grant?.pattern === record.name) users.add(grantDefined.user ?? '');
-  }
-  return [...users].map((user) => ({ grantDefined: { user, grant: { pattern: record.name, rights: [] } } }));
+  const older = fold.named(record.name).filter((other) => other.id < id && !isRemoved(appended, other.id));
+  const ends = (grant: GrantRecord) => {
+    if (grant.owner && grant.owner !== record.owner) return false;
+    if (isAddressPattern(grant.pattern)) return record.kind === 'topic';
+    return grant.id > id || !older.some(({ owner }) => owner === (grant.owner ?? owner));
+  };
+  return grantsFor(fold, appended, record.name).filter(ends).map(revocationOf);
 }
+
+/** The entries that move an owner's grants to the next owner of their queue, topic or subscription. */
+function movedGrants(log: PartitionLog<CatalogFold>, { id, owner }: NonNullable<IEntry['ownerChanged']>): IEntry[] {
+  const { fold } = log;
+  const record = fold.groupById(id ?? 0) ?? fold.topicById(id ?? 0);
+  if (record === undefined || !owner || owner === record.owner) return [];
+  const appended = log.suffix().map(({ entry }) => entry);
+  const stays = (other: GroupRecord | TopicRecord) =>
+    other.owner === record.owner && other !== record && !appended.some((one) => one.ownerChanged?.id === other.id);
+  return grantsFor(fold, appended, record.name).flatMap((grant) => {
+    const covered = fold.namedBy(grant.pattern);
+    if (grant.owner !== record.owner || !covered.includes(record)) return [];
+    return [grantEntry({ ...grant, owner }), ...(covered.some(stays) ? [] : [revocationOf(grant)])];
+  });
+}
+
+/** The grants for a name and for its addresses, as they will be once the `appended` entries are applied. */
+function grantsFor(fold: CatalogFold, appended: readonly IEntry[], name: string): GrantRecord[] {
+  const grants = new Map(fold.grants.withKey(name).map((grant) => [grant.name, grant]));
+  for (const { grantDefined } of appended) {
+    if (!grantDefined || nameOfPattern(grantDefined.grant?.pattern ?? '') !== name) continue;
+    const grant = grantOf(grantDefined, Number.POSITIVE_INFINITY);
+    grants.set(grant.name, grant);
+  }
+  return [...grants.values()].filter(({ rights }) => rights.length > 0);
+}
+
+export const revocationOf = (grant: GrantRecord): IEntry => grantEntry({ ...grant, rights: [], createdAt: 0 });
 
 /** Whether a deletion will have no effect, because the queue or subscription has changed or the topic is in use. */
 function isVoid(fold: CatalogFold, appended: readonly IEntry[], { groupRemoved, topicRemoved }: IEntry): boolean {

@@ -1,14 +1,19 @@
 import { type AccessRule, type Action, accessTable, type Right, rights } from '../../../proto/access-table.ts';
+import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
+import type { Levels } from '../routing/filter.ts';
+import { covers, overlap, patternLevels } from './address-grants.ts';
 
 export type { Action, Right } from '../../../proto/access-table.ts';
 
 export const isRight = (text: string): text is Right => (rights as readonly string[]).includes(text);
 
-/** Rights to one name or, if the pattern ends with `*`, to all names with that prefix. */
+/** Rights to one name, to all names with a prefix (`orders*`), or to a part of a topic (`fleet/%u/#`). */
 export interface Grant {
   readonly pattern: string;
   readonly rights: readonly Right[];
+  /** The user to whose queues, topics and subscriptions the grant is limited. Absent if an admin gave it. */
+  readonly owner?: string;
 }
 
 /** The caller whose permissions are checked. It is read at each check, so a revoked right ends at once. */
@@ -35,16 +40,27 @@ export interface Thing {
   readonly options: { readonly private: boolean };
 }
 
+/** Stands for every public topic, which a filter with a leading wildcard reads. */
+export const publicTopics: Thing = { kind: 'topic', name: '*', owner: '', options: { private: false } };
+
 /** Stands for the cluster in actions on users, tokens, grants and nodes. */
 const cluster: Thing = { name: '', owner: '', options: { private: false } };
 
-/** Decides by the access table whether the actor may do the action. Every check of rights ends here. */
-export function may(actor: Actor, action: Action, { name, owner, options }: Thing = cluster): boolean {
-  const { who, right }: AccessRule = accessTable[action];
-  if (actor.scope !== undefined && !gives(actor.scope, right, name)) return false;
-  if (who === 'everyone' && !options.private) return true;
-  if (actor.admin || (who !== 'admin' && actor.user === owner)) return true;
-  return actor.grants?.some((grant) => gives(grant, right, name)) ?? false;
+/**
+ * Decides by the access table whether the actor may do the action. Every check of rights ends here. `part` is an address
+ * or filter, if the action concerns only that part of a topic.
+ */
+export function may(actor: Actor, action: Action, thing: Thing = cluster, part?: string): boolean {
+  if (actor.scope !== undefined && !gives(actor.scope, actor, action, thing, part)) return false;
+  return ruleFor(actor, action, thing, part) !== undefined;
+}
+
+/** The rule or grant that allows the actor's user an action. It ignores the limits of a token. */
+export function ruleFor(actor: Actor, action: Action, thing: Thing, part?: string) {
+  const { who }: AccessRule = accessTable[action];
+  if (who === 'everyone' && !thing.options.private) return 'public';
+  if (who !== 'admin' && actor.user === thing.owner) return 'owner';
+  return actor.admin ? 'admin' : actor.grants?.find((grant) => gives(grant, actor, action, thing, part));
 }
 
 /** Throws BrokerError `forbidden` unless the actor may do the action. */
@@ -54,18 +70,35 @@ export function mustBeAllowed(actor: Actor, action: Action, thing?: Thing): void
 
 export function refusalOf({ scope }: Actor, action: Action): BrokerError {
   const { who, right }: AccessRule = accessTable[action];
-  if (right !== undefined && scope !== undefined && !includes(scope.rights, right))
+  if (right !== undefined && scope !== undefined && !hasRight(scope, action))
     return new BrokerError('forbidden', { detail: `This token lacks the right ${right}.` });
   if (right !== undefined) return new BrokerError('forbidden');
   if (scope !== undefined) return new BrokerError('forbidden', { detail: 'No token may do this: log in as a user.' });
   return new BrokerError('forbidden', who === 'admin' ? { detail: 'Only an admin may do this.' } : {});
 }
 
-function gives({ pattern, rights }: Grant, right: AccessRule['right'], name: string): boolean {
-  return right !== undefined && includes(rights, right) && isNamedBy(pattern, name);
+/** Whether a grant, or the scope of a token, covers an action on a thing or on a part of a topic. */
+export function gives(grant: Grant, actor: Actor, action: Action, thing: Thing, part?: string): boolean {
+  if ((grant.owner && grant.owner !== thing.owner) || !hasRight(grant, action)) return false;
+  const pattern = patternLevels(grant);
+  if (pattern === null) return isNamedBy(grant.pattern, thing.name);
+  if (thing.kind !== 'topic') return false;
+  if (action === 'see') return reaches(pattern, actor, thing.name);
+  // A filter with a leading wildcard counts as the whole topic.
+  const wanted = part !== undefined && firstLevel(part) === thing.name ? part : `${thing.name}/#`;
+  return covers(pattern, actor, thing === publicTopics ? ['#'] : nameOfAddress(wanted).split('/'));
 }
 
-function includes(rights: readonly Right[], right: Right | 'any'): boolean {
+/** Whether an address pattern matches any address of a topic. */
+function reaches([first]: Levels, actor: Actor, topic: string): boolean {
+  const [level] = overlap([first!], actor, ['#']) ?? [];
+  return level !== undefined && (topicOfMqttFilter(level) ?? topic) === topic;
+}
+
+/** Whether a grant, or the scope of a token, has the right that an action needs. */
+export function hasRight({ rights }: Grant, action: Action): boolean {
+  const { right }: AccessRule = accessTable[action];
+  if (right === undefined) return false;
   return right === 'any' || rights.includes(right) || (right === 'watch' && rights.includes('consume'));
 }
 

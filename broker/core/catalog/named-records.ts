@@ -1,3 +1,4 @@
+import { everyUser, nameOfPattern } from '../../../proto/address-pattern.ts';
 import { type GrantRecord, grantName, type SessionRecord, type UserRecord } from './catalog-record.ts';
 
 /** The catalog's records of one kind, by name. */
@@ -122,14 +123,45 @@ export class UserRecords extends IndexedRecords<UserRecord> {
   }
 }
 
-/** The catalog's permission grants. They can be looked up by user or by name pattern. */
+/** The catalog's grants. They can be looked up by user, or by the name whose deletion ends them. */
 export class GrantRecords extends IndexedRecords<GrantRecord> {
+  /** Caches the answers of `of` until a grant changes, because rights are checked for every message. */
+  readonly #byUser = new Map<string, readonly GrantRecord[]>();
+
   constructor() {
-    super(({ pattern }) => pattern);
+    super(({ pattern }) => nameOfPattern(pattern));
   }
 
+  /** The grants that apply to a user: their own, then those for every user. */
   of(user: string): readonly GrantRecord[] {
-    return this.sorted().slice(this.indexFrom(grantName(user, '')), this.indexFrom(grantName(user, '\uffff')));
+    let grants = this.#byUser.get(user);
+    if (grants === undefined) {
+      const [own, common] = [this.givenTo(user), user === everyUser ? [] : this.of(everyUser)];
+      grants = own.length === 0 ? common : [...own, ...common];
+      this.#byUser.set(user, grants);
+    }
+    return grants;
+  }
+
+  /** The grants that name exactly this user. */
+  givenTo(user: string): readonly GrantRecord[] {
+    // In the order of names, `0` follows the `/` that ends the user's name.
+    return this.sorted().slice(this.indexFrom(grantName(user, '')), this.indexFrom(`${user}0`));
+  }
+
+  override set(record: GrantRecord): void {
+    super.set(record);
+    this.#byUser.clear();
+  }
+
+  override delete(record: GrantRecord): void {
+    super.delete(record);
+    this.#byUser.clear();
+  }
+
+  override clear(): void {
+    super.clear();
+    this.#byUser.clear();
   }
 }
 

@@ -1,9 +1,13 @@
+import type { GroupRecord } from './catalog-record.ts';
+
 /** An entry of the catalog that defined, altered or removed a queue, a topic or a subscription. */
 export interface RecentChange {
   readonly offset: number;
   readonly id: number;
   /** The user who removed the queue, topic or subscription. Undefined for a creation or an update. */
   readonly removedBy: string | undefined;
+  /** The last definition of a removed queue or subscription. */
+  readonly removed?: GroupRecord;
 }
 
 /**
@@ -38,6 +42,10 @@ export class RecentChanges {
     if (this.#after === undefined || offset < this.#after) return undefined;
     const last = this.#changes.findLastIndex((change) => change.offset <= offset);
     return this.#changes.slice(last + 1);
+  }
+
+  lastOf(id: number): RecentChange | undefined {
+    return this.#changes.findLast((change) => change.id === id);
   }
 
   forget(): void {

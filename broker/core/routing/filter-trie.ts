@@ -1,4 +1,4 @@
-import { anyLevels, type Levels, oneLevel, withoutMark } from './filter.ts';
+import { anyLevels, evenPrivate, type Levels, oneLevel, withoutMark } from './filter.ts';
 
 /** One level of a filter. Most nodes have one child or one value, so the map and the set are created on demand. */
 class TrieNode<Value> {
@@ -93,13 +93,16 @@ export class FilterTrie<Value> {
     const topic = withoutMark(first);
     const isPrivate = topic !== first;
     this.#step += 1;
-    this.#reach(reached, isPrivate ? this.#root.child(topic) : this.#root);
-    for (let depth = isPrivate ? 1 : 0; depth < address.length && reached.length > 0; depth++) {
+    if (!isPrivate) this.#reach(reached, this.#root);
+    this.#reach(reached, this.#root.child(evenPrivate));
+    for (let depth = 0; depth === 0 || (depth < address.length && reached.length > 0); depth++) {
       const next: TrieNode<Value>[] = [];
+      const level = depth === 0 ? topic : address[depth]!;
       this.#step += 1;
+      if (depth === 0 && isPrivate) this.#reach(next, this.#root.child(topic));
       for (const node of reached) {
         if (node.level === anyLevels) this.#reach(next, node);
-        this.#reach(next, node.child(address[depth]!));
+        this.#reach(next, node.child(level));
         this.#reach(next, node.child(oneLevel));
       }
       reached = next;

@@ -19,6 +19,12 @@ export const anyLevels = '#';
  */
 const privateMark = '$';
 
+/**
+ * An extra first level that lets the leading wildcard of the rest of a filter match private topics too. Only the broker
+ * adds it, for a reader with an address grant: `parseFilter` refuses it. It needs feature level 5.
+ */
+export const evenPrivate = '$*';
+
 export function markPrivate(address: string): string {
   return privateMark + address;
 }
@@ -83,7 +89,7 @@ export function formatLevels(levels: Levels): string {
 /** The topic that a filter names. Undefined if it begins with a wildcard and so covers all present and future topics. */
 export function topicOfFilter(filter: Levels): string | undefined {
   const [first] = filter;
-  return first === oneLevel || first === anyLevels ? undefined : first;
+  return first === oneLevel || first === anyLevels || first === evenPrivate ? undefined : first;
 }
 
 /** Whether an address or filter begins with a topic, is printable, and has neither too many bytes nor levels. */

@@ -162,6 +162,19 @@ export const apiExamples = {
   } satisfies queues.Stats,
   GrantRequest: { rights: ['consume'] } satisfies access.GrantRequest,
   Grant: grant,
+  AccessExplanation: {
+    username: 'ann',
+    action: 'send',
+    decisions: [
+      {
+        kind: 'topic',
+        name: 'fleet',
+        allowed: true,
+        rule: 'grant',
+        sentence: 'A grant gives every user publish for fleet/%u/#.',
+      },
+    ],
+  } satisfies access.AccessExplanation,
   GrantPage: { grants: [grant] } satisfies access.GrantPage,
   CreateServiceToken: { name: 'shop', pattern: 'orders.*', rights: ['publish'] } satisfies access.CreateServiceToken,
   NewServiceToken: { ...serviceToken, token: 'eyJhbGciOi…' } satisfies access.NewServiceToken,

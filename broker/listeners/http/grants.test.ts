@@ -51,12 +51,34 @@ test('other users neither grant nor see rights to a name, and an owner cannot gr
     assert.is(await statusOf(alice('GET', '/v1/grants')), 403);
   }));
 
-test('rights that somebody gave to a name do not reach the private things of others with the same name', () =>
+test("an owner's grant covers only what that owner owns, and each owner of a name manages their own", () =>
   withBills(async ({ alice, bob, eve }) => {
-    assert.is(await statusOf(bob('POST', '/v1/topics', { json: { name: 'bills' } })), 201);
-    for (const owner of [alice, bob]) assert.is(await statusOf(owner('PUT', '/v1/grants/eve/bills', consume)), 403);
+    assert.is(await statusOf(bob('POST', '/v1/topics', { json: { name: 'bills', private: true } })), 201);
+    for (const user of ['eve', 'bob']) await bob('PUT', `/v1/grants/${user}/bills`, { json: { rights: ['admin'] } });
+    for (const call of [eve, bob]) assert.is(await statusOf(call('DELETE', '/v1/queues/bills')), 403);
+    assert.is((await alice('PUT', '/v1/grants/eve/bills', consume)).body.owner, 'alice');
+    assert.is(await statusOf(eve('POST', '/v1/queues/bills/receive', { json: {} })), 200);
+    assert.is(await statusOf(eve('GET', '/v1/topics/bills/messages')), 403);
+    assert.is(await statusOf(eve('DELETE', '/v1/topics/bills')), 204);
+    assert.is(await statusOf(eve('GET', '/v1/queues/bills')), 200, "Alice's grant outlives Bob's topic");
+    await alice('DELETE', '/v1/grants/eve/bills');
+    assert.equal((await eve('GET', '/v1/grants?username=eve')).body.grants, []);
+  }));
+
+test("an owner's grant moves with a hand-over, and does not return to a later queue of the old owner", () =>
+  withBills(async ({ alice, bob, eve, admin }) => {
+    await alice('PUT', '/v1/grants/eve/bills', consume);
+    await admin('POST', '/v1/users/alice/handover', { json: { to: 'bob' } });
+    assert.is(await statusOf(eve('GET', '/v1/queues/bills')), 200);
+    assert.is((await bob('GET', '/v1/grants?name=bills')).body.grants[0].owner, 'bob');
+    await alice('POST', '/v1/topics', { json: { name: 'bills', private: true } });
+    assert.is(await statusOf(eve('GET', '/v1/topics/bills')), 403);
+  }));
+
+test("an admin's grant for a name does not reach the private things of a second owner of that name", () =>
+  withBills(async ({ alice, bob, eve, admin }) => {
     await bob('POST', '/v1/topics', { json: { name: 'wages' } });
-    await bob('PUT', '/v1/grants/eve/wages', consume);
+    await admin('PUT', '/v1/grants/eve/wages', consume);
     const secret = await alice('POST', '/v1/queues', { json: { name: 'wages', private: true } });
     assert.equal([secret.status, secret.body.code], [403, 'forbidden']);
     assert.match(secret.body.detail, /bob has a topic with this name/);

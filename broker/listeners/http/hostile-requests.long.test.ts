@@ -163,6 +163,7 @@ const easyAuth: EdgeScript['auth'] = {
   alterUser: async () => ({ ...user, endedTokens: 0 }),
   feedTickets: { issue: () => ({ ticket: 't', expiresAt: 0 }), verify: () => Promise.reject(new Error('unused')) },
   grants: {
+    explain: async () => ({ username: 'ann', action: 'send', decisions: [] }),
     list: () => ({ items: [grant], cursor: undefined }),
     put: async () => grant,
     remove: async () => {},

@@ -84,9 +84,10 @@ export class LiveDelivery {
     const subscriptions = this.#trie.matches(levelsOf(publication.topic));
     for (const subscription of subscriptions) {
       const { subscriber } = subscription;
-      const isConfirmed = subscription.allowedInRun === this.#run && !subscription.noLocal;
-      if (!isConfirmed && !subscriber.accepts(subscription, publication)) continue;
-      subscription.allowedInRun = this.#run;
+      const isChecked = subscription.checkedRun === this.#run;
+      if (!(isChecked && subscription.acceptsRun) && !subscriber.accepts(subscription, publication)) continue;
+      if (!isChecked) subscription.acceptsRun = subscriber.acceptsAll(subscription, publication);
+      subscription.checkedRun = this.#run;
       subscriber.matched = combine(subscriber.matched, subscription);
     }
     for (const { subscriber } of subscriptions) {

@@ -25,8 +25,10 @@ export interface Subscription extends Match {
   readonly startsAt: ReadonlyMap<number, number> | undefined;
   /** Partition → the offset at which the persistent session took over from live delivery. Only after a rise from QoS 0. */
   readonly liveUntil: ReadonlyMap<number, number> | undefined;
-  /** The number of the last run of live messages that the user was allowed to read. It saves a check for each message. */
-  allowedInRun: number;
+  /** The number of the last run of live messages for which the user's rights were checked. */
+  checkedRun: number;
+  /** Whether the user may read all messages of that run. It saves a check for each message. */
+  acceptsRun: boolean;
 }
 
 /** Merges the options of overlapping filters. The client gets one copy, with the highest QoS and all subscription ids (§3.3.4). */
@@ -94,7 +96,9 @@ export class Subscriber implements Source {
     client.outbox.addSource(this);
   }
 
-  add(options: Omit<Subscription, 'subscriber' | 'startsAt' | 'liveUntil' | 'allowedInRun'>): Subscription {
+  add(
+    options: Omit<Subscription, 'subscriber' | 'startsAt' | 'liveUntil' | 'checkedRun' | 'acceptsRun'>,
+  ): Subscription {
     const { filter, qos, noLocal, retainAsPublished, subscriptionIds, isDurable } = options;
     const positionsOf = (partitions: number[]) => new Map(partitions.map((one) => [one, this.#reader.position(one)]));
     const earlier = this.#byFilter.get(filter);
@@ -113,7 +117,8 @@ export class Subscriber implements Source {
       noLocal,
       startsAt,
       liveUntil,
-      allowedInRun: 0,
+      checkedRun: 0,
+      acceptsRun: false,
     };
     this.#byFilter.set(filter, subscription);
     this.#withWildcards = undefined;
@@ -140,10 +145,16 @@ export class Subscriber implements Source {
     if (noLocal && message.client === id && message.publishedBy === actor.user) return false;
     if (topic[0] === '$' && (byWildcard || isSystemTopic(topic))) return !byWildcard;
     if (context.router.mqttTopics.mayRead(actor, topic, byWildcard)) return true;
-    // A leading wildcard leaves out private topics. Reporting their messages would reveal them.
-    if (!byWildcard)
+    // A filter may be wider than the rights. Reporting the messages outside them would reveal those messages.
+    if (!byWildcard && context.router.mqttTopics.partsOf(actor, filter).length === 0)
       counts.noteDrop('forbidden', `Messages for ${filter} are withheld: ${actor.user} may no longer read that topic.`);
     return false;
+  }
+
+  /** Whether a filter that accepts this message also accepts all others of its topic that fit it. */
+  acceptsAll({ filter, noLocal }: Subscription, { topic }: Publication): boolean {
+    const { actor, context } = this.#client;
+    return !noLocal && context.router.mqttTopics.readsWholeTopic(actor, topic, filter[0] === '+' || filter[0] === '#');
   }
 
   /** Takes a new message from live delivery. `position` is undefined for a message that is not in the log. */

@@ -2,6 +2,7 @@
 import { matchesMqttFilter, nameOfAddress, topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
+import { readableParts } from '../../core/catalog/readers.ts';
 import type { ClientView } from '../client-types.ts';
 import { type Directory, Target } from '../directory.ts';
 import { readTopic } from '../messages/read-messages.ts';
@@ -32,10 +33,10 @@ export function explainClient(
 /** Explains why an MQTT client's topic filters may deliver nothing. Reveals only topics that its user may read. */
 export async function explainFilters(
   directory: Directory,
-  { user, filters, sent, waiting }: ClientView,
+  { user, client, filters, sent, waiting }: ClientView,
 ): Promise<string[]> {
   const { catalog } = directory;
-  const actor = { user, admin: catalog.user(user)?.admin ?? false, grants: catalog.grants.of(user) };
+  const actor = { user, admin: catalog.user(user)?.admin ?? false, grants: catalog.grants.of(user), client };
   const reasons: string[] = [];
   for (const { filter } of filters.slice(0, examined.filters)) {
     const unshared = filter.replace(/^\$share\/[^/]+\//, '');
@@ -55,20 +56,32 @@ async function explainFilter(
   const name = topicOfMqttFilter(filter);
   if (filter.startsWith('$SYS/')) return undefined;
   if (filter.includes('*')) return 'In MQTT, * is no wildcard. Use + or #.';
-  if (name === undefined) return hasNothing ? 'A leading wildcard leaves out private topics.' : undefined;
-  const [topic, queue] = [topics.get(name), queues.get(name)];
-  if (topic !== undefined && !may(actor, 'browse', topic)) return `${actor.user} may not consume the topic ${name}.`;
+  const [topic, queue] = [topics.get(name ?? ''), queues.get(name ?? '')];
+  const parts = readableParts(actor, 'browse', topic, filter);
+  const granted = parts.flatMap((part) => (part.isGranted ? part.filter : [])).slice(0, examined.filters);
+  if ((topic || !name) && granted.length > 0)
+    return `In private topics it gets only what address grants allow: ${granted.join(', ')}.`;
+  if (name === undefined) return hasNothing ? wildcardAdvice(actor.user) : undefined;
+  if (topic && parts.length === 0) return `${actor.user} may not consume the topic ${name}.`;
   if (queue !== undefined && may(actor, 'see', queue)) return `MQTT reads the topic ${name}, not the queue ${name}.`;
   if (topic === undefined) return `There is no topic ${name}.`;
-  return compareWithLatest(directory, topic, filter, hasNothing).catch(() => `The topic ${name} is unavailable.`);
+  return compareWithLatest(directory, actor, topic, filter, hasNothing).catch(
+    () => `The topic ${name} is unavailable.`,
+  );
 }
+
+const wildcardAdvice = (user: string) =>
+  `A leading wildcard leaves out private topics, also for owners and admins. To include one: chasqui grant add ${user} 'TOPIC/#' --consume`;
 
 async function compareWithLatest(
   { ports }: Directory,
+  actor: Actor,
   topic: TopicRecord,
   filter: string,
   hasNothing: boolean,
 ): Promise<string | undefined> {
+  // A reader of a part of the topic must not learn the addresses of others.
+  if (!may(actor, 'browse', topic)) return undefined;
   const query = { from: { time: 0 }, order: 'newest', filter: undefined, limit: examined.messages } as const;
   const { items } = await readTopic(new Target(topic, ports.ofRecord(topic), () => true), query);
   const names = items.map(({ address }) => nameOfAddress(address!));

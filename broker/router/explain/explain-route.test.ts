@@ -147,7 +147,7 @@ onNode('a client is explained as away, shared, mistyped or without the right', a
     'ana/slash false filter_differs: Level 1 is "plant", not "".',
   ]);
   await node.call('DELETE', '/grants/ana/plant');
-  assert.ok((await clientLines()).includes('ana/away false forbidden: ana may not consume the topic.'));
+  assert.ok((await clientLines()).includes('ana/away false forbidden: ana may not consume this address.'));
 });
 
 onNode('private subscriptions, private queues and the clients of other users leave no trace', async (node) => {

@@ -6,7 +6,7 @@ import { partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { isShownTo } from '../../core/catalog/allowed.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
-import { type Actor, may } from '../../core/catalog/may.ts';
+import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
 import { isAddress, markPrivate, oneLevel } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query.ts';
@@ -29,7 +29,7 @@ export async function explainRoute(
   await directory.catchUp();
   const name = firstLevel(address);
   const topic = directory.catalog.topics.get(name);
-  const thing = topic ?? { name, owner: '', options: { private: false } };
+  const thing: Thing = topic ?? { kind: 'topic', name, owner: '', options: { private: false } };
   if (!may(actor, 'see', thing)) {
     throw new BrokerError('forbidden', { detail: `You have no right to the topic ${name}, so you cannot publish.` });
   }
@@ -48,10 +48,10 @@ export async function explainRoute(
     const state = explanation.gets ? stateOf(record, partsById.get(record.id)) : explanation;
     return { kind: 'subscription', name: record.name, filter: record.filter, ...state };
   });
-  const forbidden = { code: 'forbidden', sentence: `You lack the publish right to ${name}.` } as const;
+  const forbidden = { code: 'forbidden', sentence: `You lack the publish right to ${address}.` } as const;
   const refusal =
     (topic === undefined ? missingTopic(directory, actor, name) : undefined) ??
-    (may(actor, 'send', thing) ? partitionRefusal(partition, topicParts) : forbidden);
+    (may(actor, 'send', thing, address) ? partitionRefusal(partition, topicParts) : forbidden);
   const listed = shortList([...receivers, ...clients.receivers]);
   const hidden = may(actor, 'manageClients')
     ? []

@@ -1,20 +1,22 @@
 import { limits } from '../../../proto/limits.ts';
+import { firstLevel } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { allowed, mayReadAll } from '../../core/catalog/allowed.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/filter.ts';
+import { allowed } from '../../core/catalog/allowed.ts';
+import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
+import { mayRead, mustReadPart, toMqttFilter } from '../../core/catalog/readers.ts';
+import { evenPrivate, formatLevels, parseFilter, topicOfFilter, withoutMark } from '../../core/routing/filter.ts';
 import type { Feed, FeedEntry, FeedSubject } from '../../runtime/feed/feed.ts';
-import type { FeedHub } from '../../runtime/feed/feed-hub.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import { formatCursor, parseCursor } from '../cursor.ts';
 import type { Directory } from '../directory.ts';
+import { isAllowed } from '../lists/views.ts';
 import type { FeedMessage, FeedOf, FeedQuery, FeedView } from './feed-types.ts';
 import { storedMessage } from './read-messages.ts';
 
 /** Identifies a live message feed: the name of a queue or subscription, or a topic filter in canonical form. */
 type FeedName = Pick<FeedSubject, 'kind' | 'name'>;
 
-export function feedName({ queue, subscription, topic, filter = '' }: FeedOf): FeedName {
+function feedName({ queue, subscription, topic, filter = '' }: FeedOf): FeedName {
   if (queue !== undefined) return { kind: 'queue', name: queue };
   if (subscription !== undefined) return { kind: 'subscription', name: subscription };
   const levels = parseFilter(topic === undefined ? filter : `${topic}/#`);
@@ -23,14 +25,54 @@ export function feedName({ queue, subscription, topic, filter = '' }: FeedOf): F
 }
 
 /**
- * Throws if the caller may not watch the new messages of a queue, subscription or topic filter. A deleted name passes,
- * so that its remaining messages can be shown.
+ * Throws if the caller may watch nothing of a queue, subscription or topic filter. A deleted queue or subscription
+ * passes. Returns whether address grants let the filter's leading wildcard match private topics.
  */
-export function mustReadFeed(directory: Directory, actor: Actor, { kind, name }: FeedName): void {
-  const source = kind === 'filter' ? topicOfFilter(name.split('/')) : name;
-  if (source === undefined) mayReadAll(actor, 'watch');
-  const record = directory.records(kind === 'filter' ? 'topic' : kind).get(source ?? '');
-  if (record !== undefined) allowed(directory.catalog, actor, 'watch', record);
+function mustWatch(directory: Directory, actor: Actor, { kind, name }: FeedName): boolean {
+  if (kind !== 'filter') {
+    const record = directory.records(kind).get(name);
+    if (record !== undefined) allowed(directory.catalog, actor, 'watch', record);
+    return false;
+  }
+  const levels = name.split('/');
+  const topic = topicOfFilter(levels);
+  const thing = topic === undefined ? undefined : topicNamed(directory, topic);
+  return mustReadPart(actor, 'watch', thing, toMqttFilter(levels)).some(({ isGranted }) => isGranted && !thing);
+}
+
+/** The topic of this name. A missing one counts as public. */
+function topicNamed({ catalog }: Directory, name: string): Thing {
+  return catalog.topics.get(name) ?? { kind: 'topic', name, owner: '', options: { private: false } };
+}
+
+/** Checks the messages of a poll again, because other nodes only know the rights that the actor had when it began. */
+export function checkedAgain(directory: Directory, actor: Actor, query: FeedOf, view: FeedView): FeedView {
+  if (view.messages.length === 0) return view;
+  const feed = feedName(query);
+  mustWatch(directory, actor, feed);
+  if (feed.kind !== 'filter') return view;
+  const isShown = ({ address }: FeedMessage) =>
+    may(actor, 'watch', topicNamed(directory, firstLevel(address!)), address);
+  return { ...view, messages: view.messages.filter(isShown) };
+}
+
+/** Returns a test of whether the actor may see a buffered message. It asks about the message's source, not its name. */
+function visibleTo(directory: Directory, actor: Actor, subject: FeedSubject): (entry: FeedEntry) => boolean {
+  const { catalog } = directory;
+  if (subject.kind !== 'filter') {
+    const group = catalog.groupById(subject.group) ?? catalog.deletedGroup(subject.group);
+    if (group === undefined || !isAllowed(directory, actor, 'watch', group)) return () => false;
+  }
+  const byWildcard = topicOfFilter(subject.name.split('/')) === undefined;
+  return ({ entry }) => {
+    const { stream, address: logged } = entry.message!;
+    const address = withoutMark(logged ?? '');
+    const topic = catalog.topicById(stream ?? 0);
+    // The rights to a private topic have ended with it.
+    if (logged && logged !== address && !topic?.options.private) return false;
+    if (subject.kind !== 'filter') return true;
+    return mayRead(actor, 'watch', topic ?? topicNamed(directory, firstLevel(address)), address, byWildcard);
+  };
 }
 
 /** A reader's position in a live message feed. `gap`: the reader's cursor was unknown, so messages may be missing. */
@@ -53,36 +95,61 @@ export async function pollFeed(
   directory.mustServe();
   const { feeds, after } = directory.runtime;
   const name = feedName(query);
-  const { feed, position, gap } = resumeFeed(feeds, name, query.cursor) ?? (await openFeed(directory, actor, query));
+  const resumed = resumeFeed(directory, actor, name, query.cursor);
+  const { feed, position, gap } = resumed ?? (await openFeed(directory, actor, query));
   feeds.touch(feed);
-  // A gap is reported without waiting.
-  if (feed.end === position && !feed.hasEnded && !gap && query.waitMs > 0) {
+  const page = { entries: [] as readonly FeedEntry[], next: position, dropped: 0 };
+  /** Reads on, past the messages that the actor may not see. Returns whether the poll has something to report. */
+  const hasNews = () => {
+    while (page.entries.length === 0 && page.next < feed.end) {
+      const { entries, next, dropped } = feed.read(page.next);
+      // Since the poll began, the actor may have lost a right, or something private may have taken the name.
+      mustWatch(directory, actor, name);
+      page.entries = entries.filter(visibleTo(directory, actor, feed.subject));
+      page.next = next;
+      page.dropped += dropped;
+    }
+    return page.entries.length > 0 || page.dropped > 0 || gap || feed.hasEnded;
+  };
+  const deadline = directory.runtime.steadyNow + query.waitMs;
+  for (let leftMs = query.waitMs; !hasNews() && leftMs > 0; leftMs = deadline - directory.runtime.steadyNow) {
     mayWait(feed);
-    await withinTime<void>(after, query.waitMs, (callback) => feed.onMore(callback), signal);
+    await withinTime<void>(after, leftMs, (callback) => feed.onMore(callback), signal);
     if (feeds.find(feed.id) !== undefined) feeds.touch(feed);
+    if (signal.aborted || page.next === feed.end) break;
   }
   // The client is gone or its session has ended: the cursor does not advance.
   if (signal.aborted) return { cursor: cursorOf(feed, position), messages: [], dropped: 0, gap };
-  if (feed.hasEnded && feed.end === position) {
+  if (feed.hasEnded && page.entries.length === 0) {
     const code = feed.subject.kind === 'subscription' ? 'subscription_not_found' : 'queue_not_found';
     throw new BrokerError(code, { detail: 'It was deleted while it was watched.' });
   }
-  const { entries, next, dropped } = feed.read(position);
-  // Since the feed was opened, the actor may have lost a right, or something private may have taken the name.
-  if (entries.length > 0) mustReadFeed(directory, actor, name);
-  const messages = entries.map((entry) => feedMessage(feed.subject, entry));
-  return { cursor: cursorOf(feed, next), messages, dropped, gap };
+  const messages = page.entries.map((entry) => feedMessage(feed.subject, entry));
+  return { cursor: cursorOf(feed, page.next), messages, dropped: page.dropped, gap };
 }
 
-/** Finds a cursor's position in a live message feed. Undefined without a cursor, or if the node forgot the feed. */
-function resumeFeed(feeds: FeedHub, { kind, name }: FeedName, cursor: string | undefined): FeedPosition | undefined {
+/**
+ * Finds a cursor's position in a live message feed. Undefined without a cursor, if the node forgot the feed, or if the
+ * feed lacks the private topics that the reader's address grants now include.
+ */
+function resumeFeed(
+  directory: Directory,
+  actor: Actor,
+  { kind, name }: FeedName,
+  cursor?: string,
+): FeedPosition | undefined {
   if (cursor === undefined) return undefined;
   const { id, position } = parseFeedCursor(cursor);
-  const feed = feeds.find(id);
-  if (feed !== undefined && (feed.subject.kind !== kind || feed.subject.name !== name || position > feed.end)) {
+  const feed = directory.runtime.feeds.find(id);
+  if (feed === undefined) return undefined;
+  const { subject } = feed;
+  if (subject.kind !== kind || subject.name !== name || position > feed.end) {
     throw new BrokerError('invalid_cursor', { detail: 'The cursor belongs to another feed.' });
   }
-  return feed && { feed, position, gap: false };
+  const isGranted = mustWatch(directory, actor, subject);
+  return isGranted && subject.kind === 'filter' && subject.levels[0] !== evenPrivate
+    ? undefined
+    : { feed, position, gap: false };
 }
 
 /** Opens a live message feed at its current end, so that the reader sees only messages published from now on. */
@@ -103,9 +170,9 @@ function subjectOf(directory: Directory, actor: Actor, query: FeedOf): FeedSubje
   const { kind, name } = feedName(query);
   if (kind !== 'filter') return { kind, name, group: directory.find(actor, 'watch', kind, name).id };
   directory.mustServe();
-  if (query.topic === undefined) mustReadFeed(directory, actor, { kind, name });
-  else directory.find(actor, 'watch', 'topic', query.topic);
-  return { kind, name, levels: parseFilter(name)! };
+  if (query.topic !== undefined) directory.find(actor, 'see', 'topic', query.topic);
+  const isGranted = mustWatch(directory, actor, { kind, name });
+  return { kind, name, levels: [...(isGranted ? [evenPrivate] : []), ...name.split('/')] };
 }
 
 function mayWait(feed: Feed): void {

@@ -6,6 +6,7 @@ import { isShownTo } from '../../core/catalog/allowed.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
+import { narrowedFilter } from '../../core/catalog/readers.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { parseFilter, withoutMark } from '../../core/routing/filter.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
@@ -84,6 +85,21 @@ function browsed(partition: number, row: BrowsedRow, state: BrowseState): Browse
 }
 
 const cursorKind = 't';
+
+/** Reads the messages of a topic that the actor may read, as `readTopic` does. Throws `forbidden` if it may read none. */
+export async function readOwnPart(actor: Actor, target: Target<TopicRecord>, query: ReadTopic) {
+  const topic = target.record;
+  if (may(actor, 'browse', topic)) return readTopic(target, query);
+  const levels = parseFilter(query.filter ?? `${topic.name}/#`);
+  if (levels === undefined) throw new BrokerError('invalid_filter');
+  const { filter, isAllowed } = narrowedFilter(actor, topic, levels);
+  if (!isAllowed && query.search !== undefined) {
+    // The length of a page would tell whether the messages of others match.
+    throw new BrokerError('forbidden', { detail: 'A search needs a filter that one of your grants covers.' });
+  }
+  const page = await readTopic(target, { ...query, filter });
+  return { ...page, items: page.items.filter(({ address }) => may(actor, 'browse', topic, address)) };
+}
 
 /**
  * Reads a page of a topic's messages, partition by partition. With `query.order` set to `newest`, it returns
@@ -216,14 +232,15 @@ export async function messageStatus(
   const { port, offset } = directory.ports.ofMessage(id);
   const { bytes, groups } = await port.query({ type: 'status', offset, history });
   const entry = Entry.decode(bytes);
-  const { stream, publishedBy } = entry.message!;
+  const { stream, publishedBy, address } = entry.message!;
   const source = await directory.retryIfOutdated((isCaughtUp) => {
     const record = directory.catalog.queueById(stream ?? 0) ?? directory.catalog.topicById(stream ?? 0);
     if (record === undefined && !isCaughtUp) throw new BrokerError('queue_not_found');
     return record ?? deleted;
   });
   const isSender = actor.scope === undefined && publishedBy === actor.user;
-  if (!isSender && !may(actor, 'browse', source)) throw new BrokerError('message_not_found');
+  if (!isSender && !may(actor, 'browse', source, withoutMark(address ?? '')))
+    throw new BrokerError('message_not_found');
   const isShown = isShownTo(directory.catalog, actor);
   const isSeen = ({ kind, name }: (typeof groups)[number]) => {
     const record = directory.records(kind).get(name);

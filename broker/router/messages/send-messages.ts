@@ -72,8 +72,10 @@ function isForbidden({ catalog }: Directory, actor: Actor, { queue, topic }: Out
   // Such a message is routed as if its destination did not exist, so it uses up its sequence number. Only the answer
   // differs.
   const record = topic === undefined ? catalog.queues.get(queue) : catalog.topics.get(topic.name);
-  return record !== undefined && !may(actor, 'send', record);
+  return record !== undefined && !may(actor, 'send', record, topic && addressOf(topic));
 }
+
+const addressOf = ({ name, path }: { name: string; path: string }) => (path === '' ? name : `${name}/${path}`);
 
 /**
  * Publishes a batch to one partition, and writes each message's outcome to `results` at its position in `indexes`.
@@ -119,9 +121,9 @@ function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: Outg
   // number could belong to another message. This happens when a topic was deleted and created again.
   const { name, path } = message.topic!;
   const { key, partition: numberedFor } = message;
-  const address = path === '' ? name : `${name}/${path}`;
+  const address = addressOf(message.topic!);
   const topic = catalog.topics.get(name);
-  const isOpen = isAddress(address) && topic !== undefined && may(actor, 'send', topic);
+  const isOpen = isAddress(address) && topic !== undefined && may(actor, 'send', topic, address);
   const isPrivate = topic?.options.private ?? false;
   const partitions = ports.all.length;
   const partition = partitionOfTopicMessage(name, topic?.partitions ?? 1, key === '' ? path : key, partitions);

@@ -84,7 +84,7 @@ export class ClientLog {
   /** Publishes a will with the rights that its client has now. A will that is refused for good counts as published. */
   async #publishWill({ will, user, client, process, epoch }: ClientRecord): Promise<void> {
     const { token, delayMs: _delayMs, ttlMs, contentType, payload, ...fields } = will!;
-    const actor = storedActor(this.catalog, user, token || undefined);
+    const actor = storedActor(this.catalog, user, token || undefined, client);
     if (actor === undefined) return;
     const options = { ...(ttlMs > 0 && { ttlMs }), ...(contentType !== '' && { contentType }) };
     const message = {

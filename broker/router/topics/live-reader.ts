@@ -8,6 +8,7 @@ import {
   topicOfMqttFilter,
 } from '../../../proto/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import type { ReadablePart } from '../../core/catalog/readers.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
@@ -16,7 +17,7 @@ import type { Directory } from '../directory.ts';
 import type { StoredMessage } from '../messages/message-types.ts';
 import { storedMessage } from '../messages/read-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { publicTopics, RetainedScan } from './read-retained.ts';
+import { RetainedScan, wildcardTopics } from './read-retained.ts';
 import { pauseAfter, retrying } from './retry.ts';
 
 export interface LiveMessage extends StoredMessage {
@@ -44,6 +45,7 @@ export type Positions = readonly (number | undefined)[];
 
 interface Rights {
   mayRead(actor: Actor, name: string, byWildcard: boolean): boolean;
+  partsOf(actor: Actor, filter: string): ReadablePart[];
 }
 
 const pollMs = 5_000;
@@ -133,15 +135,20 @@ export class LiveReader {
         this.#rights.mayRead(actor, name, topic === undefined)
       );
     };
+    /** The addresses that were passed on. Only needed if the filter has several readable parts, which may overlap. */
+    let seen: Set<string> | undefined;
     const passOn = (messages: LiveMessage[]) => {
-      const wanted = messages.filter(isWanted);
+      const wanted = messages.filter((message) => isWanted(message) && !seen?.has(message.address));
+      for (const { address } of wanted) seen?.add(address);
       return wanted.length === 0 || signal.aborted ? undefined : onPage(wanted);
     };
     await this.watch(filter, signal);
     try {
       // Another node may have just created a topic. Without the catalog's leader, the known topics must do.
       if (!this.#directory.catalog.topics.get(topic ?? '')) await this.#directory.catchUp().catch(() => undefined);
-      for (const scan of this.#scansOf(filter)) {
+      const parts = this.#rights.partsOf(actor, filter);
+      if (parts.length > 1) seen = new Set();
+      for (const scan of parts.flatMap((part) => this.#scansOf(part))) {
         while (scan.position !== undefined && !signal.aborted) {
           await retrying(
             this.#directory.runtime,
@@ -240,11 +247,13 @@ export class LiveReader {
     wait();
   }
 
-  #scansOf(filter: string): RetainedScan[] {
+  #scansOf({ filter, isGranted }: ReadablePart): RetainedScan[] {
     const directory = this.#directory;
     const name = topicOfMqttFilter(filter);
-    const topics = name === undefined ? publicTopics(directory) : [directory.catalog.topics.get(name) ?? []].flat();
-    const filters = coreFilters(filter)!;
+    const filters = coreFilters(filter);
+    if (filters === undefined) return [];
+    const topics =
+      name === undefined ? wildcardTopics(directory, isGranted) : [directory.catalog.topics.get(name) ?? []].flat();
     const byFilter = Map.groupBy(topics, (topic) => filters.at(topic.name === reservedTopic ? -1 : 0)!);
     return Array.from(byFilter, ([one, own]) => new RetainedScan(directory, own, one));
   }

@@ -1,9 +1,11 @@
 import { mqttFeatureLevel } from '../../../proto/feature-level.ts';
+import { firstLevel } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { mayReadAll } from '../../core/catalog/allowed.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
-import type { Actor } from '../../core/catalog/may.ts';
-import { formatLevels, parseFilter, topicOfFilter } from '../../core/routing/filter.ts';
+import { type Actor, may, publicTopics } from '../../core/catalog/may.ts';
+import { mayRead, mustReadPart, narrowedFilter, toMqttFilter } from '../../core/catalog/readers.ts';
+import { formatLevels, type Levels, parseFilter, topicOfFilter } from '../../core/routing/filter.ts';
+import { parseMessageId } from '../../core/routing/message-id.ts';
 import { formatCursor, parseCursor } from '../cursor.ts';
 import type { Directory } from '../directory.ts';
 import type { Page } from '../lists/list-types.ts';
@@ -57,9 +59,25 @@ export class RetainedScan {
   }
 }
 
-/** Lists the topics that are not private. A filter that begins with a wildcard reads only these. */
-export function publicTopics({ catalog }: Directory): TopicRecord[] {
-  return [...catalog.topics.values()].filter(({ options }) => !options.private);
+/** Lists the topics that a filter with a leading wildcard reads. Private ones need an address grant. */
+export function wildcardTopics({ catalog }: Directory, isGranted: boolean): TopicRecord[] {
+  return [...catalog.topics.values()].filter(({ options }) => isGranted || !options.private);
+}
+
+/** Chooses the topics and the filter to scan. `isAllowed` says whether the actor may read everything that they have. */
+function selectionOf(directory: Directory, actor: Actor, levels: Levels) {
+  const name = topicOfFilter(levels);
+  if (name !== undefined) {
+    const topic = directory.find(actor, 'see', 'topic', name);
+    return { topics: new Map([[name, topic]]), ...narrowedFilter(actor, topic, levels) };
+  }
+  const isGranted = mustReadPart(actor, 'browse', undefined, toMqttFilter(levels)).some((part) => part.isGranted);
+  const topics = wildcardTopics(directory, isGranted).filter((topic) => may(actor, 'see', topic));
+  return {
+    topics: new Map(topics.map((topic) => [topic.name, topic])),
+    filter: formatLevels(levels),
+    isAllowed: !isGranted,
+  };
 }
 
 /** A page of retained messages includes no further partition once it has this size. */
@@ -73,26 +91,42 @@ export async function readRetained(
   directory.mustServe();
   const levels = typeof query?.filter === 'string' ? parseFilter(query.filter) : undefined;
   if (levels === undefined) throw new BrokerError('invalid_filter');
-  const name = topicOfFilter(levels);
-  if (name === undefined) mayReadAll(actor);
   await directory.catchUp();
   await directory.runtime.featureLevel.ensure(mqttFeatureLevel);
-  const topics = name === undefined ? publicTopics(directory) : [directory.find(actor, 'browse', 'topic', name)];
-  const scan = new RetainedScan(directory, topics, formatLevels(levels), parsePosition(query.cursor));
-  const items: TopicMessage[] = [];
+  const { topics, filter, isAllowed } = selectionOf(directory, actor, levels);
+  const topicOf = ({ address }: TopicMessage) => topics.get(firstLevel(address!))!;
+  const isReadable = (one: TopicMessage) =>
+    mayRead(actor, 'browse', topicOf(one), one.address!, !topicOfFilter(levels));
+  const scan = new RetainedScan(directory, [...topics.values()], filter, parsePosition(query.cursor));
+  for (;;) {
+    const items = (await readPage(scan, query.limit)).filter((message) => isAllowed || isReadable(message));
+    const [last, next] = [items.at(-1), scan.position];
+    // A cursor contains an address, which must not be one that the actor may not read.
+    if (!next?.address || may(actor, 'browse', topics.get(firstLevel(next.address)) ?? publicTopics, next.address))
+      return { items, cursor: next && cursorOf(next) };
+    if (last === undefined) continue;
+    // No address has a control character, so none sorts between the last one and this cursor.
+    const { partition } = parseMessageId(last.id);
+    return { items, cursor: cursorOf({ partition, topic: topicOf(last).id, address: `${last.address}\x01` }) };
+  }
+}
+
+async function readPage(scan: RetainedScan, limit: number): Promise<TopicMessage[]> {
+  const items = [];
   let bytes = 0;
-  while (scan.position !== undefined && items.length < query.limit && bytes < pageBytes) {
+  while (scan.position !== undefined && items.length < limit && bytes < pageBytes) {
     const { partition } = scan.position;
-    for (const row of await scan.next(query.limit - items.length)) {
+    for (const row of await scan.next(limit - items.length)) {
       items.push({ ...messageOfRow(partition, row), offset: row.offset });
       bytes += row.bytes.length;
     }
     // The partition has reached its limit of work for one page.
     if (scan.position?.partition === partition) break;
   }
-  const next = scan.position;
-  return { items, cursor: next && formatCursor('l', `${next.partition}-${next.topic}-${next.address}`) };
+  return items;
 }
+
+const cursorOf = ({ partition, topic, address }: Position) => formatCursor('l', `${partition}-${topic}-${address}`);
 
 function parsePosition(cursor: string | undefined): Position {
   if (cursor === undefined) return beginning;

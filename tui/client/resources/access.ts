@@ -1,4 +1,6 @@
 import type {
+  AccessExplanation,
+  AccessQuery,
   CreateServiceToken,
   Grant,
   GrantPage,
@@ -21,13 +23,25 @@ export class Grants extends RestCalls {
   }
 
   /**
-   * Grants a user rights to the resources whose names match `pattern`. Admins may use any pattern. Owners may use the
-   * exact names of their own resources.
+   * Grants rights to a user, or with `*` to every user. `pattern` is a name, a prefix followed by `*`, or an address
+   * pattern such as `fleet/%u/#`. Owners may use the exact names and the addresses of their own resources. An admin may
+   * limit a grant to the resources of one `owner`.
    * @throws ChasquiError `user_not_found`, `forbidden`
    */
-  put(username: string, pattern: string, rights: GrantRequest['rights'], options: CallOptions = {}): Promise<Grant> {
+  put(
+    username: string,
+    pattern: string,
+    rights: GrantRequest['rights'],
+    { owner, ...options }: CallOptions & { readonly owner?: string | undefined } = {},
+  ): Promise<Grant> {
     const path = accessPaths.grant(username, pattern);
-    return this.calls.ask({ ...options, method: 'PUT', path, body: encodeJson({ rights }), repeatable: true });
+    const body = encodeJson({ rights, ...(owner && { owner }) });
+    return this.calls.ask({ ...options, method: 'PUT', path, body, repeatable: true });
+  }
+
+  /** Says whether a user may do an action to a name or an address, and by which rule. */
+  explain(query: AccessQuery, options: CallOptions = {}): Promise<AccessExplanation> {
+    return this.calls.ask({ ...options, method: 'GET', path: accessPaths.explain, query, repeatable: true });
   }
 
   /** Removes a grant if it exists. For admins and the resource's owner. */

@@ -1,5 +1,6 @@
-import { rights as allRights, type Right } from '../../../proto/access-table.ts';
-import type { Grant } from '../../client/client.ts';
+import { rights as allRights, explainedActions, type Right } from '../../../proto/access-table.ts';
+import { everyUser, isAddressPattern, topicOfPattern } from '../../../proto/address-pattern.ts';
+import type { AccessDecision, Grant } from '../../client/client.ts';
 import { defineCommand, type Need } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
@@ -25,7 +26,7 @@ export function toRights(typed: ValuesOf<typeof rightOptions>): Right[] {
 export const ls = defineCommand({
   name: 'grant ls',
   summary: 'List who has which rights',
-  arguments: { username: optional('Name of the user; default all, for admins') },
+  arguments: { username: optional('Name of the user, or * for the grants to every user; default all, for admins') },
   options: {
     name: text('name', 'Only rights to the queue, topic or subscription of this name; for its owner and admins'),
     count: integer('Maximum number to list'),
@@ -37,6 +38,7 @@ export const ls = defineCommand({
       { title: 'USER', cell: ({ username }) => username },
       { title: 'NAMES', cell: ({ pattern }) => pattern },
       { title: 'RIGHTS', cell: ({ rights }) => rights.join(' ') },
+      { title: 'OWNED BY', cell: ({ owner }) => owner ?? 'anybody' },
       { title: 'CREATED', cell: ({ createdAt }) => createdAt },
     ]),
   async *run({ args: { username }, options: { name, count = Number.POSITIVE_INFINITY }, context: { client, call } }) {
@@ -45,29 +47,78 @@ export const ls = defineCommand({
   },
 });
 
-const needs = ({ pattern }: { readonly pattern?: string }): Need =>
-  pattern?.endsWith('*') ? { action: 'manageGrants' } : { action: 'share', name: pattern };
+function needs({ pattern = '' }: { readonly pattern?: string }): Need {
+  const name = isAddressPattern(pattern) ? topicOfPattern(pattern) : pattern;
+  return name === undefined || name.endsWith('*')
+    ? { action: 'manageGrants' }
+    : { action: 'share', name: name || undefined };
+}
+
+const granteeText = (username: string) => (username === everyUser ? 'Every user' : username);
 
 export const add = defineCommand({
   name: 'grant add',
   summary: 'Give a user rights to queues, topics and subscriptions',
   details: [
-    'Owners grant rights to the exact names that they own. Admins may use any pattern. Quote a *, or the shell replaces it.',
-    'The rights replace those that were granted for the same pattern before. Rights to exactly one name end when the queue, topic or subscription of that name is deleted.',
+    'Owners grant rights to the exact names that they own, and to addresses in their topics. Admins may use any pattern. Quote a * or a #, or the shell replaces it.',
+    'An address pattern is an MQTT filter. %u stands for the user, and %c for the MQTT client id. A client chooses its id, so %c proves nothing unless the log-in fixes it.',
+    'Grants only add rights, so they keep nobody out of a public queue or topic.',
+    'The rights replace those that were granted for the same pattern before. Rights to one name, or to addresses in one topic, end when it is deleted.',
+  ].join('\n'),
+  arguments: {
+    username: one('Name of the user, or * for every user', 'user'),
+    pattern: one('A name, a prefix followed by *, or an address pattern'),
+  },
+  options: rightOptions,
+  examples: [
+    "chasqui grant add ana 'orders.*' --publish --consume",
+    'chasqui grant add ana bills --admin',
+    "chasqui grant add '*' 'owntracks/%u/#' --publish",
+  ],
+  client: true,
+  needs,
+  view: () => textView(grantText),
+  sentence: ([grant]) => grant!.warning ?? grantText(grant!),
+  async run({ args: { username, pattern }, options, context: { client, call, note } }) {
+    const grant = await (await client()).grants.put(username, pattern, toRights(options), call);
+    if (grant.warning) note(`Warning: ${grant.warning}`);
+    if (pattern.includes('%c'))
+      note('Clients choose their own id, so %c keeps them apart only if the log-in fixes it.');
+    return grant;
+  },
+});
+
+function grantText({ username, pattern, rights }: Grant): string {
+  return `${granteeText(username)} may ${rights.join(', ')}: ${pattern}.`;
+}
+
+export const explain = defineCommand({
+  name: 'access explain',
+  summary: 'Say whether a user may do something, and by which rule',
+  details: [
+    `The actions are ${explainedActions.join(', ')}.`,
+    'Admins ask about any user, owners about their own queues and topics, and everybody about themselves. The exit code is 0 also if the answer is no.',
   ].join('\n'),
   arguments: {
     username: one('Name of the user', 'user'),
-    pattern: one('Name of a queue, topic or subscription, or a prefix followed by *'),
+    action: one('A right or an action, such as publish, consume, create or purge'),
+    name: one('Name of a queue, topic or subscription, an address, or an MQTT filter'),
   },
-  options: rightOptions,
-  examples: ["chasqui grant add ana 'orders.*' --publish --consume", 'chasqui grant add ana bills --admin'],
+  options: { client: text('id', 'The MQTT client id, for grants with %c') },
+  examples: ['chasqui access explain ana publish owntracks/ana/phone', 'chasqui access explain ana purge bills'],
   client: true,
-  needs,
-  view: () => textView(({ username, pattern, rights }: Grant) => `${username} may ${rights.join(', ')}: ${pattern}.`),
-  async run({ args: { username, pattern }, options, context: { client, call } }) {
-    return (await client()).grants.put(username, pattern, toRights(options), call);
+  view: () => textView(decisionText),
+  sentence: (rows) => rows.map(decisionText).join(' '),
+  async *run({ args: { username, action: typed, name }, options, context: { client, call } }) {
+    const action = explainedActions.find((one) => one === typed);
+    if (action === undefined) throw usageError(`The action is one of ${explainedActions.join(', ')}.`);
+    yield* (await (await client()).grants.explain({ username, action, name, ...defined(options) }, call)).decisions;
   },
 });
+
+function decisionText({ allowed, kind, name, sentence }: AccessDecision): string {
+  return `${allowed ? 'Allowed' : 'Refused'}${kind ? ` for the ${kind} ${name}` : ''}. ${sentence}`;
+}
 
 interface Revoked {
   readonly username: string;

@@ -8,7 +8,7 @@ import { plain, table, text as textView, type View } from '../print/view.ts';
 
 /** Options for the scope and the lifetime of a token. */
 export const tokenOptions = {
-  for: text('pattern', 'Name of a queue, topic or subscription, or a prefix followed by *; default all'),
+  for: text('pattern', 'A name, a prefix followed by *, or an address pattern such as fleet/dev1/#; default all'),
   ...rightOptions,
   expires: duration('Lifetime; default 90d', { min: 60_000, max: limits.serviceTokenMsMax }),
 };

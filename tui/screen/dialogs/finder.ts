@@ -100,7 +100,7 @@ const recentCommands = (): string[] => [];
 
 /** Verbs that need no selection, because their form asks for everything. */
 const formVerbs = (Object.keys(verbs) as VerbName[]).filter((name) =>
-  /^(queue|sub|topic|user|grant|cluster) (?!ls|update|resend|ack|nack|reject|extend|release)/.test(name),
+  /^(queue|sub|topic|user|grant|access|cluster) (?!ls|update|resend|ack|nack|reject|extend|release)/.test(name),
 );
 
 /** Everything that has a name: the actions of this page, then those of all views, then the remaining verbs. */

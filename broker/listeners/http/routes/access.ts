@@ -18,6 +18,15 @@ export const accessRoutes = [
     handle: ({ router }, { identity, query }) => router.overview.rights(identity, query),
   }),
 
+  route('GET /v1/access', 'explainAccess', {
+    summary: 'Say whether a user may do an action, and by which rule',
+    permission: 'an admin, a user for their own `username`, or an owner for a `name` that they own',
+    querystring: schemas.AccessQuery,
+    answers: { 200: { description: 'The decisions', schema: schemas.AccessExplanation } },
+    errors: ['user_not_found', 'invalid_filter'],
+    handle: ({ auth }, { identity, query }) => auth.grants.explain(identity, query),
+  }),
+
   route('GET /v1/grants', 'listGrants', {
     summary: 'List grants',
     description: 'With `name`, lists the grants that apply to the queue, topic or subscription of that name.',
@@ -30,23 +39,23 @@ export const accessRoutes = [
   }),
 
   route('PUT /v1/grants/:username/:pattern', 'grant', {
-    summary: 'Grant a user rights to a name or a name pattern',
+    summary: 'Grant a user rights to a name, a prefix or an address pattern',
     description:
-      'The rights replace an earlier grant for the same pattern. A grant for an exact name ends when the queue, topic or subscription of that name is deleted.',
-    permission: 'an admin, or an owner for an exact name that they own',
+      'The rights replace an earlier grant for the same pattern. A grant for an exact name ends when the queue, topic or subscription of that name is deleted. Write the slashes of an address pattern as `%2F`.',
+    permission: 'an admin, or an owner for an exact name that they own or for addresses in their topic',
     params: schemas.GrantParams,
     body: schemas.GrantRequest,
     answers: { 200: { description: 'Granted', schema: schemas.Grant } },
     errors: ['user_not_found', 'limit_reached'],
     handle: async ({ auth }, { identity, params, body }) =>
-      withInstants(await auth.grants.put(identity, params.username, params.pattern, body.rights)),
+      withInstants(await auth.grants.put(identity, params.username, params.pattern, body.rights, body.owner)),
   }),
 
   route('DELETE /v1/grants/:username/:pattern', 'revoke', {
     summary: 'Revoke a grant',
     description:
       'The grant ends at once, also for open calls. Messages that the user leased under it become ready again.',
-    permission: 'an admin, or an owner for an exact name that they own',
+    permission: 'an admin, or an owner for an exact name that they own or for addresses in their topic',
     params: schemas.GrantParams,
     answers: { 204: { description: 'Revoked, or there was no such grant' } },
     handle: ({ auth }, { identity, params }) => auth.grants.remove(identity, params.username, params.pattern),
@@ -62,7 +71,7 @@ export const accessRoutes = [
   route('POST /v1/tokens', 'createServiceToken', {
     summary: 'Create a service token for a program',
     description:
-      'The token acts as you, limited to its rights and its name pattern. It ends when it expires or is deleted, and when an admin disables you or resets your password.',
+      'The token acts as you, limited to its rights and its pattern. It ends when it expires or is deleted, and when an admin disables you or resets your password.',
     permission: 'any signed-in user, but not with a service token',
     body: schemas.CreateServiceToken,
     answers: { 201: { description: 'The token. It is shown only once', schema: schemas.NewServiceToken } },

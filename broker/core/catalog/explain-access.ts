@@ -1,0 +1,105 @@
+// Explains by which rule a user may do an action. The decision is that of the checks themselves.
+import { type AccessRule, type Action, accessTable, type Right } from '../../../proto/access-table.ts';
+import { isAddressPattern } from '../../../proto/address-pattern.ts';
+import type { AccessDecision, AccessExplanation, AccessQuery } from '../../../proto/http/access.ts';
+import { addressOfName, firstLevel, nameOfAddress, reservedTopic } from '../../../proto/mqtt-names.ts';
+import { BrokerError } from '../broker-error.ts';
+import { coreFilters } from '../routing/filter.ts';
+import { allowed, mayCreate, storedActor, withTopicPrivacy } from './allowed.ts';
+import type { CatalogFold } from './catalog-fold.ts';
+import type { GroupRecord, TopicRecord } from './catalog-record.ts';
+import { type Actor, may, refusalOf, ruleFor, type Thing } from './may.ts';
+import { readableParts } from './readers.ts';
+
+/** The action that a question about a right stands for. */
+const actionOfRight: Record<Right, Action> = { publish: 'send', consume: 'receive', admin: 'alter', watch: 'watch' };
+
+type Verdict = Pick<AccessDecision, 'allowed' | 'rule' | 'sentence'>;
+
+/** Admins ask about any user, owners about their own things, and everybody about themselves. */
+export function explainAccess(catalog: CatalogFold, by: Actor, query: AccessQuery): AccessExplanation {
+  const action = actionOfRight[query.action as Right] ?? (query.action as Action);
+  const user = catalog.users.find(query.username)?.name;
+  const address = addressOf(query.name);
+  const name = firstLevel(address ?? query.name);
+  const found = action === 'create' ? [] : catalog.named(name).filter(({ kind }) => !address || kind === 'topic');
+  const isOpen = user === by.user || may(by, 'manageUsers');
+  const records = found.filter((record) => isOpen || may(by, 'share', record as Thing));
+  if (!isOpen && records.length === 0) throw refusalOf(by, 'manageUsers');
+  if (user === undefined) throw new BrokerError('user_not_found');
+  const actor = storedActor(catalog, user, user === by.user ? by.token?.id : undefined, query.client);
+  const missing: Thing = { kind: 'topic', name, owner: '', options: { private: catalog.settings.closed } };
+  const decide = (record?: GroupRecord | TopicRecord): Verdict => {
+    if (actor === undefined) return no('disabled', `${user} is disabled.`);
+    if (action === 'create') return creation(catalog, actor, name);
+    if (record === undefined && !address) return no('not_found', `There is no queue, topic or subscription ${name}.`);
+    const verdict = verdictOf(actor, action, record ? (withTopicPrivacy(catalog, record) as Thing) : missing, address);
+    const refusal =
+      verdict.allowed &&
+      record?.kind === 'subscription' &&
+      refusalOfCall(() => allowed(catalog, actor, action, record));
+    return refusal ? no('none', refusal) : verdict;
+  };
+  const decisions = records.map((record) => ({ kind: record.kind, name, ...decide(record) }));
+  return { username: user, action, decisions: records.length > 0 ? decisions : [{ name, ...decide() }] };
+}
+
+/** The address or filter that a question is about. Undefined if it is about a whole queue, topic or subscription. */
+function addressOf(text: string): string | undefined {
+  if (!isAddressPattern(text) && addressOfName(text) === text) return undefined;
+  if (text === reservedTopic) return undefined;
+  const name = nameOfAddress(text);
+  if (coreFilters(name) !== undefined && !/^[+#]/.test(name)) return addressOfName(name);
+  throw new BrokerError('invalid_filter', {
+    detail: 'Give a name, or an address or filter that begins with its topic.',
+  });
+}
+
+function verdictOf(actor: Actor, action: Action, thing: Thing, address: string | undefined): Verdict {
+  const rule = ruleFor(actor, action, thing, address);
+  if (rule === undefined) return denial(actor, action, thing, address);
+  if (!may(actor, action, thing, address))
+    return no('token', `The user may, but this token has only ${describe(actor.scope!)}.`);
+  if (rule === 'public') return yes(rule, 'It is public, so every user may.');
+  if (rule === 'owner' || rule === 'admin')
+    return yes(rule, `${actor.user} is ${rule === 'owner' ? 'its owner' : 'an admin'}.`);
+  const holder = 'user' in rule && rule.user !== actor.user ? 'every user' : actor.user;
+  return yes('grant', `A grant gives ${holder} ${describe(rule)}.`);
+}
+
+function denial(actor: Actor, action: Action, thing: Thing, address: string | undefined): Verdict {
+  const { who, right }: AccessRule = accessTable[action];
+  const reason = who === 'everyone' ? 'It is private' : 'That is for its owner and admins';
+  if (right === undefined) return no('none', `${reason}. No grant allows it.`);
+  const sentences = [`${reason}, and no grant gives ${actor.user} ${right === 'any' ? 'any right' : right}.`];
+  if (thing.kind === 'topic' && (right === 'consume' || right === 'watch')) {
+    const filter = nameOfAddress(address ?? `${thing.name}/#`);
+    const parts = readableParts(actor, right === 'watch' ? right : 'browse', thing, filter).slice(0, 5);
+    if (parts.length > 0) sentences.push(`A single reader gets ${parts.map((part) => part.filter).join(', ')}.`);
+  }
+  if (address && !actor.client && actor.grants?.some(({ pattern }) => pattern.includes('%c')))
+    sentences.push('Grants with %c count only for an MQTT client: name its id.');
+  return no('none', sentences.join(' '));
+}
+
+function creation(catalog: CatalogFold, actor: Actor, name: string): Verdict {
+  const refusal = refusalOfCall(() => mayCreate(actor, name));
+  if (refusal) return no('none', refusal);
+  if (!catalog.settings.closed) return yes('public', 'The broker is open, so every user may.');
+  return verdictOf(actor, 'create', { name, owner: '', options: { private: true } }, undefined);
+}
+
+/** Runs a check, and returns the sentence with which it refuses. */
+function refusalOfCall(check: () => unknown): string | undefined {
+  try {
+    check();
+    return undefined;
+  } catch (error) {
+    if (error instanceof BrokerError) return error.detail ?? error.message;
+    throw error;
+  }
+}
+
+const describe = ({ rights, pattern }: NonNullable<Actor['scope']>) => `${rights.join(', ')} for ${pattern}`;
+const yes = (rule: string, sentence: string): Verdict => ({ allowed: true, rule, sentence });
+const no = (rule: string, sentence: string): Verdict => ({ allowed: false, rule, sentence });

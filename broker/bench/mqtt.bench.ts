@@ -200,3 +200,55 @@ export const mqtt: Question = {
     return { rows, findings, durability: broker.durability };
   },
 };
+
+/** Lets each device publish with QoS 1, one message at a time. */
+async function publishFromAll(devices: readonly Socket[], packetOf: (device: number) => Buffer, seconds: number) {
+  const end = performance.now() + seconds * 1000;
+  let messages = 0;
+  await times(devices.length, async (device) => {
+    const [socket, packet] = [devices[device]!, packetOf(device)];
+    for (; performance.now() < end; messages++) {
+      socket.write(packet);
+      await once(socket, 'data');
+    }
+  });
+  return { messages };
+}
+
+export const fleet: Question = {
+  name: 'fleet',
+  asks: 'What do address grants cost when many devices publish?',
+  async answer(scale) {
+    await using broker = await startBroker(scale, [{ listen }]);
+    const { client } = broker;
+    const userOf = (device: number) => `user${Math.floor(device / devicesPerUser)}`;
+    for (let device = 0; device < scale.queues; device += devicesPerUser)
+      await client.users.register({ username: userOf(device), password });
+    const topics = { open: false, fleet: true };
+    for (const [name, isPrivate] of Object.entries(topics)) await client.topics.create({ name, private: isPrivate });
+    await client.grants.put('*', 'fleet/%u/#', ['publish']);
+    const devices: Socket[] = [];
+    while (devices.length < scale.queues) {
+      const options = { username: userOf(devices.length) };
+      devices.push(...(await times(devicesPerUser, () => openSocket(mqttPortOf(broker), undefined, options))));
+    }
+    const publishTo = (topic: string) => () =>
+      publishFromAll(devices, (device) => publishPacket(`${topic}/${userOf(device)}/${device}`, 1, 1), scale.seconds);
+    const rows: Row[] = [];
+    for (const topic of Object.keys(topics)) await publishTo(topic)();
+    for (let round = 0; round < scale.peerRounds; round++) {
+      rows.push(await measure(broker, 'to a public topic', publishTo('open')));
+      rows.push(await measure(broker, 'to a private topic, by fleet/%u/#', publishTo('fleet')));
+    }
+    for (const socket of devices) socket.destroy();
+    // MQTT 3 also acknowledges a refused message.
+    if ((await client.topic('fleet').info()).accepted === 0) throw new Error('The grant did not work.');
+    const total = (side: number) => rows.reduce((sum, row, at) => sum + (at % 2 === side ? row.perSecond : 0), 0);
+    const what = `${devices.length} devices with an address grant, against none`;
+    return {
+      rows,
+      findings: [{ what, value: total(1) / total(0), unit: '×', atLeast: 0.9 }],
+      durability: broker.durability,
+    };
+  },
+};

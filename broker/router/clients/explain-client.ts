@@ -59,9 +59,8 @@ async function explainFilter(
   const [topic, queue] = [topics.get(name ?? ''), queues.get(name ?? '')];
   const parts = readableParts(actor, 'browse', topic, filter);
   const granted = parts.flatMap((part) => (part.isGranted ? part.filter : [])).slice(0, examined.filters);
-  if ((topic || !name) && granted.length > 0)
-    return `In private topics it gets only what address grants allow: ${granted.join(', ')}.`;
-  if (name === undefined) return hasNothing ? wildcardAdvice(actor.user) : undefined;
+  if (name === undefined) return hasNothing || granted.length > 0 ? wildcardAdvice(actor.user, granted) : undefined;
+  if (topic && granted.length > 0) return `It gets only what its address grants allow: ${granted.join(', ')}.`;
   if (topic && parts.length === 0) return `${actor.user} may not consume the topic ${name}.`;
   if (queue !== undefined && may(actor, 'see', queue)) return `MQTT reads the topic ${name}, not the queue ${name}.`;
   if (topic === undefined) return `There is no topic ${name}.`;
@@ -70,8 +69,10 @@ async function explainFilter(
   );
 }
 
-const wildcardAdvice = (user: string) =>
-  `A leading wildcard leaves out private topics, also for owners and admins. To include one: chasqui grant add ${user} 'TOPIC/#' --consume`;
+function wildcardAdvice(user: string, granted: readonly string[]): string {
+  const except = granted.length > 0 ? `, except what address grants allow: ${granted.join(', ')}` : '';
+  return `A leading wildcard leaves out private topics${except}. Owners and admins need such a grant too: chasqui grant add ${user} 'TOPIC/#' --consume`;
+}
 
 async function compareWithLatest(
   { ports }: Directory,

@@ -1,6 +1,6 @@
 import type { IConnectPacket } from 'mqtt-packet';
-import type { MqttNode } from './mqtt-node.ts';
-import type { PacketClient } from './packet-client.ts';
+import type { MqttNode } from '../mqtt/mqtt-node.ts';
+import type { PacketClient } from '../mqtt/packet-client.ts';
 
 const password = 'correct horse battery';
 
@@ -36,9 +36,9 @@ export class Person {
   }
 
   /** Publishes a text over REST. Returns the code of a refusal. */
-  async publish(address: string, payload: string): Promise<string | undefined> {
+  async publish(address: string, payload: string, options = {}): Promise<string | undefined> {
     const [topic, ...levels] = address.split('/');
-    const message = { topic, path: levels.join('/'), payload, contentType: 'text/plain' };
+    const message = { topic, path: levels.join('/'), payloadBase64: btoa(payload), contentType: 'text/plain', ...options };
     const { body } = await this.call('POST', '/messages', { messages: [message] });
     return body.code ?? body.results[0].error?.code;
   }

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { testsOnOneNode } from '../mqtt/mqtt-node.ts';
+import type { PacketClient } from '../mqtt/packet-client.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { testsOnOneNode } from './mqtt-node.ts';
-import type { PacketClient } from './packet-client.ts';
 import { grantPath, type Person, signUp } from './people.ts';
 
 const testOnNode = testsOnOneNode();
@@ -125,7 +125,7 @@ testFleet(
     await grant(owner, owner.name, `${fleet}/#`, 'consume');
     await owner.publish(`${fleet}/late`, 'after');
     await waitUntil('the logger gets a message', async () => (await logger.payloads(1))[0] === 'after');
-    assert.match(await why(), `address grants allow: ${fleet}/#`);
+    assert.match(await why(), new RegExp(`address grants allow: .*${fleet}/#`));
   },
 );
 

@@ -1,0 +1,371 @@
+// Plays a random history of changes, sends and reads against a node, and compares every outcome with the model.
+import * as assert from 'uvu/assert';
+import type { MqttNode } from '../mqtt/mqtt-node.ts';
+import type { PacketClient } from '../mqtt/packet-client.ts';
+import type { Random } from '../simulation/random.ts';
+import { grantPath, Person } from './people.ts';
+import { type Caller, type Kind, type Message, RightsModel, type Thing } from './rights-model.ts';
+
+/** A user, or one of their tokens. */
+interface Player extends Caller {
+  readonly person: Person;
+}
+
+interface Device {
+  readonly player: Player;
+  readonly filter: string;
+  readonly connection: PacketClient;
+  /** The messages that the device was allowed to get at any time since it connected. */
+  readonly allowed: Set<string>;
+}
+
+type JsonMessage = { payloadBase64?: string; payload?: string };
+
+const weights = {
+  ...{ create: 5, delete: 1.5, makePrivate: 1, grant: 6, revoke: 3, disable: 0.4, handOver: 0.6, createToken: 1 },
+  ...{ publish: 14, send: 4, read: 10, receive: 10, watch: 2, poll: 8, connect: 6 },
+};
+const paths = { queue: '/queues', topic: '/topics', subscription: '/subscriptions' };
+
+export class RandomHistory {
+  /** The steps so far, for the report of a failure. */
+  readonly steps: string[] = [];
+  readonly #node: MqttNode;
+  readonly #random: Random;
+  readonly #admin: Person;
+  readonly #users: readonly Person[];
+  readonly #names: readonly string[];
+  readonly #model: RightsModel;
+  /** Counts the private messages that reached a reader other than their owner or an admin, by channel. */
+  readonly #reached: Map<string, number>;
+  readonly #messages = new Map<string, Message>();
+  readonly #feeds: { player: Player; of: Record<string, string>; cursor: string }[] = [];
+  #tokens: Player[] = [];
+  #devices: Device[] = [];
+
+  constructor(
+    node: MqttNode,
+    random: Random,
+    [admin, ...users]: Person[],
+    prefix: string,
+    reached: Map<string, number>,
+  ) {
+    this.#node = node;
+    this.#random = random;
+    this.#admin = admin!;
+    this.#users = users;
+    this.#names = [`${prefix}a`, `${prefix}b`];
+    this.#model = new RightsModel(admin!.name);
+    this.#reached = reached;
+  }
+
+  /** Sets up something to protect. Every fourth history leaves the first topics to be created by a publish. */
+  async begin(): Promise<void> {
+    if (this.#random.chance(0.25)) return;
+    for (const kind of ['topic', 'topic', 'topic', 'queue', 'subscription'] as const) await this.create(kind);
+    for (let count = 0; count < 8; count++) await this.grant();
+    for (const step of ['watch', 'connect', 'publish', 'publish', 'publish', 'send'] as const)
+      for (let count = 0; count < 3; count++) await this[step]();
+  }
+
+  async step(): Promise<void> {
+    await this[this.#random.weighted(weights)]();
+    for (const device of this.#devices) await this.#checkDevice(device);
+  }
+
+  /** Removes everything that could affect the next history. */
+  async end(): Promise<void> {
+    this.#node.dropClients();
+    for (const user of this.#model.disabled) await this.#setDisabled(this.#personOf(user), false);
+    const { grants } = (await this.#admin.call('GET', '/grants')).body;
+    for (const { username, pattern } of grants) await this.#admin.call('DELETE', grantPath(username, pattern));
+    for (const { kind, name } of [...this.#model.things].sort((a, b) => a.kind.localeCompare(b.kind)))
+      await this.#admin.call('DELETE', `${paths[kind]}/${name}`);
+  }
+
+  async create(kind = this.#random.weighted({ topic: 3, queue: 1, subscription: 2 })): Promise<void> {
+    const [random, model] = [this.#random, this.#model];
+    const name = random.pick(this.#names);
+    const player = this.#user(kind === 'subscription' ? model.find('topic', name) : undefined);
+    const filter = kind === 'subscription' ? this.#filter(player, name) : undefined;
+    const json = { private: random.chance(0.8) };
+    const known = model.find(kind, name);
+    if (known && kind === 'subscription') return;
+    const { ok, body } = await (filter
+      ? this.#call(player, 'PUT', `/subscriptions/${name}`, { ...json, filter })
+      : this.#call(player, 'POST', paths[kind], { ...json, name }));
+    if (!ok) return;
+    if (kind === 'topic') model.guardedNames.delete(name);
+    if (known === undefined)
+      model.things.add({ kind, name, owner: player.user, isPrivate: json.private, ...(filter && { filter }) });
+    else {
+      assert.ok(known.owner === '' && model.mayAdopt(player.user, known), 'a stranger adopted a topic');
+      assert.ok(body.private || !known.isPrivate, 'an adoption made a topic public');
+      Object.assign(known, { owner: player.user, isPrivate: body.private });
+    }
+  }
+
+  async delete(): Promise<void> {
+    const thing = this.#thing();
+    const player = this.#player(thing);
+    if (!thing || !(await this.#call(player, 'DELETE', `${paths[thing.kind]}/${thing.name}`)).ok) return;
+    assert.ok(this.#model.has(player, 'admin', thing), 'a stranger deleted it');
+    // A topic may take subscriptions along.
+    const readers = [...this.#model.things].filter(({ filter }) => filter?.split('/')[0] === thing.name);
+    for (const gone of [...(thing.kind === 'topic' ? readers : []), thing]) this.#model.delete(gone);
+  }
+
+  async makePrivate(): Promise<void> {
+    const queue = this.#thing('queue');
+    const isPrivate = this.#random.chance(0.7);
+    if (queue && (await this.#call(this.#user(queue), 'PATCH', `/queues/${queue.name}`, { private: isPrivate })).ok)
+      queue.isPrivate = isPrivate;
+  }
+
+  async grant(): Promise<void> {
+    const thing = this.#thing();
+    const isByName = thing && thing.kind !== 'topic' && this.#random.chance(0.8);
+    const [by, pattern] = [this.#user(thing), isByName ? thing.name : this.#pattern(thing?.name)];
+    const user = this.#random.pick(['*', '*', ...this.#users.map(({ name }) => name)]);
+    const rights = this.#rights();
+    if (!(await this.#call(by, 'PUT', grantPath(user, pattern), { rights })).ok) return;
+    assert.ok(this.#model.mayGrant(by.user, pattern), 'a stranger gave a grant');
+    this.#model.grant(by.user, user, { pattern, rights });
+  }
+
+  async revoke(): Promise<void> {
+    if (this.#model.grants.length === 0) return;
+    const { user, pattern, owner = this.#admin.name } = this.#random.pick(this.#model.grants);
+    const by = { user: owner, person: this.#personOf(owner) };
+    if ((await this.#call(by, 'DELETE', grantPath(user, pattern))).ok) this.#model.revoke(owner, user, pattern);
+  }
+
+  async disable(): Promise<void> {
+    const [disabled] = this.#model.disabled;
+    await this.#setDisabled(disabled ? this.#personOf(disabled) : this.#random.pick(this.#users), !disabled);
+  }
+
+  async handOver(): Promise<void> {
+    const [from, to] = [this.#random.pick(this.#users).name, this.#random.pick(this.#users).name];
+    const admin = { user: this.#admin.name, person: this.#admin };
+    if ((await this.#call(admin, 'POST', `/users/${from}/handover`, { to })).ok) this.#model.handOver(from, to);
+  }
+
+  async createToken(): Promise<void> {
+    const [player, scope] = [this.#user(), { pattern: this.#pattern(), rights: this.#rights() }];
+    const { ok, body } = await this.#call(player, 'POST', '/tokens', { name: 'program', ...scope });
+    if (ok) this.#tokens.push({ user: player.user, scope, person: new Person(this.#node, player.user, body.token) });
+  }
+
+  async publish(): Promise<void> {
+    const [random, model] = [this.#random, this.#model];
+    const name = random.pick(this.#names);
+    const player = {
+      ...this.#player(model.find('topic', name)),
+      client: random.pick([undefined, undefined, 'c2', '+']),
+    };
+    const [address, id] = [`${name}/${this.#level()}/${random.pick(['p', 'q'])}`, `${name}-${this.#messages.size}`];
+    this.steps.push(`${describe(player)} publishes ${id} to ${address}`);
+    const isAccepted = player.client
+      ? await this.#publishOverMqtt(player, address, id)
+      : !(await player.person.publish(address, id, { retain: true }));
+    // A refused publish may have created the topic too.
+    const source = model.find('topic', name) ?? (await this.#learnOfTopic(name, player.user));
+    if (!isAccepted) return;
+    assert.ok(model.has(player, 'publish', source!, address), 'a stranger published');
+    this.#messages.set(id, { source: source!, address, wasPrivate: source!.isPrivate });
+  }
+
+  async send(): Promise<void> {
+    const source = this.#thing('queue');
+    const [player, id] = [this.#player(source), `${source?.name}-${this.#messages.size}`];
+    if (
+      !source ||
+      !(await this.#call(player, 'POST', `/queues/${source.name}/messages`, { messages: [{ payload: id }] })).ok
+    )
+      return;
+    assert.ok(this.#model.has(player, 'publish', source), 'a stranger sent');
+    this.#messages.set(id, { source, address: '', wasPrivate: false });
+  }
+
+  async read(): Promise<void> {
+    const player = this.#player();
+    const name = this.#random.pick(this.#names);
+    const filter = this.#filter(player, name);
+    const isHistory = this.#random.chance(0.5);
+    const path = isHistory ? `/topics/${name}/messages` : '/retained';
+    const { body } = await this.#call(player, 'GET', `${path}?${new URLSearchParams({ filter })}`);
+    const mayGet = (message: Message) => this.#model.mayGet(player, 'consume', message, isHistory ? '' : filter);
+    this.#check(isHistory ? 'history' : 'retained', player, idsOf(body), mayGet);
+  }
+
+  async receive(): Promise<void> {
+    const [player, group] = [this.#player(), this.#thing(this.#random.pick(['queue', 'subscription']))];
+    if (group === undefined) return;
+    const path = `${paths[group.kind]}/${group.name}`;
+    const { body } = await (this.#random.chance(0.2)
+      ? this.#call(player, 'POST', `${path}/receive`, { waitMs: 0 })
+      : this.#call(player, 'GET', `${path}/messages`));
+    this.#check(group.kind, player, idsOf(body), (message) =>
+      group.filter
+        ? this.#model.mayGetThrough(player, group, message)
+        : this.#model.mayGet(player, 'consume', message, ''),
+    );
+  }
+
+  async watch(): Promise<void> {
+    const player = this.#player();
+    const of: Record<string, string> = this.#random.chance(0.25)
+      ? { queue: this.#random.pick(this.#names) }
+      : { filter: this.#filter(player) };
+    const { ok, body } = await this.#call(player, 'GET', `/feed?${new URLSearchParams(of)}`);
+    if (ok) this.#feeds.push({ player, of, cursor: body.cursor });
+  }
+
+  /** Polls a feed from its first cursor, so that the node's whole buffer is checked. Anybody may have that cursor. */
+  async poll(): Promise<void> {
+    if (this.#feeds.length === 0) return;
+    const { of, cursor, player: opener } = this.#random.pick(this.#feeds);
+    const player = this.#random.chance(0.7) ? opener : this.#player();
+    const { body } = await this.#call(player, 'GET', `/feed?${new URLSearchParams({ ...of, cursor })}`);
+    this.#check('feed', player, idsOf(body), (message) =>
+      this.#model.mayGet(player, 'watch', message, of.filter ?? ''),
+    );
+  }
+
+  /** Connects a device. It may resume a session, and then gets the messages of the session's earlier filters too. */
+  async connect(): Promise<void> {
+    const random = this.#random;
+    if (this.#devices.length > 3) await this.#devices.shift()!.connection.disconnect();
+    const player = { ...this.#player(), client: random.pick(['c1', 'c2', '#']) };
+    const isPersistent = player.client !== 'c2';
+    const filter = isPersistent ? this.#sessionFilter(player) : this.#filter(player);
+    const shared = !isPersistent && random.chance(0.3) ? '$share/g/' : '';
+    this.steps.push(`${describe(player)} subscribes to ${shared}${filter}`);
+    const session = isPersistent ? { clean: false, properties: { sessionExpiryInterval: 60 } } : {};
+    const connection = await player.person.connect({ clientId: player.client, ...session });
+    if (connection.connack.reasonCode !== 0) return;
+    const device = { player, filter, connection, allowed: new Set<string>() };
+    this.#devices.push(device);
+    await connection.subscribe(shared + filter);
+  }
+
+  /** The one filter of a persistent session, so that a delivery can be told from its filter. */
+  #sessionFilter({ client }: Player): string {
+    return client === 'c1' ? '#' : `${this.#names[0]}/#`;
+  }
+
+  async #checkDevice(device: Device): Promise<void> {
+    const { player, filter, connection, allowed } = device;
+    for (const [id, message] of this.#messages)
+      if (this.#model.mayGet(player, 'consume', message, filter)) allowed.add(id);
+    // The answer to a ping follows the messages that the node has written so far.
+    await connection.ping().catch(() => undefined);
+    const count = connection.packets.filter(({ cmd }) => cmd === 'publish').length;
+    const ids = await connection.payloads(count);
+    this.#check('mqtt', player, ids, (_, id) => allowed.has(id));
+    if (connection.socket.closed) this.#devices = this.#devices.filter((other) => other !== device);
+  }
+
+  #check(channel: string, reader: Player, ids: string[], mayGet: (message: Message, id: string) => boolean): void {
+    for (const id of ids.filter((one) => this.#names.some((name) => one.startsWith(name)))) {
+      const message = this.#messages.get(id);
+      assert.ok(message && mayGet(message, id), `${id} reached ${describe(reader)} through ${channel}`);
+      const isGranted = message!.source.isPrivate && ![message!.source.owner, this.#admin.name].includes(reader.user);
+      if (isGranted) this.#reached.set(channel, (this.#reached.get(channel) ?? 0) + 1);
+    }
+  }
+
+  async #publishOverMqtt({ person, client }: Player, address: string, id: string): Promise<boolean> {
+    const connection = await person.connect({ clientId: client! });
+    if (connection.connack.reasonCode !== 0) return false;
+    const code = await connection.publish(address, id, { retain: this.#random.chance(0.6) });
+    await connection.disconnect();
+    return code < 0x80;
+  }
+
+  async #learnOfTopic(name: string, firstUser: string): Promise<Thing | undefined> {
+    const { ok, body } = await this.#admin.call('GET', `/topics/${name}`);
+    if (!ok) return undefined;
+    assert.ok(body.private || !this.#model.guardedNames.has(name), 'a deleted private topic came back public');
+    const topic: Thing = { kind: 'topic', name, owner: '', isPrivate: body.private, firstUser };
+    this.#model.things.add(topic);
+    return topic;
+  }
+
+  async #setDisabled(person: Person, disabled: boolean): Promise<void> {
+    this.steps.push(`${person.name} is ${disabled ? 'disabled' : 'enabled'}`);
+    await this.#admin.call('PATCH', `/users/${person.name}`, { disabled });
+    this.#model.disabled[disabled ? 'add' : 'delete'](person.name);
+    if (!disabled) await person.logIn();
+  }
+
+  async #call(player: Player, method: string, path: string, json?: object) {
+    const answer = await player.person.call(method, path, json);
+    this.steps.push(
+      `${describe(player)}: ${method} ${decodeURIComponent(path)} ${JSON.stringify(json) ?? ''} → ${answer.status}`,
+    );
+    assert.ok(answer.status < 500, answer.body.detail);
+    return answer;
+  }
+
+  #personOf(name: string): Person {
+    return this.#users.find((person) => person.name === name) ?? this.#admin;
+  }
+
+  #thing(kind?: Kind): Thing | undefined {
+    return this.#random.pick([...this.#model.things].filter((thing) => thing.kind === (kind ?? thing.kind)));
+  }
+
+  /** Chooses a user. The owner of `thing` is the most likely one, or most changes would be refused. */
+  #user(thing?: Thing): Player {
+    const random = this.#random;
+    const other = random.chance(0.15) ? this.#admin : random.pick(this.#users);
+    const person = thing && random.chance(0.8) ? this.#personOf(thing.owner) : other;
+    return { user: person.name, person };
+  }
+
+  #player(thing?: Thing): Player {
+    return this.#tokens.length > 0 && this.#random.chance(0.2) ? this.#random.pick(this.#tokens) : this.#user(thing);
+  }
+
+  #level(): string {
+    return this.#random.pick(['c1', 'c2', ...this.#users.map(({ name }) => name)]);
+  }
+
+  #filter({ user }: Player, name = this.#random.pick(this.#names)): string {
+    return this.#random.pick(['#', '+/+/p', `${name}/#`, `${name}/#`, `${name}/${user}/#`, `${name}/+/p`]);
+  }
+
+  #pattern(name = this.#random.pick(this.#names)): string {
+    const inTopic = [
+      `${name}/#`,
+      `${name}/%u/#`,
+      `${name}/%u/#`,
+      `${name}/%c/#`,
+      `${name}/+/p`,
+      `${name}/${this.#level()}/+`,
+    ];
+    return this.#random.pick([name, name, name, `${name}*`, '#', '+/%u/#', ...inTopic]);
+  }
+
+  #rights(): string[] {
+    return this.#random.pick([
+      ['consume'],
+      ['publish', 'consume'],
+      ['publish', 'consume'],
+      ['publish'],
+      ['watch'],
+      ['admin'],
+    ]);
+  }
+}
+
+const idsOf = (body: { messages?: JsonMessage[] }) =>
+  (body.messages ?? []).map(({ payload, payloadBase64 }) => payload ?? atob(payloadBase64!));
+
+function describe({ user, scope, client }: Caller): string {
+  return [user, scope && `(token: ${scope.rights} ${scope.pattern})`, client && `as ${client}`]
+    .filter(Boolean)
+    .join(' ');
+}

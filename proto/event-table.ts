@@ -79,6 +79,11 @@ export const eventTable = {
   },
   disk_has_room: { level: 'info', text: 'The disk has space again: {freeMiB} MiB are free.' },
   dead_letters: { level: 'warn', text: '{count} new dead letters in the {kind} {name}.' },
+  deleted: { level: 'info', text: '{by} deleted the {kind} {name}.' },
+  purged: { level: 'info', text: '{by} purged the {kind} {name}.' },
+  message_deleted: { level: 'info', text: '{by} deleted a message of the {kind} {name}.' },
+  topic_created: { level: 'info', text: 'The topic {name} was created automatically for {user}.' },
+  settings_changed: { level: 'info', text: '{user} set {changes}.' },
   schedule_skipped: { level: 'warn', text: 'The schedule {name} sent nothing to the queue {queue}: {reason}.' },
   webhooks_limited: {
     level: 'warn',
@@ -135,6 +140,9 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
 /** Returns the link, relative to docs/, to the advice for an event. */
 export function eventHelp(code: string): string | undefined {
   if (code === 'signing_key_replaced') return 'secrets.md#replace-the-signing-key';
+  if (code === 'topic_created') return 'topics.md#automatic-topics';
+  if (code === 'settings_changed') return 'cluster.md#settings';
+  if (['deleted', 'purged', 'message_deleted'].includes(code)) return 'cluster.md#who-deleted-or-purged';
   const section = Object.keys(helpSections).find((name) => helpSections[name]!.includes(code as EventCode));
   return section && `troubleshooting.md#${section}`;
 }

@@ -1,10 +1,12 @@
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
 import type { IEntry } from '../../proto/log-messages.ts';
+import { reservedTopic } from '../../proto/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { allowed, mayCreate } from '../core/catalog/allowed.ts';
+import { allowed, isShownTo, mayCreate } from '../core/catalog/allowed.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { QueueRecord, SubscriptionRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
+import { mustTakeName } from '../core/catalog/creation.ts';
 import type { Action, Actor } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
 import type { ReplyValue } from '../core/partition/partition-input.ts';
@@ -19,8 +21,12 @@ interface Records {
   readonly subscription: SubscriptionRecord;
   readonly topic: TopicRecord;
 }
+type Named = Readonly<Record<'kind' | 'name', string>>;
 export type Kind = keyof Records;
 export type RecordOf<K extends Kind> = Records[K];
+
+/** Whether the broker itself is this user, as for the subscriptions behind MQTT's `$share`. */
+export const isInternalUser = (user: string): boolean => user.startsWith('$');
 
 const plurals = { queue: 'queues', subscription: 'subscriptions', topic: 'topics' } as const;
 const unknownNameCodes: readonly ErrorCode[] = ['queue_not_found', 'topic_not_found', 'subscription_not_found'];
@@ -139,16 +145,34 @@ export class Directory {
     });
   }
 
-  /** Throws unless the actor may create a queue, topic or subscription of this name now. */
-  mustBeCreatable(actor: Actor, kind: Kind, name: string): void {
+  /** Rejects unless the actor may create a queue, topic or subscription of this name now. */
+  async mustBeCreatable(actor: Actor, kind: Kind, name: string): Promise<void> {
     this.mustServe();
-    checkName(name);
+    if (kind !== 'topic' || name !== reservedTopic) checkName(name);
+    // The broker may just have been closed through another node.
+    await this.catchUp();
     mayCreate(actor, name);
-    if (kind === 'topic' && this.catalog.topics.get(name)?.automatic) return;
-    if (this.records(kind).get(name)) throw new BrokerError(`${kind}_exists`);
+    const existing = this.records(kind).get(name);
+    const isTaken = existing !== undefined && !('automatic' in existing);
+    // "Create if it does not exist" needs no grant for a resource that the actor can use.
+    if (!isTaken || !isShownTo(this.catalog, actor)(existing)) mustTakeName(this.catalog, actor, name);
+    if (isTaken) throw new BrokerError(`${kind}_exists`);
+    if (existing !== undefined) return;
     const limit = `${kind}sMax` as const;
     if (this.records(kind).size < limits[limit]) return;
     throw new BrokerError('limit_reached', { detail: `The cluster has ${limits[limit]} ${kind}s (${limit}).` });
+  }
+
+  /** Returns the options of a new resource. On a closed broker it is private, unless its creator says otherwise. */
+  withDefaultPrivacy<O extends { readonly private?: boolean | undefined }>(given: O): O {
+    return this.catalog.settings.closed && given?.private === undefined ? { ...given, private: true } : given;
+  }
+
+  /** Reports who deleted or purged something, as an event of the cluster. */
+  noteLoss(code: 'deleted' | 'purged' | 'message_deleted', { user, token }: Actor, { kind, name }: Named): void {
+    const by = token === undefined ? user : `${user} (token ${token.name})`;
+    const facts = { by, kind, name, user, ...(token && { token: token.name }) };
+    this.runtime.events.note(code, facts);
   }
 
   /** Appends an entry to the catalog. Resolves with its offset when it is committed and this node has it. */
@@ -225,7 +249,9 @@ export class Directory {
     await this.catchUp();
     const record = this.find(actor, 'delete', kind, name);
     const ports = this.ports.ofRecord(record);
-    await this.propagate(record, await appendRemoval(record), ports).catch((error: unknown) => {
+    const offset = await appendRemoval(record);
+    if (!isInternalUser(actor.user)) this.noteLoss('deleted', actor, record);
+    await this.propagate(record, offset, ports).catch((error: unknown) => {
       if (!(error instanceof BrokerError)) throw error;
       const detail = `The name is free, but its partitions have not applied the deletion yet: ${error.detail ?? error.code}`;
       throw new BrokerError('outcome_unknown', { detail });

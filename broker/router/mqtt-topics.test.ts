@@ -1,6 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
+import { topicOptions, withDefaults } from '../../proto/options.ts';
 import { mayShare } from '../core/catalog/allowed.ts';
 import { maintenance } from '../runtime/test/pruned-history.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
@@ -109,7 +110,9 @@ test('the first explicit creation adopts an automatic topic with its messages', 
   withRuntime(async (rig) => {
     const { topics } = rig.router;
     await publish(rig, ['home=1']);
-    const racing = [ann, ben].map((user) => refusalOf(topics.create(user, 'home', { private: true })));
+    const racing = [ann, { ...ben, admin: true }].map((user) =>
+      refusalOf(topics.create(user, 'home', { private: true })),
+    );
     assert.equal(await Promise.all(racing), ['none', 'topic_exists']);
     const { automatic, owner, kept, options } = await topics.get(ann, 'home');
     assert.equal([automatic, owner, kept, options.retentionMs], [undefined, 'ann', 1, limits.retentionMsDefault]);
@@ -119,14 +122,14 @@ test('the first explicit creation adopts an automatic topic with its messages', 
 test("nobody gains control of another owner's grants by adopting an automatic topic of that name", () =>
   withRuntime(async (rig) => {
     const { router, runtime } = rig;
-    await publish(rig, ['bills=1']);
+    await publish(rig, ['bills=1'], {}, ben);
     await router.createQueue(ann, 'bills', { private: true });
     await runtime.sharedCatalog.append({ userDefined: { name: 'eve' } });
     await runtime.sharedCatalog.append({
       grantDefined: { user: 'eve', grant: { pattern: 'bills', rights: ['consume'] } },
     });
     assert.is(await refusalOf(router.topics.create(ben, 'bills', {})), 'forbidden');
-    assert.is(await refusalOf(router.topics.create(ann, 'bills', {})), 'none');
+    assert.is(await refusalOf(router.topics.create({ ...ann, admin: true }, 'bills', {})), 'none');
   }));
 
 test('a topic with more partitions replaces an automatic one only while that is unused', () =>
@@ -256,7 +259,9 @@ test('a message is not retried even once after its publisher has gone', () =>
 
 test('an interrupted deletion of a topic delays only the messages of that topic', () =>
   withRuntime(async (rig) => {
-    await rig.router.mqttTopics.prepare(ann, 'idle');
+    const topicDefined = { name: 'idle', partitions: 1, options: withDefaults(topicOptions), automatic: true };
+    await rig.runtime.sharedCatalog.append({ topicDefined });
+    await rig.runtime.definitions.catchUp();
     await rig.router.topics.create(ann, 'home', { partitions: rig.runtime.cluster.partitions });
     const { id, catalogOffset } = rig.runtime.catalog.log.fold.topics.get('idle')!;
     await (await runnerOf(rig, 'idle')).request({ type: 'seal', group: id, definedAt: catalogOffset });

@@ -1,7 +1,7 @@
 import { mqttFeatureLevel, openRequestsFeatureLevel } from '../../proto/feature-level.ts';
+import type { ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery } from '../../proto/http/explain.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
-import { reservedTopic } from '../../proto/mqtt-names.ts';
 import { deliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts';
@@ -11,6 +11,7 @@ import { warningsOf } from '../runtime/events/event-watch.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { AddressGuard } from '../webhooks/address-guard.ts';
 import { RoutedClients } from './clients/routed-clients.ts';
+import { changeSettings, readSettings } from './cluster-settings.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { clusterView } from './cluster-view.ts';
 import { Directory } from './directory.ts';
@@ -89,8 +90,8 @@ export class NodeRouter implements Router {
 
   async createQueue(actor: Actor, name: string, patch: GroupPatch): Promise<QueueView> {
     const directory = this.#directory;
-    await directory.retryIfOutdated(() => directory.mustBeCreatable(actor, 'queue', name));
-    const options = toGroupOptions('queue', patch);
+    await directory.mustBeCreatable(actor, 'queue', name);
+    const options = toGroupOptions('queue', directory.withDefaultPrivacy(patch));
     const groupDefined = { name, owner: actor.user, createdAt: this.#runtime.now, options };
     mustAllowWebhook(directory, actor, groupDefined);
     const record = await directory.create('queue', name, { groupDefined });
@@ -131,7 +132,9 @@ export class NodeRouter implements Router {
       await featureLevel.ensure(openRequestsFeatureLevel);
     }
     if (checked.some(deliveryOptionsOf)) await featureLevel.ensure(deliveryOptions.priority.level);
-    if (checked.some(({ topic }) => topic?.name === reservedTopic)) await this.#automatic.ensureReserved(actor, 'send');
+    for (const { topic } of checked) {
+      if (topic && this.#automatic.awaits(actor, topic.name)) await this.#automatic.ensure(actor, topic.name, 'send');
+    }
     return sendMessages(this.#directory, actor, checked, identity);
   }
 
@@ -175,6 +178,14 @@ export class NodeRouter implements Router {
     const full = stats.freeBytes !== undefined && lacksDiskSpace(stats.freeBytes);
     const storage = { kind: this.#storageKind, ...stats, full };
     return { id: cluster.id, ...clusterView(described, cluster.partitions), storage };
+  }
+
+  settings(actor: Actor) {
+    return readSettings(this.#directory, actor);
+  }
+
+  updateSettings(actor: Actor, patch: ClusterSettingsPatch) {
+    return changeSettings(this.#directory, actor, patch);
   }
 
   async events(actor: Actor, cursor: string | undefined): Promise<EventsView> {

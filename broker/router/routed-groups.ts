@@ -94,6 +94,7 @@ export class RoutedGroups implements GroupCalls {
       }
       const location = await port.query({ type: 'locate', group, offset });
       expectReply('done', await port.request({ type: 'deleteMessage', group, offset, ...location, by: actor.user }));
+      this.#directory.noteLoss('message_deleted', actor, target.record);
     });
   }
 
@@ -120,7 +121,9 @@ export class RoutedGroups implements GroupCalls {
     return this.#use(actor, 'purge', name, async (target) => {
       checkFields(PurgeRequest, { scope });
       const request = { type: 'purge', group: target.record.id, scope, by: actor.user } as const;
-      return { dropped: await target.sumCounts((port) => port.request(request)) };
+      const dropped = await target.sumCounts((port) => port.request(request));
+      this.#directory.noteLoss('purged', actor, target.record);
+      return { dropped };
     });
   }
 

@@ -85,12 +85,16 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
 
   async #create(actor: Actor, name: string, filter: string, from: LoggedStart | undefined, patch: GroupPatch) {
     const directory = this.#directory;
-    directory.mustBeCreatable(actor, kind, name);
-    if (topicOfFilter(filter.split('/')) === reservedTopic) await this.#automatic.ensureReserved(actor, 'browse');
+    await directory.mustBeCreatable(actor, kind, name);
+    if (topicOfFilter(filter.split('/')) === reservedTopic) await this.#automatic.ensureReserved(actor);
     await directory.retryIfOutdated(() => this.#mustReadTopic(actor, filter));
     const topic = directory.catalog.topics.get(topicOfFilter(filter.split('/')) ?? '');
     const ports = topic === undefined ? directory.ports.all : directory.ports.ofRecord(topic);
-    const options = toGroupOptions(kind, this.#inheritPrivacy(filter, patch), ports.length);
+    const options = toGroupOptions(
+      kind,
+      this.#inheritPrivacy(filter, directory.withDefaultPrivacy(patch)),
+      ports.length,
+    );
     const start = from && { start: { ...from, offsets: [...from.offsets] } };
     const groupDefined = { name, owner: actor.user, createdAt: directory.runtime.now, filter, options, ...start };
     mustAllowWebhook(directory, actor, groupDefined);

@@ -1,18 +1,20 @@
+import { teamsFeatureLevel } from '../../proto/feature-level.ts';
 import { CreateTopic, TopicOptionsPatch } from '../../proto/http/topics.ts';
+import { reservedTopic } from '../../proto/mqtt-names.ts';
 import type { TopicOptions } from '../../proto/options.ts';
 import { newTopicOptions, withDefaults } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { isShownTo } from '../core/catalog/allowed.ts';
-import type { TopicRecord } from '../core/catalog/catalog-record.ts';
+import { isShownTo, storedActor } from '../core/catalog/allowed.ts';
+import type { SubscriptionRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
+import { mayAdopt } from '../core/catalog/creation.ts';
 import type { Actor } from '../core/catalog/may.ts';
-import type { Directory } from './directory.ts';
-import { checkFields } from './input-checks.ts';
+import { type Directory, isInternalUser } from './directory.ts';
+import { checkFields, invalidField } from './input-checks.ts';
 import type { ListPage, ListRequest, Page, SearchedPage } from './lists/list-types.ts';
 import { listPage } from './lists/listing.ts';
 import type { TopicView } from './lists/view-types.ts';
-import { topicView, topicViews } from './lists/views.ts';
+import { isAllowed, topicView, topicViews } from './lists/views.ts';
 import { readTopic } from './messages/read-messages.ts';
-import { removeSharesOf } from './shared-subscriptions.ts';
 import { topicUpdate } from './topics/automatic-topics.ts';
 import { readRetained } from './topics/read-retained.ts';
 import type * as api from './topics/topic-types.ts';
@@ -26,14 +28,15 @@ export class RoutedTopics implements api.TopicCalls {
 
   async create(actor: Actor, name: string, given: api.CreateTopic = {}): Promise<TopicView> {
     const directory = this.#directory;
-    await directory.retryIfOutdated(() => directory.mustBeCreatable(actor, 'topic', name));
+    await directory.mustBeCreatable(actor, 'topic', name);
     checkFields(CreateTopic, { ...given, name });
-    const { partitions, ...options } = withDefaults(newTopicOptions, given);
+    const { partitions, ...options } = withDefaults(newTopicOptions, directory.withDefaultPrivacy(given));
     const { cluster } = directory.runtime;
     if (partitions > cluster.partitions) {
       throw new BrokerError('invalid_request', { detail: `The cluster has ${cluster.partitions} partitions.` });
     }
-    const record = await this.#createOrAdopt(actor.user, name, partitions, options);
+    if (partitions > 1 && name === reservedTopic) throw invalidField('partitions', `must be 1 for ${name}`);
+    const record = await this.#createOrAdopt(actor, name, partitions, options);
     return (await directory.viewCreated(record, topicViews)) ?? topicView(directory.ports, record, []);
   }
 
@@ -46,19 +49,22 @@ export class RoutedTopics implements api.TopicCalls {
   }
 
   async update(actor: Actor, name: string, patch: Partial<Omit<TopicOptions, 'private'>>): Promise<TopicView> {
-    const record = await this.#directory.alter(actor, 'alter', 'topic', name, (before) =>
-      topicUpdate(before, actor.user, { ...before.options, ...checkFields(TopicOptionsPatch, patch) }),
-    );
+    const record = await this.#directory.alter(actor, 'alter', 'topic', name, (before) => {
+      const adopter = mayAdopt(this.#directory.catalog, actor, before) ? before.owner || actor.user : undefined;
+      return topicUpdate(before, adopter, { ...before.options, ...checkFields(TopicOptionsPatch, patch) });
+    });
     return (await topicViews(this.#directory.ports, [record]))[0]!;
   }
 
   delete(actor: Actor, name: string): Promise<void> {
-    return this.#directory.remove(actor, 'topic', name, async ({ id }) => {
-      await removeSharesOf(this.#directory, name, actor.user);
-      this.#mustBeUnused(actor, name);
-      const offset = await this.#directory.append({ topicRemoved: { id, by: actor.user } });
+    return this.#directory.remove(actor, 'topic', name, async (topic) => {
+      const { id } = topic;
+      await this.#removeReaders(actor, topic);
+      const keepsPrivate = this.#directory.catalog.featureLevel >= teamsFeatureLevel;
+      const offset = await this.#directory.append({ topicRemoved: { id, by: actor.user, keepsPrivate } });
       // The catalog ignores the removal if a new subscription came first in the log.
-      if (this.#directory.catalog.topicById(id) !== undefined) this.#mustBeUnused(actor, name);
+      if (this.#directory.catalog.topicById(id) !== undefined)
+        this.#mustBeUnused(actor, this.#directory.catalog.subscriptionOf(name));
       return offset;
     });
   }
@@ -66,7 +72,9 @@ export class RoutedTopics implements api.TopicCalls {
   purge(actor: Actor, name: string): Promise<{ dropped: number }> {
     return this.#directory.use(actor, 'purge', 'topic', name, async (target) => {
       const request = { type: 'purgeTopic', topic: target.record.id, by: actor.user } as const;
-      return { dropped: await target.sumCounts((port) => port.request(request)) };
+      const dropped = await target.sumCounts((port) => port.request(request));
+      this.#directory.noteLoss('purged', actor, target.record);
+      return { dropped };
     });
   }
 
@@ -78,13 +86,15 @@ export class RoutedTopics implements api.TopicCalls {
     return readRetained(this.#directory, actor, query);
   }
 
-  /** Creates a topic. If an MQTT client has already auto-created it, `owner` takes that topic over. */
-  async #createOrAdopt(owner: string, name: string, partitions: number, options: TopicOptions): Promise<TopicRecord> {
+  /** Creates a topic. If an MQTT client has already auto-created it, the actor adopts that topic. */
+  async #createOrAdopt(actor: Actor, name: string, partitions: number, options: TopicOptions): Promise<TopicRecord> {
     const directory = this.#directory;
+    const owner = actor.user;
     for (let attempt = 0; attempt < 3; attempt++) {
       const existing = directory.catalog.topics.get(name);
       if (existing !== undefined && !existing.automatic) break;
-      if (existing !== undefined && partitions > 1) await this.#removeUnused(existing);
+      if (existing?.options.private) options = { ...options, private: true };
+      if (existing !== undefined) await this.#prepareAdoption(actor, existing, partitions);
       const topicDefined = { name, owner, createdAt: directory.runtime.now, partitions, options };
       const entry = existing && partitions === 1 ? topicUpdate(existing, owner, options) : { topicDefined };
       const offset = await directory.append(entry);
@@ -94,9 +104,15 @@ export class RoutedTopics implements api.TopicCalls {
     throw new BrokerError('topic_exists');
   }
 
-  /** Deletes an auto-created topic, to recreate it with more partitions. Throws if it has messages or subscriptions. */
-  async #removeUnused(topic: TopicRecord): Promise<void> {
-    const { runtime, ports } = this.#directory;
+  /**
+   * Throws unless the actor may adopt an auto-created topic. For more partitions, deletes the topic so that it can be
+   * created again, and throws if it has messages or subscriptions.
+   */
+  async #prepareAdoption(actor: Actor, topic: TopicRecord, partitions: number): Promise<void> {
+    const { runtime, ports, catalog } = this.#directory;
+    const refusal = `MQTT clients already use ${topic.name}. Only its first user or an admin may adopt it.`;
+    if (!mayAdopt(catalog, actor, topic)) throw new BrokerError('forbidden', { detail: refusal });
+    if (partitions === 1) return;
     await this.#directory.propagate(topic);
     if (await runtime.unusedTopics.remove(topic, { request: (input) => ports.ofRecord(topic)[0]!.request(input) }))
       return;
@@ -105,9 +121,29 @@ export class RoutedTopics implements api.TopicCalls {
     throw new BrokerError('topic_exists', { detail });
   }
 
-  /** Throws if a subscription names the topic. Deleting the topic would destroy that subscriber's messages. */
-  #mustBeUnused(actor: Actor, name: string): void {
-    const reader = this.#directory.catalog.subscriptionOf(name);
+  /** Deletes a topic's subscriptions. Throws, and deletes none, if one of them protects the topic. */
+  async #removeReaders(actor: Actor, topic: TopicRecord): Promise<void> {
+    const directory = this.#directory;
+    const readers = [...directory.catalog.subscriptions.withKey(topic.name)];
+    const protector = readers.find((reader) => this.#protects(reader, topic));
+    this.#mustBeUnused(actor, protector);
+    const remove = async (reader: SubscriptionRecord) => {
+      await directory.append({ groupRemoved: { id: reader.id, by: actor.user } });
+      directory.noteLoss('deleted', actor, reader);
+    };
+    await Promise.all(readers.map(remove));
+  }
+
+  /** Whether a subscription prevents its topic's deletion. Not if it serves `$share`, or its owner lost the right to read. */
+  #protects(reader: SubscriptionRecord, topic: TopicRecord): boolean {
+    if (isInternalUser(reader.owner)) return false;
+    if (!topic.options.private || reader.owner === topic.owner) return true;
+    const owner = storedActor(this.#directory.catalog, reader.owner, undefined);
+    return owner !== undefined && isAllowed(this.#directory, owner, 'browse', reader);
+  }
+
+  /** Throws if the topic has a `reader`. Deleting the topic would destroy that subscriber's messages. */
+  #mustBeUnused(actor: Actor, reader: SubscriptionRecord | undefined): void {
     if (reader === undefined) return;
     const detail = isShownTo(this.#directory.catalog, actor)(reader)
       ? `The subscription ${reader.name} reads it.`

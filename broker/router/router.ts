@@ -1,3 +1,4 @@
+import type { ClusterSettings, ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery, RouteExplanation } from '../../proto/http/explain.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
@@ -44,6 +45,9 @@ export interface Router {
   /** Watches new messages without consuming them. Ends with no messages when `signal` aborts. */
   feed(actor: Actor, query: FeedQuery, signal: AbortSignal): Promise<FeedView>;
   cluster(actor: Actor): Promise<ClusterView>;
+  settings(actor: Actor): Promise<ClusterSettings>;
+  /** Changes the given settings of the whole cluster. For admins. */
+  updateSettings(actor: Actor, patch: ClusterSettingsPatch): Promise<ClusterSettings>;
   /** Returns the merged event logs of all nodes that answer, starting after the cursor. For admins. */
   events(actor: Actor, cursor: string | undefined): Promise<EventsView>;
   /** Starts or cancels draining a node: its leaderships move away first, its replicas later. For admins. */

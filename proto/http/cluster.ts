@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox';
+import { limits } from '../limits.ts';
 import { Counter, component, exact, Instant, optionalInteger, optionalString } from './shared.ts';
 
 export const Cluster = component('Cluster', {
@@ -72,6 +73,25 @@ export const Cluster = component('Cluster', {
   }),
 });
 export type Cluster = Static<typeof Cluster>;
+
+const settings = {
+  closed: Type.Boolean({
+    description: 'New queues, topics and subscriptions are private, and creating one needs a grant',
+  }),
+  dropsAbsentQos0: Type.Boolean({ description: 'The session of an absent MQTT client keeps no QoS 0 messages' }),
+};
+const names = exact({ count: Counter, names: Type.Array(Type.String(), { maxItems: limits.publicNamesMax }) });
+
+export const ClusterSettings = component('ClusterSettings', {
+  ...settings,
+  stillPublic: Type.Optional({
+    ...exact({ queues: names, topics: names, subscriptions: names }),
+    description: 'What every user may still use. Absent unless the broker is closed',
+  }),
+});
+export type ClusterSettings = Static<typeof ClusterSettings>;
+export const ClusterSettingsPatch = component('ClusterSettingsPatch', Type.Partial(exact(settings)).properties);
+export type ClusterSettingsPatch = Static<typeof ClusterSettingsPatch>;
 
 export const NodeName = Type.String({
   pattern: '^[A-Za-z0-9._-]{1,64}$',

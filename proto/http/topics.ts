@@ -20,14 +20,14 @@ import {
   overviewQuery,
   PageQuery,
   PayloadText,
-  QueueName,
   SearchQuery,
+  TopicName,
   Traffic,
 } from './shared.ts';
 
 export const TopicOptionsPatch = component('TopicOptionsPatch', optionInputs(changeableTopicOptions));
 export type TopicOptionsPatch = Static<typeof TopicOptionsPatch>;
-export const CreateTopic = component('CreateTopic', { name: QueueName, ...optionInputs(newTopicOptions) });
+export const CreateTopic = component('CreateTopic', { name: TopicName, ...optionInputs(newTopicOptions) });
 export type CreateTopic = Static<typeof CreateTopic>;
 
 export const Topic = component('Topic', {
@@ -42,7 +42,7 @@ export const Topic = component('Topic', {
   bytes: { ...Counter, description: 'Their size' },
   retained: optionalInteger({ minimum: 1, description: 'The number of addresses that have a retained message' }),
   automatic: optionalBoolean({
-    description: 'true: an MQTT client created it. It has no owner until a user creates or changes it',
+    description: 'true: an MQTT client created it. Its first user or an admin adopts it by creating or changing it',
   }),
   inPerSecond: Type.Number(),
   pending: Type.Boolean(),

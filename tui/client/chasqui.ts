@@ -1,4 +1,4 @@
-import type { Cluster, ClusterEvents, Health, KeyReplacement, LeaderWish } from '../../proto/http/cluster.ts';
+import type * as api from '../../proto/http/cluster.ts';
 import type { FeedTicket } from '../../proto/http/feeds.ts';
 import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
@@ -171,13 +171,24 @@ export class Chasqui implements AsyncDisposable {
     return this.#calls.poll(query.waitMs ?? 0, callFor, ({ cursor }: Stats) => cursor === query.cursor);
   }
 
-  cluster(options?: CallOptions): Promise<Cluster> {
+  cluster(options?: CallOptions): Promise<api.Cluster> {
     return this.#discovery.cluster(options);
   }
 
   /** Returns the newest cluster events, or all events since `cursor`. For admins. @throws ChasquiError `forbidden` */
-  clusterEvents(query: { readonly cursor?: string } = {}, options: CallOptions = {}): Promise<ClusterEvents> {
+  clusterEvents(query: { readonly cursor?: string } = {}, options: CallOptions = {}): Promise<api.ClusterEvents> {
     return this.#calls.ask({ ...options, method: 'GET', path: clusterPaths.events, query, repeatable: true });
+  }
+
+  /** Returns the settings of the whole cluster. For a closed broker, it also lists what is still public. */
+  clusterSettings(options: CallOptions = {}): Promise<api.ClusterSettings> {
+    return this.#calls.ask({ ...options, method: 'GET', path: clusterPaths.settings, repeatable: true });
+  }
+
+  /** Changes the given settings, and keeps the others. For admins. @throws ChasquiError `forbidden`, `upgrade_needed` */
+  updateClusterSettings(patch: api.ClusterSettingsPatch, options: CallOptions = {}): Promise<api.ClusterSettings> {
+    const body = encodeJson(patch);
+    return this.#calls.ask({ ...options, method: 'PATCH', path: clusterPaths.settings, body, repeatable: true });
   }
 
   /**
@@ -200,7 +211,7 @@ export class Chasqui implements AsyncDisposable {
    */
   async moveLeader(partition: number, node: string, options: CallOptions = {}): Promise<void> {
     const path = clusterPaths.leader(partition);
-    const body = encodeJson({ node } satisfies LeaderWish);
+    const body = encodeJson({ node } satisfies api.LeaderWish);
     await this.#calls.call({ ...options, method: 'PUT', path, body, repeatable: true });
   }
 
@@ -209,7 +220,7 @@ export class Chasqui implements AsyncDisposable {
    * admins.
    * @throws ChasquiError `forbidden`, `upgrade_needed`
    */
-  replaceSigningKey(options: CallOptions = {}): Promise<KeyReplacement> {
+  replaceSigningKey(options: CallOptions = {}): Promise<api.KeyReplacement> {
     return this.#calls.ask({ ...options, method: 'POST', path: clusterPaths.replaceKey, repeatable: false });
   }
 
@@ -217,7 +228,7 @@ export class Chasqui implements AsyncDisposable {
    * Checks whether a node is ready. Needs no token. A node that is not ready answers `unavailable` with a reason.
    * @throws ChasquiError `unreachable`
    */
-  async ready(options: CallOptions = {}): Promise<Health> {
+  async ready(options: CallOptions = {}): Promise<api.Health> {
     const call = {
       ...options,
       method: 'GET',
@@ -225,7 +236,7 @@ export class Chasqui implements AsyncDisposable {
       repeatable: true,
       isAnswer: isHealth,
     } as const;
-    return (await this.#transport.call(call)).body as Health;
+    return (await this.#transport.call(call)).body as api.Health;
   }
 
   /** Stops receiving, releases unsettled messages, waits for pending sends and settlements, and disconnects. */
@@ -255,5 +266,5 @@ export class Chasqui implements AsyncDisposable {
 }
 
 function isHealth(body: unknown): boolean {
-  return typeof body === 'object' && body !== null && (body as Health).status === 'unavailable';
+  return typeof body === 'object' && body !== null && (body as api.Health).status === 'unavailable';
 }

@@ -1,13 +1,18 @@
+import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry, ITopicDefined } from '../../../proto/log-messages.ts';
 import { reservedTopic } from '../../../proto/mqtt-names.ts';
 import { type TopicOptions, topicOptions, withDefaults } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
-import { type Action, type Actor, may, type Thing } from '../../core/catalog/may.ts';
+import { topicToBe } from '../../core/catalog/creation.ts';
+import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
 import type { Directory } from '../directory.ts';
 
 const options = withDefaults(topicOptions, { retentionMs: 3600_000, retentionBytes: 64 * 1024 * 1024 });
+
+/** The use for which a topic is needed: publishing or subscribing. */
+type Use = 'send' | 'browse';
 
 /** Creates topics at their first use, because MQTT has no way to create one. */
 export class AutomaticTopics {
@@ -19,50 +24,85 @@ export class AutomaticTopics {
     this.#directory = directory;
   }
 
-  /** The topic of this name, on which rights are checked. A missing topic counts as it would be created. */
-  thingOf(name: string): Thing {
-    return this.#directory.catalog.topics.get(name) ?? { kind: 'topic', name, owner: '', options };
-  }
-
-  /** Creates the topic if it is missing, unless creation is turned off. Concurrent calls share one attempt. */
-  async ensure(_actor: Actor, name: string): Promise<void> {
-    if (this.#directory.catalog.topics.get(name) !== undefined) return;
-    if (!this.#creating.has(name))
-      this.#creating.set(
-        name,
-        this.#create(name).finally(() => this.#creating.delete(name)),
-      );
-    await this.#creating.get(name);
+  /** The topic of this name, on which rights are checked. A missing topic counts as `publisher` would create it. */
+  thingOf(name: string, publisher?: Actor): Thing {
+    return topicToBe(this.#directory.catalog, name, publisher);
   }
 
   /**
-   * Creates the built-in topic that holds MQTT names such as `/a/b`, if the caller may do `action` on it. Other
-   * protocols need this because users cannot create that topic.
+   * Creates a missing topic if the rules allow that, and records a topic's first publisher. The caller has checked the
+   * actor's right to this use. Concurrent calls share one attempt.
    */
-  async ensureReserved(actor: Actor, action: Action): Promise<void> {
-    if (may(actor, action, this.thingOf(reservedTopic))) await this.ensure(actor, reservedTopic);
+  async ensure(actor: Actor, name: string, use: Use): Promise<void> {
+    if (this.#directory.catalog.topics.get(name) && !this.#isNeeded(actor, name, use)) return;
+    const key = `${use} ${name}`;
+    if (!this.#creating.has(key)) {
+      const creation = this.#create(actor, name, use).finally(() => this.#creating.delete(key));
+      this.#creating.set(key, creation);
+    }
+    await this.#creating.get(key);
   }
 
-  async #create(name: string): Promise<void> {
+  /** Creates the built-in topic that holds MQTT names such as `/a/b`, if the actor may read it. */
+  async ensureReserved(actor: Actor): Promise<void> {
+    if (may(actor, 'browse', this.thingOf(reservedTopic))) await this.ensure(actor, reservedTopic, 'browse');
+  }
+
+  /** Whether a publisher who does not use MQTT must call `ensure` first. It creates only the built-in topic. */
+  awaits(actor: Actor, name: string): boolean {
+    const topic = this.#directory.catalog.topics.get(name);
+    return Boolean(topic ? topic.awaitsPublisher : name === reservedTopic) && may(actor, 'send', this.thingOf(name));
+  }
+
+  /** Whether this use creates or changes the topic. A subscriber creates only a public topic to which it may publish. */
+  #isNeeded(actor: Actor, name: string, use: Use): boolean {
+    const topic = this.#directory.catalog.topics.get(name);
+    if (topic !== undefined) return use === 'send' && topic.awaitsPublisher === true;
+    const thing = this.thingOf(name);
+    return use === 'send' || name === reservedTopic || (!thing.options.private && may(actor, 'send', thing));
+  }
+
+  async #create(actor: Actor, name: string, use: Use): Promise<void> {
     const directory = this.#directory;
     const isFull = directory.catalog.topics.size + this.#creating.size >= limits.automaticTopicsMax;
+    const wasPrivate = this.thingOf(name).options.private;
     await directory.catchUp();
-    if ((!this.isEnabled && name !== reservedTopic) || directory.catalog.topics.get(name) !== undefined) return;
-    if (isFull && name !== reservedTopic) {
-      const detail = `The cluster has ${limits.automaticTopicsMax} topics (automaticTopicsMax). Create ${name} yourself.`;
-      throw new BrokerError('limit_reached', { detail });
+    // The caller's check is outdated if the broker was closed, or a private topic deleted, through another node.
+    if (!wasPrivate && !may(actor, use, this.thingOf(name, actor)) && this.thingOf(name).options.private) return;
+    const isMissing = directory.catalog.topics.get(name) === undefined && this.#isNeeded(actor, name, use);
+    if (isMissing && (this.isEnabled || name === reservedTopic)) {
+      if (isFull && name !== reservedTopic) {
+        const detail = `The cluster has ${limits.automaticTopicsMax} topics (automaticTopicsMax). Create ${name} yourself.`;
+        throw new BrokerError('limit_reached', { detail });
+      }
+      const id = await directory.append({ topicDefined: this.#definition(actor, name, use) });
+      if (directory.catalog.topicById(id)) directory.runtime.events.note('topic_created', { name, user: actor.user });
     }
-    const topicDefined = { name, createdAt: directory.runtime.now, partitions: 1, options, automatic: true };
-    await directory.append({ topicDefined });
     const topic = directory.catalog.topics.get(name);
+    if (topic === undefined) return;
+    if (this.#isNeeded(actor, name, use)) {
+      const claim = { firstUser: actor.user, awaitsPublisher: false, ifDefinedAt: topic.catalogOffset };
+      await directory.append({ topicDefined: { ...topic, ...claim } });
+    }
     // If this fails, the partition gets the definition by itself.
-    if (topic !== undefined) await directory.propagate(topic).catch(() => undefined);
+    await directory.propagate(topic).catch(() => undefined);
+  }
+
+  /** Defines a new topic. The built-in topic, and a private one without an owner, have no first user. */
+  #definition(actor: Actor, name: string, use: Use): ITopicDefined {
+    const { catalog, runtime } = this.#directory;
+    const { owner, options: privacy } = this.thingOf(name, actor);
+    const hasUser = catalog.featureLevel >= teamsFeatureLevel && name !== reservedTopic && (owner || !privacy.private);
+    const user = hasUser && { firstUser: actor.user, awaitsPublisher: use === 'browse' };
+    const fixed = { name, owner, createdAt: runtime.now, partitions: 1, automatic: true };
+    return { ...fixed, options: { ...options, ...privacy }, ...user };
   }
 }
 
-/** Builds the catalog entry that changes a topic's options. An auto-created topic also gets `user` as owner. */
-export function topicUpdate(topic: TopicRecord, user: string, options: TopicOptions): IEntry {
-  const { id, name, owner, createdAt, partitions } = topic;
-  const adoption = topic.automatic && { owner: user, ifDefinedAt: topic.catalogOffset };
+/** Builds the catalog entry that changes a topic's options. With an `adopter`, an automatic topic becomes ordinary. */
+export function topicUpdate(topic: TopicRecord, adopter: string | undefined, options: TopicOptions): IEntry {
+  const { id, name, owner, createdAt, partitions, automatic, catalogOffset: ifDefinedAt } = topic;
+  if (automatic && adopter === undefined) return { topicDefined: { ...topic, options, ifDefinedAt } };
+  const adoption = automatic && { owner: adopter!, ifDefinedAt };
   return { topicDefined: { id, name, owner, createdAt, partitions, options, ...adoption } };
 }

@@ -1,3 +1,4 @@
+import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
@@ -40,7 +41,8 @@ export class UnusedTopics {
     // The seal keeps out new messages, which the removal would destroy.
     const sealed = await leader.request({ type: 'seal', group: id, definedAt: ifDefinedAt });
     if (sealed.type === 'refused') return false;
-    await sharedCatalog.append({ topicRemoved: { id, ifDefinedAt } });
+    const keepsPrivate = this.#catalog.featureLevel >= teamsFeatureLevel;
+    await sharedCatalog.append({ topicRemoved: { id, ifDefinedAt, keepsPrivate } });
     const isRemoved = this.#catalog.topicById(id) === undefined;
     // A subscription or an adoption came first. A new definition ends the seal.
     if (!isRemoved) await sharedCatalog.append({ topicDefined: { ...topic, ifDefinedAt } });
@@ -59,7 +61,8 @@ export class UnusedTopics {
       const topic = this.#catalog.topicById(id);
       if (!topic?.automatic || topic.catalogOffset !== definition.catalogOffset) continue;
       const isIdle = this.#node.now - usedAt > limits.automaticTopicIdleMs && !this.#catalog.subscriptionOf(topic.name);
-      if (isIdle || isSealed) await this.remove(topic, runner);
+      // A topic with an owner stays, because it might come back without one.
+      if ((isIdle && !topic.owner) || isSealed) await this.remove(topic, runner);
     }
   }
 }

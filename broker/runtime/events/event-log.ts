@@ -25,8 +25,14 @@ export interface EventPage extends EventPosition {
 }
 
 const eventsMax = 1_000;
-/** The most reports of dead letter bursts in the event log, so that they do not push out events such as elections. */
-const burstsMax = 500;
+/** The most events of each kind that users can cause at will, so that they do not push out events such as elections. */
+const maxByCode: Partial<Record<EventCode, number>> = {
+  dead_letters: 500,
+  deleted: 200,
+  purged: 100,
+  message_deleted: 50,
+  topic_created: 20,
+};
 
 /** Keeps this node's newest events for operators, such as a lost peer or a full disk, in memory. */
 export class EventLog {
@@ -58,8 +64,8 @@ export class EventLog {
     const { level } = eventTable[code];
     const event = { id, at: this.#clock.now(), node: this.#node, code, level, text: eventText(code, facts), facts };
     this.#events.push({ sequence: this.#next++, event });
-    const bursts = this.#events.filter((kept) => kept.event.code === 'dead_letters');
-    if (bursts.length > burstsMax) this.#events.splice(this.#events.indexOf(bursts[0]!), 1);
+    const alike = this.#events.filter((kept) => kept.event.code === code);
+    if (alike.length > (maxByCode[code] ?? eventsMax)) this.#events.splice(this.#events.indexOf(alike[0]!), 1);
     if (this.#events.length > eventsMax) this.#events.shift();
     this.#write(event);
   }

@@ -22,7 +22,7 @@ const line = ({ at, node, level, text }: Event): string => `${at}  ${node.padEnd
 
 export const events = defineCommand({
   name: 'cluster events',
-  summary: 'Show what happened to nodes, leaders and copies; for admins',
+  summary: 'Show what happened to nodes and copies, and who deleted; for admins',
   details:
     'The newest thousand events of each node. A restart keeps those of the last day. The page docs/events.md lists all kinds.',
   arguments: {},

@@ -23,7 +23,7 @@ const topicArgument: Argument<string> = one('Name of the topic', 'topic');
 
 const topicTable = table<Topic>('There are no topics.', [
   { title: 'NAME', cell: ({ name }) => name },
-  { title: 'OWNER', cell: ({ owner, automatic }) => (automatic ? '(automatic)' : owner) },
+  { title: 'OWNER', cell: ({ owner }) => owner || '(automatic)' },
   { title: 'PARTITIONS', align: 'right', cell: ({ partitions }) => String(partitions.length) },
   { title: 'ACCEPTED', align: 'right', cell: ({ accepted }) => String(accepted) },
   { title: 'KEPT', align: 'right', cell: ({ bytes }) => bytesText(bytes) },
@@ -35,7 +35,7 @@ const topicTable = table<Topic>('There are no topics.', [
 function topicDetails(topic: Topic): string {
   return details([
     ['name', topic.name],
-    ['owner', topic.automatic ? 'nobody: an MQTT client created it automatically' : topic.owner],
+    ['owner', topic.owner || 'nobody: an MQTT client created it automatically'],
     ['created', topic.createdAt],
     ['partitions', topic.partitions.join(' ')],
     ...optionDetails(topicOptions, topic.options),
@@ -59,7 +59,10 @@ export const topicKind: ResourceKind<Topic> & Creatable = {
   },
   ls: {},
   update: { table: changeableTopicOptions, examples: ['chasqui topic update orders --retention 30d'] },
-  rm: { details: 'Refused while a subscription names this topic in its filter. Delete the subscription first.' },
+  rm: {
+    details:
+      'Refused while a subscription names this topic in its filter. Delete the subscription first. A subscription whose owner may no longer read the topic is deleted with it.',
+  },
   calls: (client) => client.topics,
   table: () => topicTable,
   details: topicDetails,

@@ -3,6 +3,8 @@ import {
   Cluster,
   ClusterEvents,
   ClusterEventsQuery,
+  ClusterSettings,
+  ClusterSettingsPatch,
   KeyReplacement,
   LeaderWish,
   NodeName,
@@ -33,6 +35,21 @@ export const clusterRoutes = [
     handle: async ({ router }, { identity }) => toClusterJson(await router.cluster(identity)),
   }),
 
+  route('GET /v1/cluster/settings', 'clusterSettings', {
+    summary: 'The settings of the whole cluster',
+    answers: { 200: { description: 'The settings', schema: ClusterSettings } },
+    handle: ({ router }, { identity }) => router.settings(identity),
+  }),
+
+  route('PATCH /v1/cluster/settings', 'updateClusterSettings', {
+    summary: 'Change settings of the whole cluster',
+    description: 'Omitted settings keep their values. Closing a broker changes nothing that exists.',
+    permission: 'an admin',
+    body: ClusterSettingsPatch,
+    answers: { 200: { description: 'The new settings', schema: ClusterSettings } },
+    handle: ({ router }, { identity, body }) => router.updateSettings(identity, body),
+  }),
+
   route('GET /v1/stats', 'stats', {
     summary: 'Poll queue depths and rates',
     description:
@@ -52,7 +69,7 @@ export const clusterRoutes = [
   }),
 
   route('GET /v1/cluster/events', 'clusterEvents', {
-    summary: 'List events of nodes, leaders and replicas',
+    summary: 'List events of nodes, leaders and replicas, and who deleted or purged',
     description:
       'The newest thousand events of each node that answers, oldest first. A restart keeps the events of the last day. Pass the `cursor` of the last answer to get only newer events.',
     permission: 'an admin',

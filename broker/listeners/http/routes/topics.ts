@@ -17,7 +17,8 @@ const owner = 'the owner of the topic or an admin';
 export const topicRoutes = [
   route('POST /v1/topics', 'createTopic', {
     summary: 'Create a topic',
-    description: 'If MQTT clients have created the topic automatically, the caller adopts it with its messages.',
+    description:
+      'If MQTT clients have created the topic automatically, its first user or an admin adopts it with its messages. Only an admin creates `@mqtt`. On a closed broker, other users need a grant with the `admin` right to the name.',
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.CreateTopic,
     answers: { 201: { description: 'Created', schema: schemas.Topic } },
@@ -53,7 +54,7 @@ export const topicRoutes = [
   route('DELETE /v1/topics/:name', 'deleteTopic', {
     summary: 'Delete a topic and its messages',
     description:
-      'Refused while the filter of a subscription names this topic. Subscriptions whose filter begins with a wildcard keep their messages.',
+      'Refused while the filter of a subscription names this topic. A subscription whose owner may no longer read the topic is deleted with it. Subscriptions whose filter begins with a wildcard keep their messages.',
     permission: owner,
     answers: { 204: { description: 'Deleted' } },
     errors: ['topic_in_use'],

@@ -1,0 +1,41 @@
+// The rules for creating names on an open or closed broker, and for automatic topics.
+import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
+import { reservedTopic } from '../../../proto/mqtt-names.ts';
+import { BrokerError } from '../broker-error.ts';
+import type { CatalogFold } from './catalog-fold.ts';
+import type { TopicRecord } from './catalog-record.ts';
+import { type Actor, may, type Thing } from './may.ts';
+
+/** Whether the actor's user is an admin, or has a grant with the `admin` right to this name. Ignores a token's limits. */
+function controlsName({ user, admin, grants }: Actor, name: string): boolean {
+  return may({ user, admin, grants }, 'create', { name, owner: '', options: { private: true } });
+}
+
+/** Whether the actor's user may create something of this name. The limits of a token are checked by `mayCreate`. */
+export function mayTakeName({ settings }: CatalogFold, actor: Actor, name: string): boolean {
+  return name === reservedTopic ? actor.admin : !settings.closed || controlsName(actor, name);
+}
+
+/** Throws `forbidden` unless the actor's user may create something of this name. */
+export function mustTakeName(catalog: CatalogFold, actor: Actor, name: string): void {
+  if (mayTakeName(catalog, actor, name)) return;
+  const closed = `This broker is closed. To create ${name}, ask an admin for a grant with the admin right to that name.`;
+  throw new BrokerError('forbidden', { detail: name === reservedTopic ? `Only an admin creates ${name}.` : closed });
+}
+
+/**
+ * The topic of this name. A missing topic counts as it would be created automatically: private on a closed broker, or
+ * if a private topic had its name. It then belongs to a `publisher` who controls the name.
+ */
+export function topicToBe(catalog: CatalogFold, name: string, publisher?: Actor): Thing {
+  const topic = catalog.topics.get(name);
+  if (topic !== undefined) return topic;
+  const isPrivate = catalog.settings.closed || catalog.deletedTopics.get(name) !== undefined;
+  const isOwned = isPrivate && publisher !== undefined && name !== reservedTopic && controlsName(publisher, name);
+  return { kind: 'topic', name, owner: isOwned ? publisher.user : '', options: { private: isPrivate } };
+}
+
+/** Whether the actor may adopt an automatic topic. Everybody may until the cluster can record first users. */
+export function mayAdopt({ featureLevel }: CatalogFold, { user, admin }: Actor, { firstUser }: TopicRecord): boolean {
+  return admin || user === firstUser || featureLevel < teamsFeatureLevel;
+}

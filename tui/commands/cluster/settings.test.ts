@@ -1,0 +1,68 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { admin, withMqttNode } from '../../../broker/test/mqtt/mqtt-node.ts';
+import { refusalOf } from '../../../broker/test/rig/refusal-of.ts';
+import { withNodeAndClient } from '../../client/test/with-node.ts';
+import { password, withCommands } from '../test/with-commands.ts';
+
+test('an admin closes the broker, sees what stays public, and grants a prefix', () =>
+  withCommands(async ({ run, folder }) => {
+    await run('queue create old');
+    assert.equal((await run('cluster settings')).rows, [{ closed: false, dropsAbsentQos0: false }]);
+    assert.match((await run('cluster settings --closed yes')).err, 'Only an admin may do this.');
+    await run(`login --data ${folder}/data`);
+    assert.is((await run('cluster settings --closed ja')).exitCode, 2);
+    await run('cluster settings --keep-absent-qos0 no');
+    const { out } = await run('cluster settings --closed yes', { terminal: { stdout: true } });
+    assert.match(out, /closed +yes\nkeep absent QoS 0 +no\npublic queues +1: old\npublic topics +none/);
+    assert.match((await run('queue create team.a --context bob')).err, 'This broker is closed.');
+    await run(['grant', 'add', 'bob', 'team.*', '--admin']);
+    for (const created of [true, false]) {
+      const [queue] = (await run('queue create team.a --if-not-exists --context bob')).rows;
+      assert.equal([queue.created, queue.options.private], [created, true]);
+    }
+    await run(['grant', 'rm', 'bob', 'team.*']);
+    assert.match((await run('topic create team.b --context bob')).err, 'This broker is closed.');
+    assert.is((await run('topic create @mqtt')).rows[0].options.private, true);
+    assert.is((await run('topic publish /a/b 1')).exitCode, 0);
+    assert.match((await run('topic publish /a/b 1 --context bob')).err, 'forbidden');
+  }));
+
+test('definitions keep the privacy that they omit on a closed broker, and an export states it', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'old' });
+    await client.updateClusterSettings({ closed: true });
+    const wanted = {
+      topics: [{ name: 't' }],
+      queues: [{ name: 'new' }, { name: 'old' }, { name: 'open', private: false }],
+      subscriptions: [{ name: 's', filter: 't/#', private: false }],
+    };
+    await client.definitions.apply(wanted);
+    assert.equal(await client.definitions.plan(wanted), []);
+    const exported = await client.definitions.export();
+    assert.is(exported.queues!.map((queue) => queue.private).join(), 'true,false,false');
+    assert.equal(await client.definitions.plan(exported), []);
+  }));
+
+test('the right to adopt an automatic topic moves with a handover', () =>
+  withMqttNode({}, async (node) => {
+    await (await node.connect()).publish('home/a', '1');
+    await node.call('POST', '/users', { username: 'bob', password });
+    assert.is((await node.call('POST', '/users/ana/handover', { to: 'bob' })).topics, 1);
+    const { automatic, owner } = await node.call('GET', '/topics/home');
+    assert.equal([automatic, owner], [true, '']);
+    const adopt = (user: string) => refusalOf(node.router.topics.create({ user, admin: false }, 'home', {}));
+    assert.equal([await adopt('ana'), await adopt('bob')], ['forbidden', 'none']);
+  }));
+
+test('below feature level 5 the settings cannot change, and every user still adopts', () =>
+  withMqttNode({ maxFeatureLevel: 4 }, async (node) => {
+    const { router } = node;
+    assert.is(await refusalOf(router.updateSettings(admin, { closed: true })), 'upgrade_needed');
+    assert.is(await (await node.connect()).publish('home/a', '1'), 0);
+    const other = { user: 'other', admin: false };
+    await router.topics.create(other, 'home', { private: true });
+    await router.topics.delete(other, 'home');
+  }));
+
+test.run();

@@ -1,0 +1,40 @@
+import type { ClusterSettings } from '../../client/client.ts';
+import { defineCommand } from '../command.ts';
+import { choice } from '../option.ts';
+import { defined } from '../parse/defined.ts';
+import { details, text } from '../print/view.ts';
+
+const yesOrNo = (describe: string) => choice('answer', ['no', 'yes'], describe);
+const answersOf = ({ closed, dropsAbsentQos0 }: ClusterSettings) => ({
+  closed: closed ? 'yes' : 'no',
+  keepAbsentQos0: dropsAbsentQos0 ? 'no' : 'yes',
+});
+
+export const settings = defineCommand({
+  name: 'cluster settings',
+  summary: 'Show the settings of the whole cluster; admins can change them',
+  details: 'Closing a broker changes nothing that exists. The command lists what stays public.',
+  arguments: {},
+  options: {
+    closed: yesOrNo('New queues, topics and subscriptions are private, and creating one needs a grant'),
+    keepAbsentQos0: yesOrNo('The session of an absent MQTT client keeps QoS 0 messages'),
+  },
+  examples: ['chasqui cluster settings', 'chasqui cluster settings --closed yes'],
+  client: true,
+  current: async (_values, { client, call }) => answersOf(await (await client()).clusterSettings(call)),
+  view: () => text(settingsText),
+  async run({ options: { closed, keepAbsentQos0: keeps }, context: { client, call } }) {
+    if (!closed && !keeps) return (await client()).clusterSettings(call);
+    const patch = defined({ closed: closed && closed === 'yes', dropsAbsentQos0: keeps && keeps === 'no' });
+    return (await client()).updateClusterSettings(patch, call);
+  },
+});
+
+function settingsText(settings: ClusterSettings): string {
+  const { closed, keepAbsentQos0 } = answersOf(settings);
+  const lists = Object.entries(settings.stillPublic ?? {}).map(([kinds, { count, names }]): [string, string] => {
+    const more = count > names.length ? ` and ${count - names.length} more` : '';
+    return [`public ${kinds}`, count === 0 ? 'none' : `${count}: ${names.join(', ')}${more}`];
+  });
+  return details([['closed', closed], ['keep absent QoS 0', keepAbsentQos0], ...lists]);
+}

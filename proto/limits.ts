@@ -177,6 +177,10 @@ export const limits = {
   topicsMax: 100_000,
   /** No topic is created automatically once the cluster has this many topics. The rest of `topicsMax` is for people. */
   automaticTopicsMax: 50_000,
+  /** The catalog remembers this many names of deleted private topics. Every copy must use the same number. */
+  deletedTopicsMax: 50_000,
+  /** The settings of a closed broker name this many public queues, and as many topics and subscriptions. */
+  publicNamesMax: 100,
   /** An empty automatic topic without subscriptions is removed this long after its last message. */
   automaticTopicIdleMs: 24 * 3600_000,
   /** Addresses with a retained message, per topic and partition. The next limit is for the length of these addresses. */

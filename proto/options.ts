@@ -48,7 +48,12 @@ export type OptionSpec = OptionBase &
 export type OptionTable = Readonly<Record<string, OptionSpec>>;
 
 const timeToLive = { type: 'duration', label: 'time to live', max: limits.ttlMsMax } as const;
-const privateOption = { type: 'boolean', default: false, summary: 'Only you, admins and people you allow' } as const;
+const privateOption = {
+  type: 'boolean',
+  default: false,
+  summary: 'Only you, admins and people you allow',
+  details: 'On a closed broker, private is the default',
+} as const;
 const description = {
   type: 'text',
   max: 200,
@@ -232,7 +237,7 @@ export const topicOptions = {
   ...changeableTopicOptions,
   private: {
     ...privateOption,
-    details: 'Cannot be changed. A filter that begins with a wildcard never matches a private topic',
+    details: `${privateOption.details}. Cannot be changed. A filter that begins with a wildcard never matches a private topic`,
   },
 } as const satisfies OptionTable;
 

@@ -249,9 +249,9 @@ export class NodeAuth implements Auth {
         detail: `${successor.name} is disabled: choose an enabled user as the new owner.`,
       });
     }
-    const owned = [...catalog.fold.definitions()].filter(
-      ({ owner, name, kind }) => owner === from.name && isNamedBy(pattern, name) && kind === (only ?? kind),
-    );
+    const owned = [...catalog.fold.definitions()]
+      .filter((record) => ('firstUser' in record ? record.firstUser : record.owner) === from.name)
+      .filter(({ name, kind }) => isNamedBy(pattern, name) && kind === (only ?? kind));
     const counts: HandoverCounts = { queues: 0, topics: 0, subscriptions: 0 };
     for (const { kind } of owned) counts[`${kind}s`] = (counts[`${kind}s`] ?? 0) + 1;
     while (owned.length > 0) {

@@ -93,7 +93,7 @@ export class MqttTopics {
   }
 
   mayPublish(actor: Actor, name: string): boolean {
-    return may(actor, 'send', this.#automatic.thingOf(topicOfName(name)));
+    return may(actor, 'send', this.#automatic.thingOf(topicOfName(name), actor));
   }
 
   /**
@@ -121,7 +121,7 @@ export class MqttTopics {
     const topic = topicOfMqttFilter(filter);
     try {
       await this.#directory.retryIfOutdated(() => this.mustRead(actor, filter));
-      if (topic !== undefined) await this.#automatic.ensure(actor, topic);
+      if (topic !== undefined) await this.#automatic.ensure(actor, topic, 'browse');
     } catch (error) {
       // A filter also works if its topic is created later.
       if (!isTemporary(asBrokerError(error).code)) throw error;
@@ -147,10 +147,10 @@ export class MqttTopics {
     const topic = this.#directory.catalog.topics.get(name);
     const refused = refusalOf(message, address);
     if (refused !== undefined) finish(refused);
-    else if (!may(actor, 'send', this.#automatic.thingOf(name))) {
+    else if (!may(actor, 'send', this.#automatic.thingOf(name, actor))) {
       finish(refusal('forbidden', `The right to publish to the topic ${name} is missing.`));
     } else if (this.#held.has(name)) this.#held.get(name)!.push(unanswered);
-    else if (topic !== undefined) this.#enqueue(unanswered, topic, address);
+    else if (topic !== undefined && (isCaughtUp || !topic.awaitsPublisher)) this.#enqueue(unanswered, topic, address);
     else if (isCaughtUp) finish(refusal('topic_not_found', `Create the topic ${name} first.`));
     else this.#holdForCreation(name, unanswered);
   }
@@ -207,7 +207,7 @@ export class MqttTopics {
 
   async #holdForCreation(name: string, first: Unanswered): Promise<void> {
     this.#held.set(name, [first]);
-    const create = () => this.#automatic.ensure(first.actor, name);
+    const create = () => this.#automatic.ensure(first.actor, name, 'send');
     const error = await retrying(this.#directory.runtime, () => this.#dropAbandoned(name), create).catch(asBrokerError);
     const held = this.#held.get(name)!;
     this.#held.delete(name);

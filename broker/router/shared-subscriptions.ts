@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { limits } from '../../proto/limits.ts';
-import { firstLevel, matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../proto/mqtt-names.ts';
+import { matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../proto/mqtt-names.ts';
 import { groupOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { Actor } from '../core/catalog/may.ts';
@@ -41,16 +41,6 @@ function nameOf(share: string): string {
     .group.replace(/[^\w.-]/g, '_')
     .slice(0, 64);
   return `${group}.share-${createHash('sha256').update(share).digest('hex').slice(0, 12)}`;
-}
-
-/**
- * Deletes a topic's MQTT shared subscriptions on behalf of user `by`, so that the topic can be deleted. Does nothing if
- * the topic also has an ordinary subscription, which prevents its deletion anyway.
- */
-export async function removeSharesOf(directory: Directory, topic: string, by: string): Promise<void> {
-  const readers = [...directory.catalog.subscriptions.values()].filter(({ filter }) => firstLevel(filter) === topic);
-  if (readers.some(({ owner }) => owner !== broker.user)) return;
-  await Promise.all(readers.map(({ id }) => directory.append({ groupRemoved: { id, by } })));
 }
 
 /** Maps MQTT's shared subscriptions to ordinary subscriptions, and removes them when their last member has gone. */

@@ -82,6 +82,7 @@ export const feedPaths = { feed: '/v1/feed', tickets: '/v1/feed/tickets' } as co
 export const clusterPaths = {
   cluster: '/v1/cluster',
   events: '/v1/cluster/events',
+  settings: '/v1/cluster/settings',
   drain: (node: string) => `/v1/cluster/nodes/${segment(node)}/drain`,
   leader: (partition: number) => `/v1/cluster/partitions/${partition}/leader`,
   replaceKey: '/v1/cluster/signing-key/replace',

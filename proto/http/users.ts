@@ -10,7 +10,7 @@ import {
   oneOf,
   optionalBoolean,
   optionalString,
-  QueueName,
+  TopicName,
 } from './shared.ts';
 
 export const Username = Type.String({ pattern: limits.usernamePattern, examples: ['ann'] });
@@ -94,7 +94,7 @@ export type HandoverCounts = Static<typeof HandoverCounts>;
 
 export const RightsQuery = exact({
   kind: Type.Optional(oneOf(['queue', 'subscription', 'topic'])),
-  name: Type.Optional(QueueName),
+  name: Type.Optional(TopicName),
 });
 export type RightsQuery = { [Key in 'kind' | 'name']?: Static<typeof RightsQuery>[Key] | undefined };
 
@@ -103,6 +103,7 @@ export const Rights = Type.Object(
     actions: Type.Array(Type.String(), { description: `Some of: ${Object.keys(accessTable).join(', ')}` }),
     owner: optionalString({ description: 'The owner of the queue, subscription or topic, if you may see it' }),
     token: optionalString({ description: 'The name of the service token that limits your rights' }),
+    closed: Type.Optional(Type.Boolean({ description: 'true: the broker is closed, and creating needs a grant' })),
   },
   { additionalProperties: false, examples: [{ actions: ['see', 'send', 'receive'], owner: 'ann' }] },
 );

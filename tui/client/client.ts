@@ -7,7 +7,14 @@ import { Reject } from './receive/worker.ts';
 export type { ErrorCode } from '../../proto/error-catalogue.ts';
 export type { Grant, GrantPage, NewServiceToken, ServiceToken } from '../../proto/http/access.ts';
 export type { ListClientsQuery, MqttClient, MqttClientPage } from '../../proto/http/clients.ts';
-export type { Cluster, ClusterEvents, Health, KeyReplacement } from '../../proto/http/cluster.ts';
+export type {
+  Cluster,
+  ClusterEvents,
+  ClusterSettings,
+  ClusterSettingsPatch,
+  Health,
+  KeyReplacement,
+} from '../../proto/http/cluster.ts';
 export type { Receiver, RouteExplanation } from '../../proto/http/explain.ts';
 export type { FeedMessage as FeedMessageJson, FeedTicket } from '../../proto/http/feeds.ts';
 export type {

@@ -70,6 +70,7 @@ const registry: Readonly<Loaders> = {
   stats: async () => (await import('./stats/stats.ts')).stats,
   'cluster status': async () => (await import('./cluster/status.ts')).status,
   'cluster events': async () => (await import('./cluster/events.ts')).events,
+  'cluster settings': async () => (await import('./cluster/settings.ts')).settings,
   'cluster drain': async () => (await import('./cluster/drain.ts')).drain,
   'cluster lead': async () => (await import('./cluster/lead.ts')).lead,
   'cluster replace-key': async () => (await import('./cluster/replace-key.ts')).replaceKey,

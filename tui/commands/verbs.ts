@@ -1,6 +1,7 @@
 import * as client from './client/client-commands.ts';
 import { drain } from './cluster/drain.ts';
 import { lead } from './cluster/lead.ts';
+import { settings } from './cluster/settings.ts';
 import type { AnyCommand } from './command.ts';
 import * as context from './context/context-commands.ts';
 import * as grant from './grant/grant-commands.ts';
@@ -47,7 +48,7 @@ export const verbs = {
   ...verbsOf('grant ', { add: grant.add, rm: grant.rm }),
   ...verbsOf('token ', { create: token.create, rm: token.rm }),
   ...verbsOf('context ', context),
-  ...verbsOf('cluster ', { drain, lead }),
+  ...verbsOf('cluster ', { drain, lead, settings }),
   ...verbsOf('', { login, register }),
 };
 

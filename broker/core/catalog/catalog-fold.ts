@@ -1,4 +1,5 @@
 import { firstFeatureLevel, levelTooNewText, supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import { limits } from '../../../proto/limits.ts';
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
@@ -18,6 +19,7 @@ import { isAsExpected, mayTakeRights } from './catalog-entries.ts';
 import {
   type CatalogRecord,
   type DefinitionRecord,
+  type DeletedTopicRecord,
   decodeRecord,
   encodeRecord,
   endsWithKey,
@@ -67,6 +69,8 @@ export interface ClusterRecord {
 export class CatalogFold implements Fold {
   readonly queues = new NamedRecords<QueueRecord>();
   readonly topics = new NamedRecords<TopicRecord>();
+  /** The names of deleted private topics, oldest first. */
+  readonly deletedTopics = new NamedRecords<DeletedTopicRecord>();
   /** Subscriptions by name, and by the topic that their filter names. */
   readonly subscriptions = new IndexedRecords<SubscriptionRecord>(
     ({ filter }) => topicOfFilter(filter.split('/')) ?? '#',
@@ -82,6 +86,7 @@ export class CatalogFold implements Fold {
     client: this.clients,
     queue: this.queues,
     topic: this.topics,
+    'deleted-topic': this.deletedTopics,
     subscription: this.subscriptions,
     schedule: this.schedules,
     user: this.users,
@@ -207,7 +212,8 @@ export class CatalogFold implements Fold {
     else if (entry.clientSubscribed) this.#subscribe(offset, entry.clientSubscribed);
     else if (entry.scheduleDefined) this.#applySchedule(offset, entry.scheduleDefined);
     else if (entry.scheduleRemoved) this.#removeSchedule(offset, entry.scheduleRemoved.id ?? 0);
-    else if (entry.settingsDefined) this.#put(settingsOf(entry.settingsDefined, this.settings.id || offset));
+    else if (entry.settingsDefined)
+      this.#put(settingsOf(entry.settingsDefined, this.settings.id || offset, this.settings));
     else if (entry.epochStart?.isPadding) this.#forgetChanges();
     else assert(entry.epochStart != null || entry.trimmed != null, `entry ${offset} has no place in the catalog`);
   }
@@ -283,13 +289,20 @@ export class CatalogFold implements Fold {
     if (topic === undefined || !isAsExpected(topic, removed) || this.subscriptionOf(topic.name) !== undefined) return;
     this.#remove(topic);
     this.#recent.add({ offset, id: topic.id, removedBy: by ?? '' });
+    if (removed.keepsPrivate && topic.options.private)
+      this.#put({ kind: 'deleted-topic', id: offset, name: topic.name });
+    if (this.deletedTopics.size > limits.deletedTopicsMax) this.#remove(this.deletedTopics.values().next().value);
   }
 
   #applyTopic(offset: number, definition: NonNullable<IEntry['topicDefined']>): void {
     const topic = topicOf(definition, definition.id || offset, offset);
     const existing = this.topics.get(topic.name);
-    if (existing === undefined && topic.id === offset) this.#define(topic);
-    else if (existing?.id === topic.id && isAsExpected(existing, definition)) {
+    if (existing === undefined && topic.id === offset) {
+      const deleted = this.deletedTopics.get(topic.name);
+      if (deleted !== undefined && topic.automatic && !topic.options.private) return;
+      this.#remove(deleted);
+      this.#define(topic);
+    } else if (existing?.id === topic.id && isAsExpected(existing, definition)) {
       const { createdAt, partitions, automatic } = existing;
       // The user who adopts an automatic topic may make it private.
       if (automatic) this.rightsMark = {};
@@ -317,7 +330,9 @@ export class CatalogFold implements Fold {
 
   #changeOwner(offset: number, { id, owner }: NonNullable<IEntry['ownerChanged']>): void {
     const record = this.definitionById(id ?? 0);
-    if (record !== undefined && owner) this.#define({ ...record, owner, catalogOffset: offset });
+    if (record === undefined || !owner) return;
+    const asFirstUser = 'firstUser' in record && { firstUser: owner, owner: record.owner && owner };
+    this.#define({ ...record, owner, ...asFirstUser, catalogOffset: offset });
   }
 
   #attach(offset: number, entry: NonNullable<IEntry['clientAttached']>, now: number): void {

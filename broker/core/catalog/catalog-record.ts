@@ -34,8 +34,19 @@ export interface TopicRecord extends Identity {
   readonly options: TopicOptions;
   /** Number of partitions that hold the topic's messages. It never changes. */
   readonly partitions: number;
-  /** The topic was created by its first use. It has no owner until somebody adopts it. */
+  /** The topic was created by its first use, and nobody has adopted it. Only a private one can have an owner. */
   readonly automatic?: true;
+  /** The user who may adopt an automatic topic, besides admins. */
+  readonly firstUser?: string;
+  /** A subscriber created the automatic topic. Its first publisher will become its first user. */
+  readonly awaitsPublisher?: true;
+}
+
+/** The name of a deleted private topic. */
+export interface DeletedTopicRecord {
+  readonly kind: 'deleted-topic';
+  readonly id: number;
+  readonly name: string;
 }
 
 export interface UserRecord {
@@ -122,6 +133,7 @@ export type CatalogRecord =
   | ClientRecord
   | FeatureLevelRecord
   | SettingsRecord
+  | DeletedTopicRecord
   | DefinitionRecord
   | UserRecord
   | SessionRecord
@@ -164,6 +176,8 @@ export function topicOf(definition: Definition<'topicDefined'>, id: number, cata
     options: decodeOptions(topicOptions, definition.options),
     partitions: definition.partitions ?? 1,
     ...(definition.automatic && { automatic: true }),
+    ...(definition.firstUser && { firstUser: definition.firstUser }),
+    ...(definition.awaitsPublisher && { awaitsPublisher: true }),
   };
 }
 
@@ -222,8 +236,9 @@ export function signingKeyOf(definition: Definition<'signingKeyDefined'>, offset
   };
 }
 
-export function settingsOf({ closed, dropsAbsentQos0 }: Definition<'settingsDefined'>, id: number): SettingsRecord {
-  return { kind: 'settings', id, closed: closed ?? false, dropsAbsentQos0: dropsAbsentQos0 ?? false };
+export function settingsOf(given: Definition<'settingsDefined'>, id: number, before?: ClusterSettings): SettingsRecord {
+  const read = (name: keyof ClusterSettings) => given[name] ?? before?.[name] ?? false;
+  return { kind: 'settings', id, closed: read('closed'), dropsAbsentQos0: read('dropsAbsentQos0') };
 }
 
 /** The key under which a checkpoint stores a catalog record: the log offset of its creation. */
@@ -243,6 +258,8 @@ function entryOf(record: CatalogRecord): IEntry {
       return { groupDefined: groupEntry(record) };
     case 'topic':
       return { topicDefined: record };
+    case 'deleted-topic':
+      return { deletedTopic: record };
     case 'schedule':
       return { scheduleDefined: record };
     case 'client':
@@ -277,6 +294,7 @@ export function decodeRecord(part: number, state: Uint8Array): CatalogRecord {
   const { groupDefined, topicDefined, userDefined, sessionDefined, signingKeyDefined, grantDefined } = entry;
   if (groupDefined) return groupOf(groupDefined, part, groupDefined.catalogOffset ?? 0);
   if (topicDefined) return topicOf(topicDefined, part, topicDefined.catalogOffset ?? 0);
+  if (entry.deletedTopic) return { kind: 'deleted-topic', id: part, name: entry.deletedTopic.name ?? '' };
   if (entry.scheduleDefined) return scheduleOf(entry.scheduleDefined);
   if (userDefined) return userOf(userDefined, part);
   if (sessionDefined) return sessionOf(sessionDefined, part);

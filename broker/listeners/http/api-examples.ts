@@ -251,6 +251,8 @@ export const apiExamples = {
     ],
     cursor: 'ZVt7Im4xIjpbIm1tcTJ4OHcwIiw1XX1d',
   } satisfies nodes.ClusterEvents,
+  ClusterSettings: { closed: false, dropsAbsentQos0: false } satisfies nodes.ClusterSettings,
+  ClusterSettingsPatch: { closed: false } satisfies nodes.ClusterSettingsPatch,
   KeyReplacement: {
     endedSessions: 3,
     endedTokens: [{ id: 'mS2dQ0s6R1yqgIhJtQm9aQ', username: 'ana', name: 'shop' }],

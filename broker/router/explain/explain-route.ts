@@ -6,6 +6,7 @@ import { partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { isShownTo } from '../../core/catalog/allowed.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
+import { topicToBe } from '../../core/catalog/creation.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAddress, markPrivate, oneLevel } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
@@ -29,7 +30,7 @@ export async function explainRoute(
   await directory.catchUp();
   const name = firstLevel(address);
   const topic = directory.catalog.topics.get(name);
-  const thing = topic ?? { name, owner: '', options: { private: false } };
+  const thing = topicToBe(directory.catalog, name, actor);
   if (!may(actor, 'see', thing)) {
     throw new BrokerError('forbidden', { detail: `You have no right to the topic ${name}, so you cannot publish.` });
   }

@@ -4,6 +4,7 @@ import type { Reason } from '../../../proto/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { mayShare } from '../../core/catalog/allowed.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
+import { mayTakeName } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
 import type { Directory, Kind } from '../directory.ts';
@@ -48,9 +49,13 @@ export class Overview implements OverviewCalls {
       const { who, right }: AccessRule = accessTable[action];
       if (right === undefined && who !== 'owner') return may(actor, action);
       if (action === 'share' && name) return may(actor, 'manageGrants') || mayShare(directory.catalog, actor, name);
+      if (action === 'create' && name && !mayTakeName(directory.catalog, actor, name)) return false;
+      if (action === 'create' && name && !record)
+        return may(actor, action, { name, owner: actor.user, options: { private: false } });
       return record !== undefined && isAllowed(directory, actor, action, record);
     });
     const owner = actions.includes('see') && record?.owner;
-    return { actions, ...(owner && { owner }), ...(actor.token && { token: actor.token.name }) };
+    const token = actor.token && { token: actor.token.name };
+    return { actions, ...(owner && { owner }), ...token, ...(directory.catalog.settings.closed && { closed: true }) };
   }
 }

@@ -1,6 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { mayCreate } from '../../core/catalog/allowed.ts';
+import { mustTakeName } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { messageOfRun, type ScheduleRecord, scheduleOf } from '../../core/schedule/schedule-record.ts';
@@ -39,6 +40,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
     mayCreate(actor, queue);
     directory.find(actor, 'send', 'queue', queue);
     if (directory.catalog.schedules.get(name)) throw new BrokerError('schedule_exists');
+    mustTakeName(directory.catalog, actor, name);
     if (directory.catalog.schedules.size >= limits.schedulesMax) {
       const detail = `The cluster has ${limits.schedulesMax} schedules (schedulesMax).`;
       throw new BrokerError('limit_reached', { detail });
@@ -94,6 +96,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
     await this.#catchUp();
     const record = this.#find(actor, 'delete', name);
     const offset = await this.#directory.append({ scheduleRemoved: { id: record.id } });
+    this.#directory.noteLoss('deleted', actor, record);
     try {
       await this.#portOf(record).applyCatalog(offset);
     } catch (error) {

@@ -123,6 +123,8 @@ const table: Readonly<Record<string, Row>> = {
   grant: { needs: 'to be an admin', json: () => ({ rights: ['admin'] }), answer: 'user_not_found' },
   revoke: { needs: 'to be an admin' },
   clusterEvents: { needs: 'to be an admin' },
+  clusterSettings: { needs: 'an account' },
+  updateClusterSettings: { needs: 'to be an admin', json: () => ({ closed: false }) },
   drainNode: { needs: 'to be an admin', answer: noSuchNode },
   undrainNode: { needs: 'to be an admin', answer: noSuchNode },
   moveLeader: { needs: 'to be an admin', json: () => ({ node: 'nowhere' }), answer: noSuchNode },

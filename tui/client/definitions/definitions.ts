@@ -24,13 +24,13 @@ export class Definitions {
 
   /** Returns all definitions that you may see, without defaults and secrets. Only admins get users and grants. */
   async export(options: CallOptions = {}): Promise<DefinitionSet> {
-    const { existing, isAdmin } = await this.#read(options);
+    const { existing, isAdmin, isClosed } = await this.#read(options);
     const all = [...existing.values()];
     const needed = new Set(all.flatMap(({ item }) => referencedKeys(item)));
     const exported = all.filter(({ kind, item, isAutomatic }) => !isAutomatic || needed.has(keyOf(kind, item)));
     const sections = readableKinds(isAdmin).map((kind) => [
       `${kind}s`,
-      exported.filter((one) => one.kind === kind).map(({ item }) => withoutDefaults(kind, item)),
+      exported.filter((one) => one.kind === kind).map(({ item }) => withoutDefaults(kind, item, isClosed)),
     ]);
     return Object.fromEntries(sections);
   }
@@ -94,7 +94,7 @@ export class Definitions {
 
   async #read(options: CallOptions): Promise<BrokerState> {
     // Asking for the rights also brings the node's catalog up to date.
-    const [{ username }, { actions }] = await Promise.all([
+    const [{ username }, { actions, closed }] = await Promise.all([
       this.#api.users.me(options),
       this.#api.users.rights({}, options),
     ]);
@@ -104,7 +104,7 @@ export class Definitions {
     for (const kind of readableKinds(isAdmin)) {
       for (const found of await calls[kind].list()) existing.set(keyOf(kind, found.item), { kind, ...found });
     }
-    return { existing, user: username, isAdmin };
+    return { existing, user: username, isAdmin, isClosed: closed };
   }
 }
 

@@ -53,6 +53,8 @@ export interface BrokerState {
   readonly existing: ReadonlyMap<string, Existing>;
   readonly user: string;
   readonly isAdmin: boolean;
+  /** Whether new resources are private by default. */
+  readonly isClosed?: boolean | undefined;
 }
 
 type Lookup = (kind: Kind, name: unknown) => Item | undefined;
@@ -60,7 +62,9 @@ type Lookup = (kind: Kind, name: unknown) => Item | undefined;
 /** Lists the changes that make a broker match checked definitions, in the order in which they can be made. */
 export function planChanges(wanted: DefinitionSet, state: BrokerState, prune: boolean): Change[] {
   const defined = new Map(
-    kinds.flatMap((kind) => (itemsOf(wanted, kind) ?? []).map((item) => [keyOf(kind, item), item])),
+    kinds.flatMap((kind) =>
+      (itemsOf(wanted, kind) ?? []).map((item) => [keyOf(kind, item), withPrivacy(kind, item, state)]),
+    ),
   );
   const find: Lookup = (kind, name) => defined.get(keyOf(kind, { name })) ?? existingItem(state, kind, name);
   const changes = kinds.flatMap((kind) =>
@@ -78,9 +82,15 @@ export function planChanges(wanted: DefinitionSet, state: BrokerState, prune: bo
 const existingItem = ({ existing }: BrokerState, kind: Kind, name: unknown) =>
   existing.get(keyOf(kind, { name }))?.item;
 
+/** Fills in an omitted `private` for a closed broker: an existing resource keeps its value, and a new one is private. */
+function withPrivacy(kind: Kind, item: Item, state: BrokerState): Item {
+  if (!state.isClosed) return item;
+  return { ...item, private: item.private ?? existingItem(state, kind, item.name)?.private ?? true };
+}
+
 function compare(kind: Kind, given: Item, state: BrokerState, find: Lookup): Change | undefined {
   // A subscription to a private topic is always private.
-  const item = find('topic', topicOf(given))?.private ? { ...given, private: true } : given;
+  const item = find('topic', topicOf(given))?.private ? { ...given, private: true } : withPrivacy(kind, given, state);
   const existing = state.existing.get(keyOf(kind, item));
   const differences = existing && differencesOf(kind, existing.item, item);
   if (differences?.length === 0) return undefined;
@@ -89,13 +99,13 @@ function compare(kind: Kind, given: Item, state: BrokerState, find: Lookup): Cha
   const change: Change =
     differences && !existing.isAutomatic
       ? { action: 'update', ...named, fields: differences }
-      : { action: 'create', ...named, fields: creationFields(kind, item) };
+      : { action: 'create', ...named, fields: creationFields(kind, item, state) };
   const reason = conflictOf(change, item, state, find);
   return reason === undefined ? change : { ...change, action: 'conflict', reason };
 }
 
-function creationFields(kind: Kind, item: Item): FieldChange[] {
-  const set = withoutDefaults(kind, item);
+function creationFields(kind: Kind, item: Item, { isClosed }: BrokerState): FieldChange[] {
+  const set = withoutDefaults(kind, item, isClosed);
   return entriesOf(kind).flatMap(([field, spec]) =>
     spec.inName || !(field in set) ? [] : [{ field, to: spec.secret ? new Secret(String(set[field])) : set[field] }],
   );

@@ -167,10 +167,12 @@ export function unsetValue(field: Field): unknown {
 /** Whether a field has an effect: `overflow` has none without a limit. */
 export const isInEffect = ({ needs }: Field, item: Item): boolean => needs?.some((other) => item[other]) ?? true;
 
-/** Copies the known fields of a definition that differ from their defaults and have an effect. */
-export function withoutDefaults(kind: Kind, item: Item): Item {
+/** Copies the known fields of a definition that differ from their defaults and have an effect. A closed broker needs `private` too. */
+export function withoutDefaults(kind: Kind, item: Item, isClosed = false): Item {
   const isSet = ([name, field]: [string, Field]) =>
-    item[name] !== undefined && item[name] !== unsetValue(field) && isInEffect(field, item);
+    item[name] !== undefined &&
+    (item[name] !== unsetValue(field) || (isClosed && name === 'private')) &&
+    isInEffect(field, item);
   return Object.fromEntries(
     entriesOf(kind)
       .filter(isSet)

@@ -13,6 +13,7 @@ import { mayShare, mayShareAll } from '../core/catalog/allowed.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog-record.ts';
 import { revocationOf } from '../core/catalog/complete-entry.ts';
+import { topicToBe } from '../core/catalog/creation.ts';
 import { explainAccess } from '../core/catalog/explain-access.ts';
 import { type Actor, type Grant, isNamedBy, may, type Right, refusalOf } from '../core/catalog/may.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
@@ -167,7 +168,7 @@ function warningOf(fold: CatalogFold, { pattern, owner }: Grant): string | undef
   if (records.some(({ options }) => options.private)) return undefined;
   const create = `chasqui topic create ${name} --private yes`;
   if (record === undefined) {
-    if (fold.settings.closed || !isAddressPattern(pattern)) return undefined;
+    if (topicToBe(fold, name).options.private || !isAddressPattern(pattern)) return undefined;
     if (topicOfPattern(pattern))
       return `The topic ${name} would be public, and a grant keeps nobody out. Run: ${create}`;
     return 'A grant keeps nobody out of a public topic. To make new topics private, run: chasqui cluster settings --closed yes';

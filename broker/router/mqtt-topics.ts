@@ -11,7 +11,7 @@ import type { Directory } from './directory.ts';
 import { contentFault } from './input-checks.ts';
 import type { Refusal, SendResult } from './messages/message-types.ts';
 import { refusal } from './messages/send-messages.ts';
-import type { AutomaticTopics } from './topics/automatic-topics.ts';
+import type { AutomaticTopics, Use } from './topics/automatic-topics.ts';
 import { type LiveListener, LiveReader } from './topics/live-reader.ts';
 import { PublishQueue } from './topics/publish-queue.ts';
 import { asBrokerError, isTemporary, retrying } from './topics/retry.ts';
@@ -93,7 +93,7 @@ export class MqttTopics {
   }
 
   mayPublish(actor: Actor, name: string): boolean {
-    return may(actor, 'send', this.#automatic.thingOf(topicOfName(name)), addressOfName(name));
+    return may(actor, 'send', this.#automatic.thingOf(topicOfName(name), actor), addressOfName(name));
   }
 
   /** Whether the actor gets a message of this MQTT topic. `byWildcard` means that its filter begins with a wildcard. */
@@ -123,12 +123,12 @@ export class MqttTopics {
   }
 
   /** Checks a new filter and creates its topic. Rejects with `invalid_filter`, `forbidden` or `limit_reached`. */
-  async prepare(actor: Actor, filter: string): Promise<void> {
+  async prepare(actor: Actor, filter: string, use: Use = 'browse'): Promise<void> {
     if (coreFilters(filter) === undefined) throw new BrokerError('invalid_filter');
     const topic = topicOfMqttFilter(filter);
     try {
       await this.#directory.retryIfOutdated(() => this.mustRead(actor, filter));
-      if (topic !== undefined) await this.#automatic.ensure(actor, topic);
+      if (topic !== undefined) await this.#automatic.ensure(actor, topic, use);
     } catch (error) {
       // A filter also works if its topic is created later.
       if (!isTemporary(asBrokerError(error).code)) throw error;
@@ -160,10 +160,10 @@ export class MqttTopics {
     const topic = this.#directory.catalog.topics.get(name);
     const refused = refusalOf(message, address);
     if (refused !== undefined) finish(refused);
-    else if (!may(actor, 'send', topic ?? this.#automatic.thingOf(name), address)) {
+    else if (!may(actor, 'send', topic ?? this.#automatic.thingOf(name, actor), address)) {
       finish(refusal('forbidden', `The right to publish to ${message.name} in the topic ${name} is missing.`));
     } else if (this.#held.has(name)) this.#held.get(name)!.push(unanswered);
-    else if (topic !== undefined) this.#enqueue(unanswered, topic, address);
+    else if (topic !== undefined && (isCaughtUp || !topic.awaitsPublisher)) this.#enqueue(unanswered, topic, address);
     else if (isCaughtUp) finish(refusal('topic_not_found', `Create the topic ${name} first.`));
     else this.#holdForCreation(name, unanswered);
   }
@@ -220,7 +220,7 @@ export class MqttTopics {
 
   async #holdForCreation(name: string, first: Unanswered): Promise<void> {
     this.#held.set(name, [first]);
-    const create = () => this.#automatic.ensure(first.actor, name);
+    const create = () => this.#automatic.ensure(first.actor, name, 'send');
     const error = await retrying(this.#directory.runtime, () => this.#dropAbandoned(name), create).catch(asBrokerError);
     const held = this.#held.get(name)!;
     this.#held.delete(name);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { limits } from '../../proto/limits.ts';
-import { firstLevel, matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../proto/mqtt-names.ts';
+import { matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../proto/mqtt-names.ts';
 import { groupOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { Actor } from '../core/catalog/may.ts';
@@ -43,16 +43,6 @@ function nameOf(share: string): string {
   return `${group}.share-${createHash('sha256').update(share).digest('hex').slice(0, 12)}`;
 }
 
-/**
- * Deletes a topic's MQTT shared subscriptions on behalf of user `by`, so that the topic can be deleted. Does nothing if
- * the topic also has an ordinary subscription, which prevents its deletion anyway.
- */
-export async function removeSharesOf(directory: Directory, topic: string, by: string): Promise<void> {
-  const readers = [...directory.catalog.subscriptions.values()].filter(({ filter }) => firstLevel(filter) === topic);
-  if (readers.some(({ owner }) => owner !== broker.user)) return;
-  await Promise.all(readers.map(({ id }) => directory.append({ groupRemoved: { id, by } })));
-}
-
 /** Maps MQTT's shared subscriptions to ordinary subscriptions, and removes them when their last member has gone. */
 export class SharedSubscriptions {
   readonly #directory: Directory;
@@ -91,7 +81,7 @@ export class SharedSubscriptions {
         detail: 'A shared subscription needs a grant that covers its whole filter.',
       });
     }
-    await this.#topics.prepare(actor, filter);
+    await this.#topics.prepare(actor, filter, 'share');
     // A subscription has one filter. A leading `#` also covers the names below the reserved topic.
     const name = await this.#ensure(share, second === undefined ? stored : `${anyLevels}/${stored}`);
     const judge = (topic: string) => {

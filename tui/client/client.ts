@@ -15,7 +15,14 @@ export type {
   ServiceToken,
 } from '../../proto/http/access.ts';
 export type { ListClientsQuery, MqttClient, MqttClientPage } from '../../proto/http/clients.ts';
-export type { Cluster, ClusterEvents, Health, KeyReplacement } from '../../proto/http/cluster.ts';
+export type {
+  Cluster,
+  ClusterEvents,
+  ClusterSettings,
+  ClusterSettingsPatch,
+  Health,
+  KeyReplacement,
+} from '../../proto/http/cluster.ts';
 export type { Receiver, RouteExplanation } from '../../proto/http/explain.ts';
 export type { FeedMessage as FeedMessageJson, FeedTicket } from '../../proto/http/feeds.ts';
 export type {

@@ -45,14 +45,19 @@ export function privateTopicOf({ topics }: Catalog, filter: string): TopicRecord
 }
 
 /** Refuses to read a subscription to a private topic unless its owner or the actor may read its whole filter. */
-function mustStillReadTopic(catalog: Catalog, actor: Actor, action: Action, { filter, owner }: GroupRecord): void {
+function mustStillReadTopic(catalog: Catalog, actor: Actor, action: Action, subscription: GroupRecord): void {
+  const { filter } = subscription;
   const topic = privateTopicOf(catalog, filter);
-  if (topic === undefined || may(actor, action, topic, filter)) return;
-  const admin = catalog.user(owner)?.admin ?? false;
-  if (may({ user: owner, admin, grants: catalog.grants.of(owner) }, 'browse', topic, filter)) return;
+  if (topic === undefined || may(actor, action, topic, filter) || ownerMayRead(catalog, subscription, topic)) return;
   throw new BrokerError('forbidden', {
     detail: `Its owner may not read ${filter} in the topic ${topic.name} any more.`,
   });
+}
+
+/** Whether the owner of a subscription has the right to read its whole filter. */
+export function ownerMayRead(catalog: Catalog, { owner, filter }: GroupRecord, topic: TopicRecord): boolean {
+  const admin = catalog.user(owner)?.admin ?? false;
+  return may({ user: owner, admin, grants: catalog.grants.of(owner) }, 'browse', topic, filter);
 }
 
 /**

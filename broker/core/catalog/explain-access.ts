@@ -8,6 +8,7 @@ import { coreFilters } from '../routing/filter.ts';
 import { allowed, mayCreate, storedActor, withTopicPrivacy } from './allowed.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
+import { mustTakeName, topicToBe } from './creation.ts';
 import { type Actor, may, refusalOf, ruleFor, type Thing } from './may.ts';
 import { readableParts } from './readers.ts';
 
@@ -28,12 +29,18 @@ export function explainAccess(catalog: CatalogFold, by: Actor, query: AccessQuer
   if (!isOpen && records.length === 0) throw refusalOf(by, 'manageUsers');
   if (user === undefined) throw new BrokerError('user_not_found');
   const actor = storedActor(catalog, user, user === by.user ? by.token?.id : undefined, query.client);
-  const missing: Thing = { kind: 'topic', name, owner: '', options: { private: catalog.settings.closed } };
   const decide = (record?: GroupRecord | TopicRecord): Verdict => {
     if (actor === undefined) return no('disabled', `${user} is disabled.`);
     if (action === 'create') return creation(catalog, actor, name);
     if (record === undefined && !address) return no('not_found', `There is no queue, topic or subscription ${name}.`);
-    const verdict = verdictOf(actor, action, record ? (withTopicPrivacy(catalog, record) as Thing) : missing, address);
+    const verdict = verdictOf(
+      actor,
+      action,
+      record
+        ? (withTopicPrivacy(catalog, record) as Thing)
+        : topicToBe(catalog, name, action === 'send' ? actor : undefined),
+      address,
+    );
     const refusal =
       verdict.allowed &&
       record?.kind === 'subscription' &&
@@ -83,7 +90,8 @@ function denial(actor: Actor, action: Action, thing: Thing, address: string | un
 }
 
 function creation(catalog: CatalogFold, actor: Actor, name: string): Verdict {
-  const refusal = refusalOfCall(() => mayCreate(actor, name));
+  const refusal =
+    refusalOfCall(() => mayCreate(actor, name)) ?? refusalOfCall(() => mustTakeName(catalog, actor, name));
   if (refusal) return no('none', refusal);
   if (!catalog.settings.closed) return yes('public', 'The broker is open, so every user may.');
   return verdictOf(actor, 'create', { name, owner: '', options: { private: true } }, undefined);

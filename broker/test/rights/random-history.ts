@@ -100,8 +100,8 @@ export class RandomHistory {
       model.things.add({ kind, name, owner: player.user, isPrivate: json.private, ...(filter && { filter }) });
     else {
       assert.ok(known.owner === '' && model.mayAdopt(player.user, known), 'a stranger adopted a topic');
-      assert.ok(body.private || !known.isPrivate, 'an adoption made a topic public');
-      Object.assign(known, { owner: player.user, isPrivate: body.private });
+      assert.ok(body.options.private || !known.isPrivate, 'an adoption made a topic public');
+      Object.assign(known, { owner: player.user, isPrivate: body.options.private });
     }
   }
 
@@ -287,8 +287,8 @@ export class RandomHistory {
   async #learnOfTopic(name: string, firstUser: string): Promise<Thing | undefined> {
     const { ok, body } = await this.#admin.call('GET', `/topics/${name}`);
     if (!ok) return undefined;
-    assert.ok(body.private || !this.#model.guardedNames.has(name), 'a deleted private topic came back public');
-    const topic: Thing = { kind: 'topic', name, owner: '', isPrivate: body.private, firstUser };
+    assert.ok(body.options.private || !this.#model.guardedNames.has(name), 'a deleted private topic came back public');
+    const topic: Thing = { kind: 'topic', name, owner: '', isPrivate: body.options.private, firstUser };
     this.#model.things.add(topic);
     return topic;
   }

@@ -17,6 +17,9 @@ export interface DevCertificates {
   /** The certificate that all nodes trust. */
   readonly ca: string;
   readonly nodes: ReadonlyMap<string, CertificateFiles>;
+  /** The CA of the devices' certificates. Undefined if no device was named. */
+  readonly deviceCa: string | undefined;
+  readonly devices: ReadonlyMap<string, CertificateFiles>;
   /** The files that were written because they were missing or no longer valid. */
   readonly made: readonly string[];
 }
@@ -24,6 +27,8 @@ export interface DevCertificates {
 export interface DevCertificateOptions {
   readonly folder: string;
   readonly nodes: readonly string[];
+  /** The users that get a certificate with which a device logs in. */
+  readonly devices?: readonly string[];
   /** Host names and IP addresses to add to each node's certificate. */
   readonly hosts?: readonly string[];
   /** The current time in ms since 1970. */
@@ -32,26 +37,47 @@ export interface DevCertificateOptions {
 
 const dayMs = 24 * 3600_000;
 const caDays = 3_650;
-const nodeDays = 365;
+const leafDays = 365;
 /** A certificate that expires within this many days is renewed. */
 const renewDays = 30;
-const authority = 'Chasqui development CA';
+/** The kinds of certificates. Devices have a CA of their own, so that no node trusts a device as another node. */
+const kinds = {
+  node: { ca: 'ca', authority: 'Chasqui development CA', pattern: limits.namePattern, uriOf: nodeUri },
+  device: {
+    ca: 'client-ca',
+    authority: 'Chasqui development CA for devices',
+    pattern: limits.usernamePattern,
+    uriOf: (user: string) => `chasqui://user/${user}`,
+  },
+};
+type Kind = keyof typeof kinds;
 
 /**
- * Creates a CA and one certificate per node in a folder, readable by the owner only. Valid files are kept, so calling
+ * Creates a CA and one certificate per node or device in a folder, readable by the owner only. Valid files are kept, so calling
  * it again adds nodes. This is for development: the keys of a real cluster should not share a folder.
  */
-export function makeDevCertificates({ folder, nodes, hosts = [], now }: DevCertificateOptions): DevCertificates {
-  for (const node of nodes) checkName(node);
+export function makeDevCertificates(options: DevCertificateOptions): DevCertificates {
+  const { folder, nodes, devices = [], hosts = [] } = options;
+  for (const node of nodes) checkName('node', node);
+  for (const user of devices) checkName('device', user);
   for (const host of hosts) checkHost(host);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const { ca, files, made } = makeKind('node', nodes, options);
+  const own = devices.length === 0 ? undefined : makeKind('device', devices, { ...options, hosts: [] });
+  return { ca, nodes: files, deviceCa: own?.ca, devices: own?.files ?? new Map(), made: made.concat(own?.made ?? []) };
+}
+
+/** Creates the CA of one kind, and a certificate for each subject. */
+function makeKind(kind: Kind, subjects: readonly string[], { folder, hosts = [], now }: DevCertificateOptions) {
+  const { ca, authority, uriOf } = kinds[kind];
   const made: string[] = [];
-  const caFiles = { cert: join(folder, 'ca.pem'), key: join(folder, 'ca.key.pem') };
+  const filesOf = (name: string) => ({ cert: join(folder, `${name}.pem`), key: join(folder, `${name}.key.pem`) });
+  const caFiles = filesOf(ca);
   /** Creates and writes a certificate with a new key. Without `issuerKey` it is a self-signed CA. */
   const issue = (files: CertificateFiles, subject: string, issuerKey?: KeyObject): KeyObject => {
     const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    const names = { subject, issuer: authority, uri: issuerKey && nodeUri(subject), hosts };
-    const period = validity(now, issuerKey === undefined ? caDays : nodeDays);
+    const names = { subject, issuer: authority, uri: issuerKey && uriOf(subject), hosts };
+    const period = validity(now, issuerKey === undefined ? caDays : leafDays);
     // The key is written first, so that no certificate exists without its key.
     writeWhole(files.key, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
     writeWhole(files.cert, signCertificate({ ...names, ...period, publicKey, issuerKey: issuerKey ?? privateKey }));
@@ -59,20 +85,20 @@ export function makeDevCertificates({ folder, nodes, hosts = [], now }: DevCerti
     return privateKey;
   };
   const caKey = existingKey(caFiles, (certificate) => isGood(certificate, now)) ?? issue(caFiles, authority);
-  const files = nodes.map((node): [string, CertificateFiles] => {
-    const names = { cert: join(folder, `node-${node}.pem`), key: join(folder, `node-${node}.key.pem`) };
-    const isOurs = (certificate: X509Certificate) =>
-      isGood(certificate, now) && certificate.verify(createPublicKey(caKey)) && namesAll(certificate, node, hosts);
-    if (existingKey(names, isOurs) === undefined) issue(names, node, caKey);
-    return [node, names];
+  const files = subjects.map((subject): [string, CertificateFiles] => {
+    const names = filesOf(`${kind}-${subject}`);
+    const isOurs = (found: X509Certificate) =>
+      isGood(found, now) && found.verify(createPublicKey(caKey)) && namesAll(found, uriOf(subject), hosts);
+    if (existingKey(names, isOurs) === undefined) issue(names, subject, caKey);
+    return [subject, names];
   });
-  return { ca: caFiles.cert, nodes: new Map(files), made };
+  return { ca: caFiles.cert, files: new Map(files), made };
 }
 
-/** Checks a node name, which becomes part of file names. */
-function checkName(node: string): void {
-  if (new RegExp(limits.namePattern).test(node)) return;
-  throw new BrokerError('invalid_name', { detail: `A node cannot be called ${JSON.stringify(node)}.` });
+/** Checks the name of a node or a device, which becomes part of file names. */
+function checkName(kind: Kind, name: string): void {
+  if (new RegExp(kinds[kind].pattern).test(name)) return;
+  throw new BrokerError('invalid_name', { detail: `A ${kind} cannot be called ${JSON.stringify(name)}.` });
 }
 
 /** Checks a host name or IP address. Wildcards are refused, because they identify no node. */
@@ -84,10 +110,10 @@ function checkHost(host: string): void {
   });
 }
 
-function namesAll(certificate: X509Certificate, node: string, hosts: readonly string[]): boolean {
+function namesAll(certificate: X509Certificate, uri: string, hosts: readonly string[]): boolean {
   const names = certificate.subjectAltName?.split(', ') ?? [];
   const isNamed = (host: string) => (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host));
-  return names.includes(`URI:${nodeUri(node)}`) && hosts.every((host) => isNamed(host) !== undefined);
+  return names.includes(`URI:${uri}`) && hosts.every((host) => isNamed(host) !== undefined);
 }
 
 /** Reads the key of a certificate. Undefined if the files are missing, unreadable, mismatched or not wanted. */

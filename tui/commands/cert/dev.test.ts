@@ -26,6 +26,19 @@ test('cert dev makes what is missing, says what is where, and changes nothing th
     assert.equal((await runCommandLine(command)).rows[0].made, []);
   }));
 
+test('devices get certificates from a CA of their own, with the user as the common name', () =>
+  withTemporaryFolder(async (folder) => {
+    const command = ['cert', 'dev', '--devices', 'lamp1,ca', '--out', folder];
+    const [{ ca, deviceCa, devices }] = (await runCommandLine(command)).rows;
+    const read = (file: string) => new X509Certificate(readFileSync(file));
+    const lamp = read(devices[0].cert);
+    assert.equal(
+      [lamp.subject, lamp.verify(read(deviceCa).publicKey), lamp.verify(read(ca).publicKey)],
+      ['CN=lamp1', true, false],
+    );
+    assert.equal((await runCommandLine(command)).rows[0].made, []);
+  }));
+
 test('for a person it is one line a file and a node', () =>
   withTemporaryFolder(async (folder) => {
     const { out } = await runCommandLine(['cert', 'dev', '--nodes', 'n1', '--out', folder], {
@@ -44,6 +57,7 @@ test('without names, or with one that no node or host can have, it says so and m
     for (const [wrong, sentence] of [
       [[], /Name the nodes: --nodes n1,n2,n3/],
       [['--nodes', 'n1,'], /A node cannot be called ""/],
+      [['--devices', '../lamp'], /A device cannot be called "\.\.\/lamp"/],
       [['--nodes', '../n1'], /A node cannot be called "\.\.\/n1"/],
       [['--nodes', 'n1', '--host', '*.example'], /"\*\.example" is neither the name of a host nor an address/],
     ] as const) {

@@ -15,15 +15,19 @@ interface NodeFiles {
 interface Made {
   readonly ca: string;
   readonly nodes: readonly NodeFiles[];
+  /** The CA for `--mqtt-client-ca`. Undefined if no device was named. */
+  readonly deviceCa: string | undefined;
+  readonly devices: readonly Omit<NodeFiles, 'options'>[];
   /** The certificate and key files that were written because they were missing or no longer valid. */
   readonly made: readonly string[];
 }
 
 const defaultFolder = 'certs';
+const split = (names: string) => (names === '' ? [] : names.split(',').map((name) => name.trim()));
 
 export const dev = defineCommand({
   name: 'cert dev',
-  summary: 'Create a CA and certificates for the nodes of a cluster',
+  summary: 'Create a CA and certificates for the nodes of a cluster, or for MQTT devices',
   details: [
     'Valid files are kept. To add a node, run the command again with its name.',
     'A certificate lasts a year and is renewed in its last month. Each node needs ca.pem and its own two files. Keep the signing key ca.key.pem here.',
@@ -31,33 +35,36 @@ export const dev = defineCommand({
   arguments: {},
   options: {
     nodes: text('names', 'Names of the nodes, separated by commas'),
+    devices: text('users', 'Users that MQTT devices log in as by certificate, separated by commas'),
     out: text('folder', `Folder for the files; default ${defaultFolder}`),
     host: repeated('name', 'A host name or address to put into each certificate; nodes need none'),
   },
   examples: ['chasqui cert dev --nodes n1,n2,n3', 'chasqui cert dev --nodes n4 --out certs --host broker.example'],
   client: false,
   view: () => textView(madeText),
-  async run({ options: { nodes = '', out = defaultFolder, host: hosts } }): Promise<Made> {
-    const names = nodes.split(',').map((name) => name.trim());
-    if (nodes === '') throw usageError('Name the nodes: --nodes n1,n2,n3.');
+  async run({ options: { nodes = '', devices = '', out = defaultFolder, host: hosts } }): Promise<Made> {
+    if (nodes + devices === '') throw usageError('Name the nodes: --nodes n1,n2,n3. Or name users: --devices lamp1.');
+    const now = Date.now();
     const { makeDevCertificates } = await import('../../../broker/offline/dev-certificates.ts');
     try {
-      const made = makeDevCertificates({ folder: out, nodes: names, hosts, now: Date.now() });
+      const made = makeDevCertificates({ folder: out, nodes: split(nodes), devices: split(devices), hosts, now });
       const files = [...made.nodes].map(([name, { cert, key }]): NodeFiles => {
         const words = ['--node', name, '--peer-ca', made.ca, '--peer-cert', cert, '--peer-key', key];
         return { name, cert, key, options: words.map(shellWord).join(' ') };
       });
-      return { ca: made.ca, nodes: files, made: made.made };
+      return { ...made, nodes: files, devices: [...made.devices].map(([name, pair]) => ({ name, ...pair })) };
     } catch (error) {
       throw hasCode(error, 'invalid_name') ? usageError((error as { detail?: string }).detail ?? '') : error;
     }
   },
 });
 
-function madeText({ ca, nodes, made }: Made): string {
+function madeText({ ca, nodes, deviceCa, devices, made }: Made): string {
   return details([
     ['authority', ca],
     ...nodes.map(({ name, cert, key }) => [`node ${name}`, `${cert}, ${key}`] as const),
+    ...devices.map(({ name, cert, key }) => [`device ${name}`, `${cert}, ${key}`] as const),
+    ['admit devices', deviceCa && `chasqui serve --mqtt-client-ca ${shellWord(deviceCa)} …`],
     ['new', made.length === 0 ? 'nothing: all files are valid' : `${made.length} files`],
     ...nodes.map(({ name, options }) => [`start ${name}`, `chasqui serve ${options} …`] as const),
   ]);

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { BrokerError } from '../core/broker-error.ts';
 import type { AccessClaims } from './access-tokens.ts';
 import type { Identity } from './known-user.ts';
@@ -44,16 +45,30 @@ export class Connection {
    * rate limit. Throws if the connection is no longer logged in.
    */
   readonly identify = (): Identity => {
-    if (!this.isValid()) throw this.signal.reason;
-    return this.#host.identify(this.#claims);
+    const identity = this.identity();
+    this.#host.calls?.take(this.user);
+    return identity;
   };
 
-  /** Counts one operation against the user's rate limit and returns 0. If the limit is used up, returns the ms to wait. */
-  takeCall(): number {
+  /** Like `identify`, but not counted against the rate limit. */
+  identity(): Identity {
+    if (!this.isValid()) throw this.signal.reason;
+    return this.#host.identify(this.#claims);
+  }
+
+  /**
+   * Waits until the user's rate limit allows one operation, and counts it. The wait ends early with the log-in, or if
+   * `hasLeft` says so. Connects have an allowance of their own, because waiting publishers take every free call.
+   */
+  async waitForTurn(kind: 'publish' | 'connect', hasLeft?: () => boolean): Promise<void> {
     const { calls } = this.#host;
-    const waitMs = Math.max(0, calls?.waitMs(this.user) ?? 0);
-    if (waitMs === 0) calls?.count(this.user);
-    return waitMs;
+    if (calls === undefined) return;
+    const key = kind === 'connect' ? `${this.user}/connect` : this.user;
+    while (calls.waitMs(key) > 0) {
+      if (this.signal.aborted || hasLeft?.()) return;
+      await pause(calls.waitMs(key), undefined, { signal: this.signal }).catch(() => undefined);
+    }
+    calls.count(key);
   }
 
   /** Checks the log-in again, and ends it if it is no longer valid. */

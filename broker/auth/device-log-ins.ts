@@ -46,6 +46,18 @@ export class DeviceLogIns {
     });
   }
 
+  /** Whether a user has this name. Looks for a missing name again in the up-to-date catalog. */
+  async knows(name: string): Promise<boolean> {
+    const { catalog } = this.#env;
+    if (catalog.fold.users.taken(name) === undefined) await catalog.catchUp().catch(() => undefined);
+    return catalog.fold.users.taken(name) !== undefined;
+  }
+
+  /** Whether credentials name no user and hold no token. A password that begins like a token counts as a damaged one. */
+  async isStranger({ name, password }: Credentials): Promise<boolean> {
+    return !/^\s*(cq_|eyJ)/.test(password) && !(await this.knows(name));
+  }
+
   /** Answers a log-in from cached password checks: returns the user, throws if wrong, or undefined if not cached. */
   #recall(credentials: Credentials): UserRecord | undefined {
     this.#accounts.mustNotBeThrottled(credentials);

@@ -30,6 +30,12 @@ export class Throttle {
     if (retryAfterMs > 0) throw new BrokerError('too_many_requests', { detail: this.#allowance.detail, retryAfterMs });
   }
 
+  /** Counts one use, or throws `too_many_requests`. */
+  take(key: string): void {
+    this.check(key);
+    this.count(key);
+  }
+
   /** The time until the rate limit allows this key again. Zero or less: now. */
   waitMs(key: string): number {
     const { atOnce, recoveryMs } = this.#allowance;

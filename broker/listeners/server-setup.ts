@@ -49,11 +49,15 @@ export function toListenAddress(url: URL, { insecure }: { readonly insecure: boo
   return { host, port: url.port === '' ? defaultPorts[scheme]! : Number(url.port) };
 }
 
-/** Reads the certificate and its key. Throws `bad_certificate` if a file is unreadable or the two do not match. */
-export function readServerTls(files: TlsFiles): SecureContextOptions {
+/**
+ * Reads the certificate, its key, and the only CAs that may sign client certificates. Throws `bad_certificate` if a file
+ * is unreadable or the key does not match.
+ */
+export function readServerTls(files: TlsFiles, clientCa?: string): SecureContextOptions {
+  const ca = clientCa && readPem('--mqtt-client-ca', clientCa, (pem) => new X509Certificate(pem)).pem;
   const cert = readPem('--tls-cert', files.cert, (pem) => new X509Certificate(pem));
   const key = readPem('--tls-key', files.key, createPrivateKey);
-  if (cert.parsed.checkPrivateKey(key.parsed)) return { cert: cert.pem, key: key.pem, minVersion: 'TLSv1.2' };
+  if (cert.parsed.checkPrivateKey(key.parsed)) return { ca, cert: cert.pem, key: key.pem, minVersion: 'TLSv1.2' };
   throw new ListenError('bad_certificate', `The key in ${files.key} is not that of the certificate in ${files.cert}.`);
 }
 

@@ -4,6 +4,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { isAddress } from '../../core/routing/filter.ts';
 import type { ConnectionFacts } from '../../router/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
+import { bridgeStateName } from './bridge-states.ts';
 import { ClientCounts } from './client-counts.ts';
 import type { ClientState } from './client-state.ts';
 import type { Connection, ConnectionHandler } from './connection.ts';
@@ -33,9 +34,9 @@ export interface ClientHost {
   readonly context: MqttContext;
   readonly live: LiveDelivery;
   readonly stopping: AbortSignal;
-  logProblem(connection: Connection, problem: string, client?: Client): void;
-  /** Closes a client whose id was taken by a connection from the address `by`. */
-  takeOver(client: Client, by: string): void;
+  logProblem(connection: Connection, problem: string): void;
+  /** Closes a client whose id was taken by a connection from the address `by`. Its packets get `waitMs` to be handled. */
+  takeOver(client: Client, by: string, waitMs: number): void;
   onClientClosed(client: Client, error: MqttError | undefined): void;
 }
 
@@ -44,6 +45,8 @@ const protocolNames = { 3: '3.1', 4: '3.1.1', 5: '5.0' } as const;
 const never = 0xffff_ffff;
 /** The time that a closed connection waits for its last publishes and acks to be stored. */
 const lastWritesMs = 2_000;
+/** The time for a client's last packets when another node takes it over. That node waits a second in all. */
+const handOverMs = 500;
 /** The reason codes that a client may send in DISCONNECT (§3.14.2.1). */
 const disconnectCodes = [0x00, 0x04, 0x80, 0x81, 0x82, 0x83, 0x90, 0x93, 0x94, 0x95, 0x96, 0x97, 0x98, 0x99];
 
@@ -63,11 +66,14 @@ export class Client implements ClientState, ConnectionHandler {
   session!: ClientState['session'];
   /** The handler of the client's publishes. It is created at the first publish, because many clients only subscribe. */
   incoming: Incoming | undefined;
-  /** Resolves when the session is detached. Undefined while the connection is open. */
-  ended: Promise<void> | undefined;
+  readonly #ending = Promise.withResolvers<void>();
+  /** Resolves when the connection has closed and the session is detached. */
+  readonly ended = this.#ending.promise;
   readonly #host: ClientHost;
   readonly #keepAliveSeconds: number;
   readonly #isBridge: boolean;
+  /** A bridge's will about its own state. This node shows it under `$SYS`, and does not store it. */
+  readonly #stateWill: Message | undefined;
   #willTopic: string | undefined;
   #expirySeconds: number;
   #attaching: Promise<ClientState['session']> | undefined;
@@ -81,8 +87,11 @@ export class Client implements ClientState, ConnectionHandler {
     this.context = host.context;
     this.connection = connection;
     this.login = login;
-    this.actor = Object.assign(login.identify(), { client: this.id });
-    this.counts = new ClientCounts(this.context, (problem) => host.logProblem(connection, problem, this));
+    connection.label = { client: this.id, user: login.user };
+    this.actor = Object.assign(login.identity(), { client: this.id });
+    if (this.actor.scope?.rights.every((right) => right === 'watch'))
+      throw new MqttError('notAuthorized', 'This token may only watch. MQTT needs the right publish or consume.');
+    this.counts = new ClientCounts(this.context, (problem) => host.logProblem(connection, problem));
     this.outbox = new Outbox(connection, this.context, this.counts, properties.receiveMaximum);
     this.wantsReasons = properties.requestProblemInformation !== 0;
     this.connectedAt = this.context.now();
@@ -90,7 +99,8 @@ export class Client implements ClientState, ConnectionHandler {
     this.#isBridge = connect.isBridge;
     this.#willTopic = connect.will?.topic;
     this.#expirySeconds = properties.sessionExpiry ?? (version === 5 || cleanStart ? 0 : never);
-    if (connect.will) this.#checkWill(connect.will);
+    if (this.#willTopic === bridgeStateName(this.id)) this.#stateWill = connect.will;
+    else if (connect.will) this.#checkWill(connect.will);
     login.signal.addEventListener('abort', () => {
       if (!connection.isClosed) connection.close(new MqttError('notAuthorized', login.signal.reason.message));
     });
@@ -99,13 +109,16 @@ export class Client implements ClientState, ConnectionHandler {
   /** Attaches the session and sends CONNACK. */
   async open({ clientId, cleanStart, will }: Connect): Promise<void> {
     const { id, connection } = this;
+    const stored = will &&
+      !this.#stateWill && { message: toStored(will, id), delayMs: (will.properties.willDelay ?? 0) * 1000 };
     this.#attaching = this.context.router.sessions.attach(this.actor, {
       client: id,
       from: connection.from,
       cleanStart,
       expiryMs: this.#expirySeconds * 1000,
       isGeneratedId: clientId === '',
-      ...(will && { will: { message: toStored(will, id), delayMs: (will.properties.willDelay ?? 0) * 1000 } }),
+      ...(stored && { will: stored }),
+      holdings: () => ({ token: this.actor.token?.id, filters: this.facts.filters, will: this.#willTopic }),
       onEnded: (why, by) => this.#onSessionEnded(why, by),
     });
     this.session = await this.#attaching;
@@ -153,7 +166,8 @@ export class Client implements ClientState, ConnectionHandler {
 
   onClose(error: MqttError | undefined): void {
     this.#limitRetries(error);
-    this.ended = this.#end().catch((err) => this.context.log.error({ err }, 'an MQTT session was not detached'));
+    const logFailure = (err: unknown) => this.context.log.error({ err }, 'an MQTT session was not detached');
+    this.#ending.resolve(this.#end().catch(logFailure));
     this.#host.onClientClosed(this, error);
   }
 
@@ -171,7 +185,8 @@ export class Client implements ClientState, ConnectionHandler {
 
   #checkWill(will: Message): void {
     toStored(will, this.id);
-    if (!isAddress(addressOfName(will.topic))) throw new BrokerError('invalid_address');
+    const detail = `The will cannot be published to ${will.topic.slice(0, 300)}.`;
+    if (!isAddress(addressOfName(will.topic))) throw new BrokerError('invalid_address', { detail });
     if (this.context.router.mqttTopics.mayPublish(this.actor, will.topic)) return;
     throw new BrokerError('forbidden', { detail: `${this.actor.user} may not publish the will to ${will.topic}.` });
   }
@@ -181,7 +196,7 @@ export class Client implements ClientState, ConnectionHandler {
     switch (packet.type) {
       case 'publish':
       case 'pubrel':
-        this.incoming ??= new Incoming(this);
+        this.incoming ??= new Incoming(this, this.#host.live.bridges);
         if (packet.type === 'publish') this.incoming.onPublish(packet);
         else this.incoming.onRelease(packet.packetId);
         break;
@@ -227,7 +242,7 @@ export class Client implements ClientState, ConnectionHandler {
   }
 
   #onSessionEnded(why: 'takenOver' | 'removed' | 'detached', by: string): void {
-    if (why === 'takenOver') this.#host.takeOver(this, by);
+    if (why === 'takenOver') this.#host.takeOver(this, by, handOverMs);
     else if (why === 'removed')
       this.connection.close(new MqttError('administrativeAction', 'The session was removed.'));
     else
@@ -250,6 +265,7 @@ export class Client implements ClientState, ConnectionHandler {
     const { incoming } = this;
     const sendWill = this.#willTopic !== undefined && this.connection.isAccepted;
     this.login.close();
+    if (sendWill && this.#stateWill) this.#host.live.bridges.report(this.actor, this.id, this.#stateWill);
     const session = await this.#attaching?.catch(() => undefined);
     // The will must not overtake the client's last messages.
     const lastWrites = Promise.all([this.#subscriptions?.stop(), sendWill && incoming?.answered]);

@@ -2,6 +2,7 @@ import { Duplex } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MqttCounts } from '../../metrics/mqtt-counts.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 import { Connection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';
@@ -64,6 +65,34 @@ test('packets behind a SUBSCRIBE wait in order, and pings overtake them until a 
   assert.equal(seen, ['c0']);
   await new Promise(setImmediate);
   assert.equal(seen, ['c0', '34', '62', '30', 'c0']);
+});
+
+test('an oversized PUBLISH is handled after its last byte, and only its beginning is kept', () => {
+  const { connection, send } = open(0);
+  const seen: string[] = [];
+  connection.handler.onPacket = (packet) => {
+    seen.push(`${packet.header.toString(16)} ${packet.isCut}`);
+    assert.ok(packet.rest().buffer.byteLength < 2 ** 19);
+  };
+  for (const byte of ['32', '80', '80', '80', '04']) send(byte);
+  for (let sent = 0; sent < 2 ** 23 - 2 ** 15; sent += 2 ** 15) send('00'.repeat(2 ** 15));
+  send('00'.repeat(2 ** 15 - 1));
+  assert.equal(seen, []);
+  send('00c000');
+  assert.equal([seen, connection.isClosed], [['32 true', 'c0 false'], false]);
+});
+
+test('a connection whose packets cannot be handled in time still handles its DISCONNECT', async () => {
+  for (const wait of ['deferUntil', 'holdUntil'] as const) {
+    const { connection, send } = open(0);
+    const seen: number[] = [];
+    connection.handler.onPacket = ({ header }) => seen.push(header);
+    connection[wait](new Promise(() => {}));
+    send('3000e000');
+    connection.finishInput(0, () => {});
+    await waitUntil('it is closed', () => connection.isClosed);
+    assert.equal(seen, [0xe0]);
+  }
 });
 
 test.run();

@@ -22,6 +22,8 @@ export interface Peer {
   readonly port: number;
   /** The origin of the web page that opened the WebSocket. */
   readonly origin?: string | undefined;
+  /** The user name in the client's certificate, or the refusal of an invalid certificate. */
+  readonly certifiedUser?: string | MqttError | undefined;
 }
 
 export interface ConnectionHandler {
@@ -54,6 +56,8 @@ export class Connection {
   handler: ConnectionHandler;
   /** The client's protocol level. Undefined until a valid CONNECT has arrived. */
   version: Version | undefined;
+  /** The client id and the user for log lines, as far as they are known. */
+  label: { readonly client?: string; readonly user?: string } = {};
   /** The size of the largest packet that the client takes. */
   packetBytesMax = Number.POSITIVE_INFINITY;
   isClosed = false;
@@ -62,6 +66,8 @@ export class Connection {
   readonly #splitter = new PacketSplitter();
   isAccepted = false;
   #hasPeerLeft = false;
+  /** Ends a connection that reads no more input, once its last packets are handled. */
+  #finish: (() => void) | undefined;
   #holds = 0;
   /** The work that deferred packets wait for. */
   #deferring: Promise<unknown> | undefined;
@@ -161,7 +167,7 @@ export class Connection {
   /** Closes the connection if the client has been silent for too long, or does not finish a packet. */
   checkTimeouts(now: number): void {
     if (this.#holds > 0) {
-      if (this.#hasPeerLeft && this.isAccepted && now - this.#heardAt > mqttLimits.afterCloseMs) this.close();
+      if (this.#hasPeerLeft && this.isAccepted && now - this.#heardAt > mqttLimits.afterCloseMs) this.#cutOff();
       return;
     }
     const packetMs = this.isAccepted ? mqttLimits.packetMs : mqttLimits.connectMs;
@@ -190,6 +196,43 @@ export class Connection {
     this.handler.onClose(error);
   }
 
+  /**
+   * Reads no more input, and calls `close` once the packets that have arrived are handled, or after `waitMs`. It is not
+   * called if a DISCONNECT is among them.
+   */
+  finishInput(waitMs: number, close: () => void): void {
+    if (this.isClosed || this.#finish !== undefined) return;
+    this.#finish = close;
+    if (this.#deferred === undefined && (this.#holds === 0 || this.#splitter.bufferedBytes === 0)) close();
+    else setTimeout(() => this.#cutOff(), waitMs).unref();
+    this.#hasPeerLeft = true;
+    this.#readPackets();
+  }
+
+  /** Calls `listener` if the client answers a `close` by closing its own end. A device that sleeps or has restarted does not. */
+  onceAnswered(listener: () => void): void {
+    this.#socket.once('end', listener);
+  }
+
+  /** Closes the connection without handling the packets that wait, except a DISCONNECT, which cancels the will. */
+  #cutOff(): void {
+    try {
+      while (this.isAccepted && !this.isClosed) {
+        const packet = this.#deferred?.packets.pop() ?? this.#split();
+        if (packet === undefined) break;
+        if (packetTypes[packet.header >> 4] === 'disconnect') this.handler.onPacket(packet);
+      }
+    } catch (error) {
+      this.close(error);
+    }
+    this.#endInput();
+  }
+
+  #endInput(): void {
+    if (!this.isClosed) this.#finish?.();
+    this.close();
+  }
+
   #lastPacket({ reason, message }: MqttError): Buffer | undefined {
     const { version } = this;
     const text = packetFaults.has(reason) ? undefined : message;
@@ -205,7 +248,7 @@ export class Connection {
   }
 
   #receive(chunk: Buffer): void {
-    if (this.isClosed) return;
+    if (this.isClosed || this.#finish !== undefined) return;
     this.#context.counts.bytes.in += chunk.length;
     this.#heardAt = this.#context.steady();
     if (this.#splitter.bufferedBytes === 0) this.#packetBeganAt = this.#heardAt;
@@ -224,7 +267,7 @@ export class Connection {
     } catch (error) {
       this.close(error);
     }
-    if (this.#holds === 0 && this.#hasPeerLeft) this.close();
+    if (this.#holds === 0 && this.#hasPeerLeft) this.#endInput();
     else if (this.#holds === 0) this.#socket.resume();
     // A held connection still reads a little, to notice when the client leaves.
     else if (this.#splitter.bufferedBytes > mqttLimits.connectBytesMax) this.#socket.pause();
@@ -243,11 +286,16 @@ export class Connection {
         return undefined;
       }
     }
-    const packet = this.#splitter.next(this.isAccepted ? mqttLimits.packetBytesMax : mqttLimits.connectBytesMax);
+    const packet = this.isAccepted ? this.#split() : this.#splitter.next(mqttLimits.connectBytesMax);
     if (packet === undefined) return undefined;
     this.#context.counts.packets.in += 1;
     this.#packetBeganAt = this.#heardAt;
     return packet;
+  }
+
+  #split(): PacketReader | undefined {
+    // Only MQTT 5 tells a client the limit. An MQTT 3 client would send its message again after each disconnect.
+    return this.#splitter.next(mqttLimits.packetBytesMax, this.version !== 5);
   }
 
   #handleOrDefer(packet: PacketReader, work: Promise<unknown>): void {

@@ -1,7 +1,7 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';
 import type { MqttMessage } from '../../router/mqtt-topics.ts';
+import { type BridgeStates, bridgeStateName } from './bridge-states.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
@@ -11,9 +11,9 @@ import { toStored } from './publication.ts';
 
 interface Received {
   readonly packet: Publish;
-  /** The message to store. Undefined for a repeated QoS 2 packet, and for one that is refused at once. */
+  /** The message to store. Undefined for a repeated QoS 2 packet, a bridge's state, and a packet that is refused at once. */
   readonly message?: MqttMessage;
-  readonly refusal?: MqttError;
+  readonly refusal?: MqttError | undefined;
 }
 
 /** The reasons for which a message is dropped. After any other failure the connection ends, and the client sends it again. */
@@ -28,6 +28,7 @@ const finalReasons: ReadonlySet<MqttError['reason']> = new Set([
 /** Stores the messages that one client publishes, and acknowledges them in order after their commit. */
 export class Incoming {
   readonly #client: ClientState;
+  readonly #bridges: BridgeStates;
   readonly #aliases: string[] = [];
   /** The packet ids of QoS 2 messages that wait for PUBREL, each with the partition that stored the message. */
   readonly #unreleased = new Map<number, number | 'storing' | 'dropped'>();
@@ -38,8 +39,9 @@ export class Incoming {
   /** Resolves when every PUBLISH so far has been answered. It never rejects. */
   answered: Promise<unknown> = Promise.resolve();
 
-  constructor(client: ClientState) {
+  constructor(client: ClientState, bridges: BridgeStates) {
     this.#client = client;
+    this.#bridges = bridges;
   }
 
   onPublish(packet: Publish): void {
@@ -89,7 +91,7 @@ export class Incoming {
   }
 
   #receive(packet: Publish): Received {
-    const { id, session, connection, context } = this.#client;
+    const { id, actor, session, connection, context } = this.#client;
     const { qos, packetId } = packet;
     if (qos === 2) {
       if (this.#unreleased.has(packetId)) return { packet };
@@ -102,6 +104,11 @@ export class Incoming {
       this.#unreleased.set(packetId, 'storing');
     }
     try {
+      if (packet.isCut) throw new BrokerError('payload_too_large');
+      if (packet.topic[0] === '$' && packet.topic === bridgeStateName(id)) {
+        if (qos === 2) this.#unreleased.set(packetId, 'dropped');
+        return { packet, refusal: this.#bridges.report(actor, id, packet) };
+      }
       const message = toStored(packet, id);
       if (qos < 2 || !session.isPersistent) return { packet, message };
       return {
@@ -129,8 +136,9 @@ export class Incoming {
   /** Stores the packets of one read from the socket. Answers them once the `earlier` batches are answered. */
   async #storeBatch(earlier: Promise<unknown>): Promise<void> {
     const { context, actor, login } = this.#client;
-    // Awaiting also lets the other packets of this read join the batch.
-    for (let waitMs = await login.takeCall(); waitMs > 0; waitMs = login.takeCall()) await pause(waitMs);
+    // Awaiting also lets the other packets of this read join the batch. The wait ends with the connection, so the
+    // last batch is stored before the will and before the messages of the client's next connection.
+    await login.waitForTurn('publish');
     const [batch, bytes] = [this.#batch, this.#batchBytes];
     this.#batch = [];
     this.#batchBytes = 0;

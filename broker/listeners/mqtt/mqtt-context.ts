@@ -15,6 +15,10 @@ export interface MqttContext extends Required<Pick<ListenerContext, 'log' | 'now
   readonly anonymousUser: string | undefined;
   /** The origins of the web pages that may connect without a password. */
   readonly anonymousOrigins: readonly string[];
+  /** Whether a client that names an unknown user acts as the anonymous user. */
+  readonly admitsUnknownUsers: boolean;
+  /** The PEM file with the CAs of client certificates. Undefined: clients are not asked for one. */
+  readonly clientCa: string | undefined;
 }
 
 const reasonsByError: { readonly [Code in ErrorCode]?: Reason } = {

@@ -8,6 +8,7 @@ import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import type { ListenerContext, OpenListener } from '../listener.ts';
 import { addressOf, readServerTls, requireTls, toListenAddress, toListenError } from '../server-setup.ts';
 import type { Peer, Transport } from './connection.ts';
+import { certifiedUserOf } from './log-in.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import type { MqttService } from './mqtt-service.ts';
 import { MqttError, protocolError } from './packets/packet.ts';
@@ -30,7 +31,10 @@ export async function openMqttListener(
   const hasFallback = url.search === '?fallback';
   const at = toListenAddress(hasFallback ? new URL(url.href.replace(url.search, '')) : url, context);
   const files = transport === 'mqtts' || transport === 'wss' ? requireTls(url, context) : undefined;
-  const secure = files && { ...readServerTls(files), handshakeTimeout: mqttLimits.connectMs };
+  const { clientCa } = service.context;
+  // A client without a certificate may have a password, and an invalid certificate gets its reason in CONNACK.
+  const asking = { requestCert: clientCa !== undefined, rejectUnauthorized: false };
+  const secure = files && { ...readServerTls(files, clientCa), ...asking, handshakeTimeout: mqttLimits.connectMs };
   const server = isWebSocket ? createWebServer(service, secure, context) : createTcpServer(service, secure);
   // The margin lets the service refuse a client with a reason code.
   server.maxConnections = mqttLimits.nodeConnectionsMax + 1_000;
@@ -50,7 +54,7 @@ export async function openMqttListener(
       for (const socket of sockets) socket.destroy();
       await closed;
     },
-    ...(files && { renewTls: () => (server as tls.Server).setSecureContext(readServerTls(files)) }),
+    ...(files && { renewTls: () => (server as tls.Server).setSecureContext(readServerTls(files, clientCa)) }),
   };
 }
 
@@ -65,8 +69,10 @@ async function listen(server: net.Server, host: string, [port, ...others]: reado
   });
 }
 
-function peerOf({ remoteAddress = '', remotePort = 0 }: net.Socket, transport: Transport): Peer {
-  return { transport, ip: remoteAddress.replace(/^::ffff:(?=\d+\.)/, ''), port: remotePort };
+function peerOf(socket: net.Socket, transport: Transport): Peer {
+  const { remoteAddress = '', remotePort: port = 0 } = socket;
+  const ip = remoteAddress.replace(/^::ffff:(?=\d+\.)/, '');
+  return { transport, ip, port, certifiedUser: certifiedUserOf(socket) };
 }
 
 function createTcpServer(service: MqttService, secure: tls.TlsOptions | undefined): net.Server {
@@ -124,6 +130,8 @@ function createWebServer(
         ...peer,
         ip: net.isIP(ip) ? ip : peer.ip,
         origin: foreignOrigin(request),
+        // A proxy's certificate says nothing about the clients behind it.
+        ...(isProxy(peer.ip) && { certifiedUser: undefined }),
       });
       // The library collects a whole frame before it passes it on, so the limit before CONNECT is checked here.
       socket.on('data', () => {

@@ -1,12 +1,12 @@
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Connection as Login } from '../../auth/create-auth.ts';
 import { networkOf, Throttle } from '../../auth/throttle.ts';
 import type { ConnectionFacts, LocalConnections } from '../../router/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { Client, type ClientHost } from './client.ts';
 import { Connection, type Peer } from './connection.ts';
 import { LiveDelivery } from './live-delivery.ts';
+import { logIn } from './log-in.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import { decodeConnect } from './packets/decode.ts';
@@ -15,13 +15,15 @@ import { type Connect, MqttError } from './packets/packet.ts';
 const timeoutCheckMs = 500;
 const systemMessagesMs = 10_000;
 const sharedCleanupMs = 5_000;
+/** The longest that a new connection waits for the last packets of the connection that it replaces. */
+const lastPacketsMs = 2_000;
 /** The limit on log lines about the clients of one network. Without it a stranger could fill the disk. */
 const problemLines = { atOnce: 20, recoveryMs: 3_000, detail: '' };
 
 /** Slows down devices that share a client id: after `free` takeovers in a row, each CONNACK comes `stepMs` later. */
 const damping = { free: 5, stepMs: 500, delayMsMax: 5_000, forgetMs: 15_000 };
 
-/** The recent takeovers of one client id. */
+/** The recent takeovers of one client id in which the old client was still alive. */
 interface Takeovers {
   readonly count: number;
   readonly lastAt: number;
@@ -83,29 +85,29 @@ export class MqttService implements ClientHost, LocalConnections {
     return client !== undefined;
   }
 
-  takeOver({ connection, actor, id }: Client, by: string): void {
-    if (connection.isClosed) return;
+  takeOver({ connection, actor, id }: Client, by: string, waitMs: number): void {
     const key = keyOf(actor.user, id);
-    const count = (this.#takeovers.get(key)?.count ?? 0) + 1;
-    this.#takeovers.set(key, { count, lastAt: this.context.steady(), addresses: `${connection.from} and ${by}` });
-    this.context.counts.takeovers += 1;
-    connection.close(new MqttError('sessionTakenOver', `A connection from ${by} uses the same client id.`));
+    connection.finishInput(waitMs, () => {
+      this.context.counts.takeovers += 1;
+      connection.onceAnswered(() => {
+        const count = (this.#takeovers.get(key)?.count ?? 0) + 1;
+        this.#takeovers.set(key, { count, lastAt: this.context.steady(), addresses: `${connection.from} and ${by}` });
+      });
+      connection.close(new MqttError('sessionTakenOver', `A connection from ${by} uses the same client id.`));
+    });
   }
 
   onClientClosed(client: Client, error: MqttError | undefined): void {
     this.context.counts.connections -= 1;
-    this.#forget(client.connection, error, client);
-    void client.ended!.then(() => this.#clients.delete(keyOf(client.actor.user, client.id)));
+    this.#forget(client.connection, error);
+    void client.ended.then(() => this.#clients.delete(keyOf(client.actor.user, client.id)));
   }
 
-  logProblem({ peer, from }: Connection, problem: string, client?: Client): void {
+  logProblem({ peer, from, label }: Connection, problem: string): void {
     const network = networkOf(peer.ip);
     if (this.#problemLines.waitMs(network) > 0) return;
     this.#problemLines.count(network);
-    this.context.log.info(
-      { client: client?.id, user: client?.actor.user, from, problem },
-      'problem with an MQTT client',
-    );
+    this.context.log.info({ ...label, from, problem }, 'problem with an MQTT client');
   }
 
   /** Stops reading, acknowledges the publishes that have arrived, and disconnects all clients. Idempotent. */
@@ -134,15 +136,19 @@ export class MqttService implements ClientHost, LocalConnections {
   async #admit(connection: Connection, connect: Connect): Promise<void> {
     connection.version = connect.version;
     connection.packetBytesMax = connect.properties.maximumPacketSize ?? connection.packetBytesMax;
+    // The user name is not logged before the log-in, because people sometimes type their password there.
+    connection.label = { client: connect.clientId.slice(0, mqttLimits.clientIdBytesMax) };
     this.#checkConnect(connect);
-    const login = await this.#logIn(connection, connect);
+    const login = await logIn(this.context, connection, connect);
     try {
+      await login.waitForTurn('connect', () => connection.isAbandoned);
       const client = new Client(this, connection, login, connect);
       const key = keyOf(login.user, client.id);
       await this.#dampTakeovers(client, this.#takeovers.get(key));
       // A client that gave up waiting must not take over from its own next attempt.
       for (let old = this.#clients.get(key); old && !connection.isAbandoned; old = this.#clients.get(key)) {
-        this.takeOver(old, connection.from);
+        this.context.router.sessions.mustYieldTo(client.actor, client.id);
+        this.takeOver(old, connection.from, lastPacketsMs);
         await old.ended;
       }
       if (connection.isAbandoned) return;
@@ -158,7 +164,9 @@ export class MqttService implements ClientHost, LocalConnections {
         status: 201,
       };
       // Anonymous strangers must not be able to fill the log.
-      this.context.log[connect.password?.length ? 'info' : 'debug'](audit, 'audit');
+      const mayBeStranger = this.context.admitsUnknownUsers && login.user === this.context.anonymousUser;
+      const isNamed = connection.peer.certifiedUser || (connect.password?.length && !mayBeStranger);
+      this.context.log[isNamed ? 'info' : 'debug'](audit, 'audit');
       await client.open(connect);
     } catch (error) {
       connection.close(error);
@@ -189,26 +197,6 @@ export class MqttService implements ClientHost, LocalConnections {
       throw new MqttError('quotaExceeded', `A node takes ${nodeConnectionsMax} MQTT connections. Use another node.`);
   }
 
-  async #logIn(connection: Connection, { username = '', password }: Connect): Promise<Login> {
-    const { auth, anonymousUser, anonymousOrigins } = this.context;
-    const { ip, origin } = connection.peer;
-    if (password?.length)
-      return auth.connectDevice(
-        { name: username, password: password.toString(), from: ip },
-        () => connection.isAbandoned,
-      );
-    if (anonymousUser === undefined)
-      throw new MqttError('notAuthorized', 'Give a user name and a password, or a token as the password.');
-    // Any web page can open a WebSocket to its visitor's own machine or network.
-    if (origin !== undefined && !anonymousOrigins.includes(origin)) {
-      throw new MqttError(
-        'notAuthorized',
-        `A page from ${origin.slice(0, 200)} needs a password, or the node needs --mqtt-anonymous-origin.`,
-      );
-    }
-    return auth.connectAs(anonymousUser);
-  }
-
   async #dampTakeovers({ counts }: Client, takeovers: Takeovers | undefined): Promise<void> {
     if (takeovers === undefined || takeovers.count < damping.free) return;
     counts.noteProblem(
@@ -224,12 +212,12 @@ export class MqttService implements ClientHost, LocalConnections {
     return client?.connection.isClosed ? undefined : client;
   }
 
-  #forget(connection: Connection, error: MqttError | undefined, client?: Client): void {
+  #forget(connection: Connection, error: MqttError | undefined): void {
     this.#connections.delete(connection);
     if (error === undefined || this.#closing !== undefined) return;
     const { closed } = this.context.counts;
     closed[error.reason] = (closed[error.reason] ?? 0) + 1;
-    this.logProblem(connection, `Disconnected: ${error.message}`, client);
+    this.logProblem(connection, `Disconnected: ${error.message}`);
   }
 
   #checkTimeouts(now: number): void {

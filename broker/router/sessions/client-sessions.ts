@@ -1,5 +1,7 @@
+import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { IWill } from '../../../proto/log-messages.ts';
 import type { NewConnection } from '../../cluster/peer-network.ts';
+import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { type ClientRecord, clientName } from '../../core/session/client-record.ts';
 import type { InboxCounts } from '../../core/session/inbox.ts';
@@ -12,6 +14,7 @@ import { ClientLog } from './client-log.ts';
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
 import { InboxPort } from './inbox-port.ts';
 import { SessionSweeper } from './session-sweeper.ts';
+import { claimantOf, type Holdings, mayTakeOver, type TopicRights } from './takeover-rights.ts';
 
 /** The session settings of a CONNECT packet. */
 export interface Attachment {
@@ -24,6 +27,8 @@ export interface Attachment {
   /** The broker chose the client id, so no other connection has it. */
   readonly isGeneratedId?: boolean | undefined;
   readonly will?: { readonly message: MqttMessage; readonly delayMs: number } | undefined;
+  /** Reads the filters and the will of the open connection. Those of a clean session are stored nowhere else. */
+  readonly holdings?: () => Holdings;
   readonly onEnded: OnEnded;
 }
 
@@ -31,13 +36,16 @@ export interface Attachment {
 const takeOverMs = 1_000;
 /** How long an MQTT CONNECT waits to be recorded. It outlasts a leader election: many clients give up when refused. */
 const attachMs = 15_000;
+const notCovered = { detail: 'This token does not cover the filters or the will of that client id. Use another id.' };
 
 /** The MQTT sessions of this node's connections. docs/sessions.md explains how they work in a cluster. */
 export class ClientSessions implements SessionHost {
   readonly log: ClientLog;
   readonly ports: ReadonlyMap<number, InboxPort>;
   readonly #directory: Directory;
+  readonly #topics: TopicRights;
   readonly #sweeper: SessionSweeper;
+  readonly #holdings = new WeakMap<ClientSession, Attachment['holdings']>();
   /** This node's newest MQTT connection for each `user/client`, until its disconnect is recorded. */
   readonly #byName = new Map<string, ClientSession>();
   /** This node's MQTT connections with a stored session, by epoch: the unique number of each recorded connect. */
@@ -48,14 +56,15 @@ export class ClientSessions implements SessionHost {
   readonly #leaving = new Map<ClientSession, PromiseWithResolvers<void>>();
   /** The epochs of the sessions that a clean start could not end at once. */
   readonly #discarding = new Set<number>();
-  readonly #announcements = new Batched<NewConnection, undefined>((connections) => this.#announce(connections));
+  readonly #announcements = new Batched<NewConnection, boolean>((connections) => this.#announce(connections));
   #serial = 0;
   /** The catalog offset at which this node last checked whether its MQTT connections still own their sessions. */
   #compared = -1;
 
-  constructor(directory: Directory, topics: Pick<MqttTopics, 'publish'>) {
+  constructor(directory: Directory, topics: Pick<MqttTopics, 'publish'> & TopicRights) {
     const { runtime, ports } = directory;
     this.#directory = directory;
+    this.#topics = topics;
     this.log = new ClientLog(runtime, topics);
     this.ports = new Map(ports.all.map((port) => [port.partition, new InboxPort(port, runtime)]));
     this.#sweeper = new SessionSweeper(this.log, ({ epoch, process, serial }) => {
@@ -72,16 +81,30 @@ export class ClientSessions implements SessionHost {
     const { now: at, membership } = this.log.runtime;
     const { client, from, isGeneratedId, onEnded } = attachment;
     const name = clientName(actor.user, client);
+    this.mustYieldTo(actor, client);
     const previous = this.#byName.get(name);
     if (previous !== undefined) await this.#close(previous, from);
-    if (!membership.isAlone && !isGeneratedId) await this.#announcements.add({ name, from, at }, name.length);
+    if (!membership.isAlone && !isGeneratedId) {
+      const announcement = { name, from, at, claimant: claimantOf(actor, client) };
+      if (!(await this.#announcements.add(announcement, name.length))) throw new BrokerError('forbidden', notCovered);
+      // The announcement has also brought this node's catalog up to date.
+      this.mustYieldTo(actor, client);
+    }
     const serial = ++this.#serial;
     this.#attaching.add(serial);
     try {
-      return this.#add(new ClientSession(this, name, await this.#record(actor, attachment, serial), onEnded), from);
+      const session = new ClientSession(this, name, await this.#record(actor, attachment, serial), onEnded);
+      this.#holdings.set(session, attachment.holdings);
+      return this.#add(session, from);
     } finally {
       this.#attaching.delete(serial);
     }
+  }
+
+  /** Throws `forbidden` if the actor is a token that may not take over this client's session, stored or on this node. */
+  mustYieldTo(actor: Actor, client: string): void {
+    if (!this.#yields(clientName(actor.user, client), claimantOf(actor, client)))
+      throw new BrokerError('forbidden', notCovered);
   }
 
   /** Ends a session with its subscriptions and messages. Its connection is closed, and its will is published. */
@@ -107,14 +130,18 @@ export class ClientSessions implements SessionHost {
     return records.map(({ id }) => sums.get(id)!);
   }
 
-  /** Closes this node's connections whose client ids have connected to another node. */
-  async takenOver(connections: readonly NewConnection[]): Promise<undefined> {
-    const closed = connections.map(({ name, from, at }) => {
+  /** Closes this node's connections whose client ids have connected to another node. Returns the positions of refused ones. */
+  async takenOver(connections: readonly NewConnection[]): Promise<number[]> {
+    const refused: number[] = [];
+    const closed = connections.map(({ name, from, at, claimant }, index) => {
+      if (this.#byName.has(name) && !this.#yields(name, claimant)) return refused.push(index);
       const session = this.#byName.get(name);
       // A late announcement must not close a later connection. The margin allows for clocks that differ.
       return session && session.attachedAt < at + takeOverMs / 2 ? this.#close(session, from) : undefined;
     });
-    await Promise.all(closed);
+    // A refusal must arrive before the other node stops waiting.
+    await withinTime(this.log.runtime.after, refused.length > 0 ? takeOverMs / 2 : takeOverMs, Promise.all(closed));
+    return refused;
   }
 
   forget(session: ClientSession): void {
@@ -127,6 +154,15 @@ export class ClientSessions implements SessionHost {
   tick(): void {
     this.#refresh();
     this.#sweeper.tick();
+  }
+
+  #yields(name: string, claimant: Actor | undefined): boolean {
+    if (claimant === undefined) return true;
+    const { catalog } = this.log;
+    const [session, record] = [this.#byName.get(name), catalog.clients.get(name)];
+    const stored = record && { ...record, will: record.will?.name };
+    const live = session && this.#holdings.get(session)?.();
+    return [stored, live].every((held) => held === undefined || mayTakeOver(catalog, this.#topics, claimant, held));
   }
 
   /** After a change of the stored MQTT sessions, closes this node's connections that no longer own theirs. */
@@ -157,14 +193,19 @@ export class ClientSessions implements SessionHost {
 
   /**
    * Asks the other nodes to close older MQTT connections with these client ids, and updates this node's catalog. A node
-   * that is down causes a short delay, not an error.
+   * that is down causes a short delay, not an error. Returns for each connection whether no node has refused it.
    */
-  async #announce(connections: NewConnection[]): Promise<[]> {
+  async #announce(connections: NewConnection[]): Promise<boolean[]> {
     const { name, membership, sharedCatalog, after } = this.log.runtime;
     const others = [...membership.nodes.keys()].filter((node) => node !== name);
-    const calls = others.map((node) => membership.calls.ask(node, { type: 'takeOver', connections }));
+    const accepted = connections.map(() => true);
+    const calls = others.map(async (node) => {
+      // Older releases answer with nothing.
+      const refused = await membership.calls.ask(node, { type: 'takeOver', connections });
+      for (const index of (refused ?? []) as number[]) accepted[index] = false;
+    });
     await withinTime(after, takeOverMs, Promise.allSettled([...calls, sharedCatalog.catchUp()]));
-    return [];
+    return accepted;
   }
 
   /** Records an MQTT connect in the catalog, unless there is no session or will to store and none to replace. */
@@ -175,8 +216,10 @@ export class ClientSessions implements SessionHost {
     const earlier = catalog.clients.get(clientName(user, client));
     if (isStateless && earlier === undefined) return undefined;
     const origin = { node: runtime.name, process: runtime.membership.process, serial, from };
+    const tokenId = (runtime.featureLevel.current >= teamsFeatureLevel && token?.id) || null;
     const stored = will && toWill(will, token?.id);
-    const attach = () => this.log.attach({ user, client, ...origin, cleanStart, expiryMs, will: stored ?? null });
+    const attach = () =>
+      this.log.attach({ user, client, ...origin, token: tokenId, cleanStart, expiryMs, will: stored ?? null });
     // A clean client is let in even while the catalog is unavailable.
     const isOptional = isStateless && cleanStart;
     const deadline = runtime.steadyNow + (isOptional ? takeOverMs : attachMs);

@@ -94,11 +94,37 @@ scenario('more open QoS 2 messages than the announced maximum close the connecti
 });
 
 scenario('two devices with one id are slowed down, and both addresses are named', async (node) => {
-  for (const _ of numbers(6)) await node.connect({ clientId: 'twin' });
+  let device = await node.connect({ clientId: 'twin' });
+  for (const _ of numbers(5)) [device] = await Promise.all([node.connect({ clientId: 'twin' }), device.closed()]);
+  await device.ping();
   const since = performance.now();
   await node.connect({ clientId: 'twin' });
   assert.ok(performance.now() - since > 400);
   assert.match(node.problemsOf('twin'), /127.0.0.1:\d+ and 127.0.0.1:\d+ use the same client id/);
+});
+
+scenario('a device that wakes up often and leaves its old sockets open is not taken for two devices', async (node) => {
+  for (const _ of numbers(8)) (await node.connect({ clientId: 'sleeper' })).socket.allowHalfOpen = true;
+  assert.is(node.problemsOf('sleeper'), '[]');
+});
+
+scenario('an oversized message of MQTT 3 is acked and counted, and the messages behind it arrive', async (node) => {
+  const watcher = await node.connect();
+  await watcher.subscribe('camera/#');
+  const before = await node.metric('messages_dropped_total{cause="refused"}');
+  for (const protocolVersion of [3, 4] as const) {
+    const client = await node.connect({ protocolVersion, clientId: 'camera' });
+    const picture = (qos: 0 | 1 | 2) => client.message('camera/a', Buffer.alloc(2 ** 21), { qos, messageId: 70 + qos });
+    client.send(picture(0), picture(1), picture(2), client.message('camera/a', 'ok', { qos: 0 }));
+    assert.equal([(await client.take('puback')).messageId, (await client.take('pubrec')).messageId], [71, 72]);
+    client.send({ cmd: 'pubrel', messageId: 72 });
+    await client.take('pubcomp');
+    assert.equal(await watcher.payloads(1), ['ok']);
+    assert.match(node.problemsOf('camera'), /"count":3,"text":"A message to camera\/a was refused/);
+    client.send('82 ff ff ff 7f');
+    await client.closed();
+  }
+  assert.is(await node.metric('messages_dropped_total{cause="refused"}'), before + 6);
 });
 
 scenario(

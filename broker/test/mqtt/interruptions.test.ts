@@ -5,18 +5,11 @@ import { ClientSession } from '../../router/sessions/client-session.ts';
 import { LiveReader } from '../../router/topics/live-reader.ts';
 import { CapriciousStorage } from '../../runtime/test/capricious-storage.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { admin, testsOnOneNode } from './mqtt-node.ts';
+import { admin, replace, testsOnOneNode } from './mqtt-node.ts';
 
 const storage = new CapriciousStorage();
 const scenario = testsOnOneNode({}, storage);
 const persistent = (clientId: string) => ({ clientId, clean: false, properties: { sessionExpiryInterval: 3_600 } });
-
-/** Replaces a member of an object until the result is disposed. */
-function replace<T extends object>(target: T, key: keyof T, value: unknown): Disposable {
-  const before = target[key];
-  Reflect.set(target, key, value);
-  return { [Symbol.dispose]: () => void Reflect.set(target, key, before) };
-}
 
 scenario('a session that changes the QoS of a filter gets each message once and in order', async (node) => {
   const [client, sender] = [await node.connect(persistent('switch')), await node.connect()];
@@ -75,6 +68,27 @@ scenario('pings are answered while a SUBSCRIBE waits, and a publish behind it ou
   await client.closed();
   election.resolve();
   assert.equal(await watcher.payloads(1), ['last']);
+});
+
+scenario('a takeover first handles the packets that wait behind a SUBSCRIBE, DISCONNECT included', async (node) => {
+  const watcher = await node.connect();
+  await watcher.subscribe('hasty');
+  const options = { ...persistent('hasty'), will: { topic: 'hasty', payload: Buffer.from('will') } };
+  const first = await node.connect(options);
+  const [asked, commit] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  using _ = replace(node.router.mqttTopics, 'prepare', () => {
+    asked.resolve();
+    return commit.promise;
+  });
+  using _takeover = replace(node.router.sessions, 'mustYieldTo', () => commit.resolve());
+  first.send(
+    { cmd: 'subscribe', messageId: 9, subscriptions: [{ topic: 'orders', qos: 1 }] },
+    first.message('hasty', 'last'),
+    { cmd: 'disconnect' },
+  );
+  await asked.promise;
+  await (await node.connect(options)).publish('hasty', 'next');
+  assert.equal(await watcher.payloads(2), ['last', 'next']);
 });
 
 scenario('a DISCONNECT with an invalid reason code cannot end the session', async (node) => {

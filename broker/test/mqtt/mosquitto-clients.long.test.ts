@@ -1,6 +1,8 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import * as assert from 'uvu/assert';
+import { makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { patienceMs } from '../rig/wait-until.ts';
 import { ana, withMqttNode } from './mqtt-node.ts';
@@ -22,6 +24,31 @@ test('mosquitto_sub gets the retained and the missed messages of mosquitto_pub, 
       for (const qos of [1, 2]) await run('pub', `-t door/${version} -m ${qos} -q ${qos}`);
       assert.is(await run('sub', `${session} -C 2`), '1\n2\n');
     }
+  }));
+
+test('mosquitto_pub logs in by certificate, or by password if it has none', () =>
+  withTemporaryFolder((folder) => {
+    const made = makeDevCertificates({
+      folder,
+      nodes: ['n1'],
+      devices: ['ana'],
+      hosts: ['127.0.0.1'],
+      now: Date.now(),
+    });
+    const tls = { ...made.nodes.get('n1')!, ca: made.ca };
+    const listen = ['http://127.0.0.1:0', 'mqtts://127.0.0.1:0'];
+    return withMqttNode({ listen, tls, mqttClientCa: made.deviceCa }, async (node) => {
+      const common = ['-L', `${node.url('mqtts')}/home`, '--cafile', made.ca, '-m', '21', '-q', '1'];
+      const run = (...words: string[]) =>
+        promisify(execFile)('mosquitto_pub', [...common, ...words], { timeout: patienceMs }).then(
+          () => 'ok',
+          (error) => error.stderr,
+        );
+      const { cert, key } = made.devices.get('ana')!;
+      assert.is(await run('--cert', cert, '--key', key), 'ok');
+      assert.is(await run('-u', ana.username, '-P', ana.password.toString()), 'ok');
+      assert.match(await run('--cert', tls.cert, '--key', tls.key), 'not authorised');
+    });
   }));
 
 test.run();

@@ -14,6 +14,13 @@ export const admin = { user: 'admin', admin: true };
 
 export const numbers = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index));
 
+/** Replaces a member of an object until the result is disposed. */
+export function replace<T extends object>(target: T, key: keyof T, value: unknown): Disposable {
+  const before = target[key];
+  Reflect.set(target, key, value);
+  return { [Symbol.dispose]: () => void Reflect.set(target, key, before) };
+}
+
 /** A node in this process with an MQTT listener and the user `ana`. */
 export class MqttNode {
   readonly running: RunningNode;

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { Actor } from '../../core/catalog/may.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import type { ClientSession } from '../../router/sessions/client-session.ts';
 import type { Attachment } from '../../router/sessions/client-sessions.ts';
@@ -18,7 +19,7 @@ class Cluster extends Simulation {
     return Array.from(this.models.get(1)!.published, ({ payload }) => payload);
   }
 
-  attach(node: string, clients: readonly string[], more: Partial<Attachment> = {}) {
+  attach(node: string, clients: readonly string[], more: Partial<Attachment> = {}, token: Partial<Actor> = {}) {
     const attach = async ({ sessions }: NodeRouter, client: string) => {
       const message = { name: 'gone', payload: Buffer.from(client), qos: 1, retain: false } as const;
       const onEnded = (why: string) => {
@@ -26,7 +27,10 @@ class Cluster extends Simulation {
         session.detach({ sendWill: true });
       };
       const settings = { client, from: node, cleanStart: false, expiryMs: 3_600_000, will: { message, delayMs: 0 } };
-      const session: ClientSession = await sessions.attach(this.world.actor, { ...settings, ...more, onEnded });
+      const session: ClientSession = await sessions.attach(
+        { ...this.world.actor, ...token },
+        { ...settings, ...more, onEnded },
+      );
     };
     const attachAll = (router: unknown) => Promise.all(clients.map((client) => attach(router as NodeRouter, client)));
     return this.wait('the CONNACKs', this.nodes.get(node)!.call(attachAll));
@@ -62,6 +66,22 @@ for (const dead of ['n1', 'n2', 'n3']) {
     },
   );
 }
+
+testCluster('a token takes over a session on another node only if it covers that session', async (cluster) => {
+  const tokenFor = (pattern: string) => ({ scope: { pattern, rights: ['publish', 'consume'] } }) as const;
+  const holdings = () => ({ token: undefined, filters: [{ filter: 'gone/#' }], will: undefined });
+  await cluster.attach('n1', ['clean'], { ...clean, holdings });
+  await cluster.attach('n1', ['stored']);
+  for (const client of ['clean', 'stored']) {
+    const attachment = { ...clean, client, from: 'n2', onEnded: () => {} };
+    const attach = (router: unknown) =>
+      (router as NodeRouter).sessions.attach({ ...cluster.world.actor, ...tokenFor('news') }, attachment).catch(String);
+    assert.match(String(await cluster.wait('the refusal', cluster.nodes.get('n2')!.call(attach))), 'does not cover');
+  }
+  assert.equal([cluster.ends, cluster.wills], [[], []]);
+  await cluster.attach('n2', ['clean', 'stored'], clean, tokenFor('gone'));
+  assert.equal(cluster.ends.toSorted(), ['clean takenOver', 'stored takenOver']);
+});
 
 testCluster('1,000 clients stay connected and send no will while the coordinator is away for 60 s', async (cluster) => {
   for (const name of cluster.nodes.keys())

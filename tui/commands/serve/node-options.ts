@@ -42,7 +42,7 @@ export const nodeOptions = {
     1,
     limits.partitionsMax,
   ),
-  registration: choice('who', registrations, 'Whether anyone may register; default open on loopback, closed elsewhere'),
+  registration: choice('who', registrations, 'Who may register; default open on loopback without a proxy, else closed'),
   trustedProxies: repeated(
     'address',
     'IP address or range of a reverse proxy whose X-Forwarded-For is trusted, repeatable',
@@ -56,6 +56,8 @@ export const nodeOptions = {
   ),
   mqttAnonymousUser: text('user', 'The user that MQTT clients without a password act as; default: they are refused'),
   mqttAnonymousOrigin: repeated('origin', 'A web site whose pages may use MQTT without a password, repeatable'),
+  mqttUnknownUsers: choice('action', ['refuse', 'anonymous'] as const, 'For unknown MQTT user names; default refuse'),
+  mqttClientCa: text('file', 'CA of the certificates that log MQTT clients in; the common name is the user'),
   mqttAutoTopics: choice('state', ['on', 'off'] as const, 'Whether MQTT clients create missing topics; default on'),
   rateLimit: integer('Calls per second that one user may make; default no limit'),
   queueMetrics: integer(
@@ -127,7 +129,7 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
     listen,
     partitions: given.partitions,
     localAdmin,
-    registration: given.registration ?? (loopback ? 'open' : 'closed'),
+    registration: given.registration ?? (loopback && given.trustedProxies.length === 0 ? 'open' : 'closed'),
     ...(given.allowOrigin.length === 0 ? {} : { allowedOrigins: given.allowOrigin.map(parseOrigin) }),
     ...(given.trustedProxies.length === 0 ? {} : { trustedProxies: ranges('trusted-proxies', given.trustedProxies) }),
     ...(given.webhookAllow.length === 0 ? {} : { webhookAllow: ranges('webhook-allow', given.webhookAllow) }),
@@ -140,7 +142,13 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
   };
 }
 
-function mqttOf({ mqttAnonymousUser, mqttAnonymousOrigin, mqttAutoTopics }: NodeOptions): Partial<NodeSettings> {
+function mqttOf(given: NodeOptions): Partial<NodeSettings> {
+  const { mqttAnonymousUser, mqttAnonymousOrigin, mqttUnknownUsers, mqttClientCa, mqttAutoTopics } = given;
+  if (mqttUnknownUsers === 'anonymous' && mqttAnonymousUser === undefined)
+    throw usageError('--mqtt-unknown-users anonymous needs --mqtt-anonymous-user USER.');
+  if (mqttClientCa === '') throw usageError('--mqtt-client-ca is empty: name a file, or leave it out.');
+  if (mqttClientCa !== undefined && !given.listen.some((url) => /^(mqtts|wss):$/.test(listenUrl(url).protocol)))
+    throw usageError('--mqtt-client-ca needs an address with TLS: add --listen mqtts://… or wss://…');
   const origins = mqttAnonymousOrigin.map((text) => {
     const origin = URL.parse(text)?.origin ?? 'null';
     if (origin !== 'null') return origin;
@@ -148,6 +156,8 @@ function mqttOf({ mqttAnonymousUser, mqttAnonymousOrigin, mqttAutoTopics }: Node
   });
   return defined({
     mqttAnonymousUser,
+    mqttUnknownUsers,
+    mqttClientCa,
     mqttAutoTopics,
     mqttAnonymousOrigins: origins.length === 0 ? undefined : origins,
   });

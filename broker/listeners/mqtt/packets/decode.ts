@@ -99,7 +99,7 @@ export function decodePacket(reader: PacketReader, version: Version): Packet {
 }
 
 function readPublish(reader: PacketReader, version: Version): Publish {
-  const { header, remaining: size } = reader;
+  const { header, isCut, remaining: size } = reader;
   const qos = toQos(header >> 1);
   const dup = (header & 0x08) !== 0;
   if (dup && qos === 0) throw malformed('A PUBLISH with QoS 0 has the DUP flag.');
@@ -118,6 +118,7 @@ function readPublish(reader: PacketReader, version: Version): Publish {
     dup,
     packetId,
     size,
+    isCut,
   };
 }
 

@@ -89,7 +89,7 @@ export function encodeConnack(
 
 export function encodePublish(
   version: Version,
-  publish: Omit<Publish, 'type' | 'size' | 'payload'> & { payload: Uint8Array },
+  publish: Omit<Publish, 'isCut' | 'type' | 'size' | 'payload'> & { payload: Uint8Array },
 ): Buffer {
   const { topic, payload, qos, retain, dup, packetId } = publish;
   const properties = encodeProperties(version, publish.properties);

@@ -1,12 +1,16 @@
 import { isUtf8 } from 'node:buffer';
-import { forbiddenCharacter, MqttError, malformed, type UserProperty } from './packet.ts';
+import { forbiddenCharacter, MqttError, malformed, packetTypes, type UserProperty } from './packet.ts';
 
 const noBytes: Buffer = Buffer.alloc(0);
+/** The bytes that are kept of an oversized MQTT 3 PUBLISH: enough for the longest topic, its length and a packet id. */
+const headBytes = 0xffff + 4;
 
 /** Reads the fields of one packet, and never past its end. Methods throw `MqttError`. */
 export class PacketReader {
   /** The packet's first byte: its type and flags. */
   readonly header: number;
+  /** Whether the packet was too large, and only its beginning was kept. */
+  isCut = false;
   readonly #bytes: Buffer;
   readonly #end: number;
   #at: number;
@@ -87,6 +91,8 @@ export class PacketSplitter {
   #bytes = noBytes;
   #start = 0;
   #end = 0;
+  /** The bytes that were dropped from the unfinished packet. */
+  #dropped = 0;
 
   get bufferedBytes(): number {
     return this.#end - this.#start;
@@ -106,8 +112,11 @@ export class PacketSplitter {
     this.#end += chunk.copy(this.#bytes, this.#end);
   }
 
-  /** Returns the next packet, or undefined if it is incomplete. Throws as soon as its header claims more than `bytesMax`. */
-  next(bytesMax: number): PacketReader | undefined {
+  /**
+   * Returns the next packet, or undefined if it is incomplete. Throws as soon as its header claims more than `bytesMax`.
+   * With `cutsPublish`, such a PUBLISH is read to its end instead, and only its beginning is kept.
+   */
+  next(bytesMax: number, cutsPublish = false): PacketReader | undefined {
     const bytes = this.#bytes;
     let at = this.#start + 1;
     let length = 0;
@@ -117,14 +126,29 @@ export class PacketSplitter {
       byte = bytes[at++]!;
       length |= (byte & 0x7f) << shift;
     }
-    const end = at + length;
-    const size = end - this.#start;
-    if (size > bytesMax) throw new MqttError('packetTooLarge', `A packet has ${size} bytes. The limit is ${bytesMax}.`);
+    const header = bytes[this.#start]!;
+    const size = at + length - this.#start;
+    if (size > bytesMax) {
+      if (!cutsPublish || packetTypes[header >> 4] !== 'publish')
+        throw new MqttError('packetTooLarge', `A packet has ${size} bytes. The limit is ${bytesMax}.`);
+      this.#drop(at + headBytes, length - headBytes - this.#dropped);
+    }
+    const end = at + length - this.#dropped;
     if (end > this.#end) return undefined;
-    const packet = new PacketReader(bytes[this.#start]!, bytes, at, end);
+    const packet = new PacketReader(header, bytes, at, end);
+    packet.isCut = this.#dropped > 0;
+    this.#dropped = 0;
     if (end === this.#end) this.#use(noBytes, 0);
     else this.#start = end;
     return packet;
+  }
+
+  /** Removes up to `most` buffered bytes at the position `from`. */
+  #drop(from: number, most: number): void {
+    const count = Math.max(0, Math.min(most, this.#end - from));
+    this.#bytes.copyWithin(from, from + count, this.#end);
+    this.#end -= count;
+    this.#dropped += count;
   }
 
   #use(bytes: Buffer, end: number): void {

@@ -173,6 +173,8 @@ export interface Publish extends Message {
   readonly packetId: number;
   /** The number of bytes after the packet's fixed header. */
   readonly size: number;
+  /** Whether the packet was too large, and `payload` is only its beginning. */
+  readonly isCut: boolean;
 }
 
 export interface Ack {

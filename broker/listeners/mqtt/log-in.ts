@@ -1,0 +1,41 @@
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import { nodeUri } from '../../../proto/node-uri.ts';
+import type { Connection as Login } from '../../auth/create-auth.ts';
+import type { Connection, Peer } from './connection.ts';
+import type { MqttContext } from './mqtt-context.ts';
+import { type Connect, MqttError } from './packets/packet.ts';
+
+const refusal = (text: string) => new MqttError('notAuthorized', text);
+
+/** Returns the user name in a socket's client certificate, or why the certificate is refused. Undefined if there is none. */
+export function certifiedUserOf(socket: Socket): Peer['certifiedUser'] {
+  if (!(socket instanceof TLSSocket)) return undefined;
+  const { raw, subject, subjectaltname } = socket.getPeerCertificate() ?? {};
+  if (raw === undefined) return undefined;
+  if (!socket.authorized)
+    return refusal(`The certificate has expired or is not from --mqtt-client-ca (${socket.authorizationError}).`);
+  // One CA may sign for both nodes and devices, and a node may have the name of a user.
+  if (subjectaltname?.includes(nodeUri(''))) return refusal('The certificate belongs to a node, not to a user.');
+  return typeof subject?.CN === 'string' ? subject.CN : refusal('The certificate needs one common name: its user.');
+}
+
+/** Logs a client in: by its certificate if it has one, or else by its password or token, or else as the anonymous user. */
+export async function logIn(context: MqttContext, connection: Connection, connect: Connect): Promise<Login> {
+  const { auth, anonymousUser, anonymousOrigins, admitsUnknownUsers } = context;
+  const { ip, origin, certifiedUser } = connection.peer;
+  const credentials = { name: connect.username ?? '', password: connect.password?.toString() ?? '', from: ip };
+  // Any web page can open a WebSocket to its visitor's own network, and the browser adds its visitor's certificate.
+  const isForeignPage = origin !== undefined && !anonymousOrigins.includes(origin);
+  if (certifiedUser !== undefined && !isForeignPage) {
+    if (certifiedUser instanceof MqttError) throw certifiedUser;
+    await auth.devices.knows(certifiedUser);
+    return auth.connectAs(certifiedUser, 'of the certificate');
+  }
+  if (credentials.password !== '' && !(admitsUnknownUsers && (await auth.devices.isStranger(credentials))))
+    return auth.connectDevice(credentials, () => connection.isAbandoned);
+  if (isForeignPage)
+    throw refusal(`A page from ${origin.slice(0, 200)} needs a password, or the node needs --mqtt-anonymous-origin.`);
+  if (anonymousUser === undefined) throw refusal('Give a user name and a password, or a token as the password.');
+  return auth.connectAs(anonymousUser, 'for anonymous clients');
+}

@@ -1,0 +1,50 @@
+// Decides whether a token may take over an MQTT session of its user.
+import { parseShare } from '../../../proto/mqtt-names.ts';
+import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { type Actor, may } from '../../core/catalog/may.ts';
+import { coreFilters } from '../../core/routing/filter.ts';
+import type { MqttTopics } from '../mqtt-topics.ts';
+import { ignoreRefusal } from '../topics/retry.ts';
+
+export type TopicRights = Pick<MqttTopics, 'mayPublish' | 'mustRead'>;
+
+/** The parts of a live or stored session that a token must cover. */
+export interface Holdings {
+  /** The id of the token with which the session's latest connection logged in. */
+  readonly token: string | null | undefined;
+  readonly filters: readonly { readonly filter: string }[];
+  /** The MQTT topic name of the will. */
+  readonly will: string | undefined;
+}
+
+/**
+ * A token with all rights of its scope, as plain data. Undefined for a logged-in user, who may take over all their
+ * sessions. The user's grants are left out, so that a revoked right locks no device out of its session.
+ */
+export function claimantOf({ user, scope, token }: Actor, client: string): Actor | undefined {
+  return scope && { user, admin: true, scope, grants: [scope], token, client };
+}
+
+export function mayTakeOver(catalog: CatalogFold, topics: TopicRights, claimant: Actor, held: Holdings): boolean {
+  if (held.token && held.token === claimant.token?.id) return true;
+  // Names below `$SYS` need no right.
+  const isFree = (name: string) => name.startsWith('$SYS/');
+  const covers = ({ filter: text }: Holdings['filters'][number]) => {
+    const { group = '', filter = text } = parseShare(text) ?? {};
+    const named = catalog.subscriptions.get(group);
+    if (named !== undefined && named.filter === coreFilters(filter)?.[0])
+      return may(claimant, 'receive', { ...named, kind: 'queue' });
+    return isFree(filter) || coversFilter(topics, claimant, filter);
+  };
+  const { will, filters } = held;
+  return (will === undefined || isFree(will) || topics.mayPublish(claimant, will)) && filters.every(covers);
+}
+
+function coversFilter(topics: TopicRights, actor: Actor, filter: string): boolean {
+  try {
+    topics.mustRead(actor, filter);
+    return true;
+  } catch (error) {
+    return ignoreRefusal(error) ?? false;
+  }
+}

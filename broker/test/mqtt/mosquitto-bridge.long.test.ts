@@ -1,0 +1,87 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
+import { join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { freePorts } from '../rig/free-ports.ts';
+import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { waitUntil } from '../rig/wait-until.ts';
+import { ana, type MqttNode, numbers, withMqttNode } from './mqtt-node.ts';
+import { PacketClient } from './packet-client.ts';
+
+const test = testUnless(missingPackage('mosquitto'));
+
+/** Runs Mosquitto with its files in `folder` and with further lines of configuration. `body` gets a client of it. */
+async function withMosquitto(folder: string, lines: string, body: (client: PacketClient) => Promise<void>) {
+  const [port] = await freePorts(1);
+  const file = join(folder, 'mosquitto.conf');
+  const common = [`user ${userInfo().username}`, 'persistence true', `persistence_location ${folder}/`];
+  writeFileSync(file, [...common, `listener ${port} 127.0.0.1`, 'allow_anonymous true', lines, ''].join('\n'));
+  const child = spawn('/usr/sbin/mosquitto', ['-c', file]);
+  const ended = once(child, 'exit');
+  const output: string[] = [];
+  child.stderr.on('data', (bytes) => output.push(String(bytes)));
+  try {
+    await waitUntil('Mosquitto runs', () => output.join('').includes(' running') || child.exitCode !== null);
+    assert.is(child.exitCode, null, output.join(''));
+    await body(await new PacketClient(`mqtt://127.0.0.1:${port}`, 4).connect({ clientId: 'local' }));
+  } finally {
+    child.kill();
+    await ended;
+  }
+}
+
+/** The bridge of docs/mqtt.md, with this node's address and a password. */
+function recipeFor(node: MqttNode, password: string): string {
+  const [, recipe] = /```conf\n([^`]+)/.exec(readFileSync('docs/mqtt.md', 'utf8'))!;
+  return recipe!.replace('127.0.0.1:1883', new URL(node.url()).host).replace('correct-horse', password);
+}
+
+const withNodeAndFolder = (body: (node: MqttNode, folder: string) => Promise<void>) =>
+  withTemporaryFolder((folder) => withMqttNode({}, (node) => body(node, folder)));
+
+test('a default bridge with a narrow token carries messages both ways and reports its state, in each version', () =>
+  withNodeAndFolder(async (node, folder) => {
+    const { token } = await node.call('POST', '/tokens', {
+      name: 'pi',
+      pattern: 'home',
+      rights: ['publish', 'consume'],
+    });
+    for (const version of ['mqttv31', 'mqttv311', 'mqttv50']) {
+      const [states, remote] = [await node.connect(), await node.connect()];
+      await states.subscribe('$SYS/broker/connection/+/state', { rh: 2 });
+      await remote.subscribe(`home/${version}/up`);
+      await remote.publish(`home/${version}/down`, 'to Mosquitto', { retain: true });
+      const bridge = recipeFor(node, token).replace('# out', `home/${version}/# both`);
+      const lines = `${bridge.replace('connection chasqui', `connection ${version}`)}bridge_protocol_version ${version}`;
+      await withMosquitto(folder, lines, async (local) => {
+        assert.equal(await states.payloads(1), ['1']);
+        await local.subscribe(`home/${version}/down`);
+        assert.equal(await local.payloads(1), ['to Mosquitto']);
+        await local.publish(`home/${version}/up`, 'to Chasqui');
+        assert.equal(await remote.payloads(1), ['to Chasqui']);
+      });
+      assert.equal(await states.payloads(1), ['0']);
+    }
+  }));
+
+test("the manual's recipe copies all retained messages", () =>
+  withNodeAndFolder(async (node, folder) => {
+    const names = ['/devices/1', 'Küche/Licht', ...numbers(3_000).map((n) => `site${Number(n) % 3}/${n}`)];
+    await withMosquitto(folder, '', async (local) => {
+      local.send(...names.map((name, index) => local.message(name, name, { retain: true, qos: index % 4 ? 1 : 0 })));
+      await local.ping();
+    });
+    const watcher = await node.connect();
+    await watcher.subscribe('#', { qos: 0 });
+    await withMosquitto(folder, recipeFor(node, ana.password.toString()), async () => {
+      await watcher.payloads(names.length);
+    });
+    const reader = await node.connect();
+    await reader.subscribe('#', { qos: 0 });
+    assert.equal((await reader.payloads(names.length)).sort(), names.sort());
+  }));
+
+test.run();

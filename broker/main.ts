@@ -72,6 +72,10 @@ export interface NodeSettings {
   readonly mqttAnonymousUser?: string | undefined;
   /** The origins of the web pages that may use MQTT over WebSocket without a password. */
   readonly mqttAnonymousOrigins?: readonly string[];
+  /** Whether MQTT clients that name an unknown user act as the anonymous user. Default: they are refused. */
+  readonly mqttUnknownUsers?: 'refuse' | 'anonymous' | undefined;
+  /** The PEM file with the CAs whose client certificates log MQTT clients in. */
+  readonly mqttClientCa?: string | undefined;
   /** Whether the first MQTT publish or subscribe creates a missing topic. Default: on. */
   readonly mqttAutoTopics?: 'on' | 'off' | undefined;
   readonly logLevel: string;
@@ -311,7 +315,8 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   const time = { now: () => clock.now(), steady: () => clock.steady() };
   const context = { router, auth, log, ...time, version, metrics, insecure, tls, trustedProxies, allowedOrigins };
   const { mqttAnonymousUser: anonymousUser, mqttAnonymousOrigins: anonymousOrigins = [] } = settings;
-  const mqttContext = { ...context, counts: metrics.mqtt, anonymousUser, anonymousOrigins };
+  const admission = { admitsUnknownUsers: settings.mqttUnknownUsers === 'anonymous', clientCa: settings.mqttClientCa };
+  const mqttContext = { ...context, ...admission, counts: metrics.mqtt, anonymousUser, anonymousOrigins };
   router.mqttTopics.createsTopics = settings.mqttAutoTopics !== 'off';
   // The file must exist before a listener can report that the node is ready.
   if (settings.localAdmin) await keepAdminToken(auth, runtime, data, log);

@@ -29,6 +29,7 @@ export const firstFeatureLevel = 1;
 /** The log format version that the cluster must have enabled before this entry may enter its catalog. */
 export function levelNeededBy(entry: IEntry): number {
   if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
+  if (entry.clientAttached?.token) return teamsFeatureLevel;
   if (entry.settingsDefined) return teamsFeatureLevel;
   if (entry.scheduleDefined || entry.scheduleRemoved) return 4;
   if (entry.topicDefined?.automatic) return mqttFeatureLevel;

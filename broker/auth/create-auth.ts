@@ -69,6 +69,7 @@ export class NodeAuth implements Auth {
   readonly grants: Grants;
   readonly serviceTokens: ServiceTokens;
   readonly feedTickets: FeedTickets;
+  readonly devices: DeviceLogIns;
   readonly #env: AuthEnvironment;
   readonly #registration: AuthOptions['registration'];
   readonly #tokens: AccessTokens;
@@ -76,7 +77,6 @@ export class NodeAuth implements Auth {
   readonly #sessions: Sessions;
   readonly #accounts: Accounts;
   readonly #calls: Throttle | undefined;
-  readonly #devices: DeviceLogIns;
   readonly #connections: ConnectionHost;
   readonly #keyWatchers: (() => void)[] = [];
 
@@ -97,7 +97,7 @@ export class NodeAuth implements Auth {
     this.feedTickets = new FeedTickets(env, (claims) => this.#identifyIfLive(claims));
     const hasher = new PasswordHasher(random, derive, tools.hashCost);
     this.#accounts = new Accounts({ env, hasher, steadyClock, perUser });
-    this.#devices = new DeviceLogIns(env, this.#accounts);
+    this.devices = new DeviceLogIns(env, this.#accounts);
     this.#connections = {
       open: new Set(),
       calls: this.#calls,
@@ -127,23 +127,23 @@ export class NodeAuth implements Auth {
   async connectDevice(credentials: PasswordCredentials, hasLeft: () => boolean): Promise<Connection> {
     if (isToken(credentials.password)) return this.#connectByToken(credentials.password);
     if (credentials.name.length > limits.usernameLengthMax) throw new BrokerError('invalid_credentials');
-    return this.#connectUser(await this.#devices.logIn(credentials, hasLeft));
+    return this.#connectUser(await this.devices.logIn(credentials, hasLeft));
   }
 
-  /** Logs in a client that sent no credentials, as the user that the operator configured for anonymous access. */
-  connectAs(username: string): Connection {
+  /** Logs in a client without a password: as the anonymous user, or by its certificate. `role` is for the refusal. */
+  connectAs(username: string, role: string): Connection {
     const user = this.#env.catalog.fold.users.find(username);
     if (user?.disabled === false) return this.#connectUser(user);
-    throw new BrokerError('forbidden', {
-      detail: `The user for anonymous clients, ${username}, is missing or disabled.`,
-    });
+    throw new BrokerError('forbidden', { detail: `The user ${role}, ${username}, is missing or disabled.` });
   }
 
   async #connectByToken(token: string): Promise<Connection> {
     // Another node may have issued the token a moment ago.
     if (this.#tokens.mayBeNew(token)) await this.#env.catalog.catchUp().catch(() => undefined);
     const claims = this.#tokens.verify(token);
-    const endsWithToken = this.verify(token).token !== undefined || isUnrecorded(claims.sessionId);
+    const refusal = this.#refusalOf(claims);
+    if (refusal !== undefined) throw refusal;
+    const endsWithToken = this.#identify(claims).token !== undefined || isUnrecorded(claims.sessionId);
     return new Connection(this.#connections, endsWithToken ? claims : { ...claims, expiresAt: forever });
   }
 
@@ -187,6 +187,7 @@ export class NodeAuth implements Auth {
   #identifyIfLive(claims: AccessClaims): Identity {
     const refusal = this.#refusalOf(claims);
     if (refusal !== undefined) throw refusal;
+    this.#calls?.take(claims.user);
     return this.#identify(claims);
   }
 
@@ -200,8 +201,6 @@ export class NodeAuth implements Auth {
 
   #identify(claims: AccessClaims): Identity {
     const { catalog } = this.#env;
-    this.#calls?.check(claims.user);
-    this.#calls?.count(claims.user);
     const session = catalog.fold.sessions.get(claims.sessionId);
     if (session !== undefined) this.#sessions.used(session);
     return new KnownUser(catalog, session, claims);

@@ -28,6 +28,8 @@ export interface NewConnection {
   readonly name: string;
   readonly from: string;
   readonly at: number;
+  /** The client's token, if it has one. The answer lists the positions of the connections whose token was refused. */
+  readonly claimant?: Actor | undefined;
 }
 
 /** Asks a node for the names (`user/client`) of its MQTT connections, for facts about some, or to close them. */

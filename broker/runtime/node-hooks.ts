@@ -11,7 +11,7 @@ export interface NodeHooks {
   /** Answers another node's question about this node's MQTT connections. */
   answerClients?(question: ClientsQuestion): object;
   /** Closes the MQTT connections that these new connections on another node replace. */
-  takeOver?(connections: readonly NewConnection[]): Promise<undefined>;
+  takeOver?(connections: readonly NewConnection[]): Promise<readonly number[]>;
   /** Runs the timers of MQTT sessions. It is called at each tick while the node serves. */
   tickSessions?(): void;
   /** Returns the problems of a group's webhook, if this node pushes it. */

@@ -44,7 +44,8 @@ export async function openListeners(
       const listener = await open(context, mqtt);
       listeners.push(listener);
       const reload = listener.renewTls?.bind(listener);
-      if (reload !== undefined && tls !== undefined) certificates.add({ cert: tls.cert, others: [tls.key], reload });
+      const others = [tls?.key, mqttContext.clientCa].filter((file) => file !== undefined);
+      if (reload !== undefined && tls !== undefined) certificates.add({ cert: tls.cert, others, reload });
     }
   } catch (error) {
     await Promise.all([...listeners, service].map((listener) => listener?.close(0)));

@@ -96,6 +96,12 @@ export const systemPackages: readonly SystemPackage[] = [
     why: 'its commands are MQTT clients of a node',
   },
   {
+    package: 'mosquitto',
+    brings: { file: '/usr/sbin/mosquitto' },
+    neededBy: /mosquitto-bridge[^/]*\.test\.ts$/,
+    why: 'it connects to a node as a bridge',
+  },
+  {
     package: 'python3-paho-mqtt',
     brings: { file: '/usr/lib/python3/dist-packages/paho' },
     neededBy: /mqtt\/snippets/,

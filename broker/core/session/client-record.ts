@@ -35,6 +35,8 @@ export interface ClientRecord {
   readonly serial: number;
   /** The client's network address. */
   readonly from: string;
+  /** The id of the token that the latest connection logged in with, if it is known. */
+  readonly token: string | null;
   readonly isConnected: boolean;
   /** When the client last connected or disconnected, in ms since 1970. */
   readonly changedAt: number;
@@ -77,7 +79,7 @@ export function clientState(record: ClientRecord): Fields<'clientState'> {
   return { ...record, connection, filters: record.filters.map(filterOf), partitions: [...record.partitions] };
 }
 
-function connectionOf({ user, client, node, process, serial, from, expiryMs, will }: Fields<'clientAttached'>) {
+function connectionOf({ user, client, node, process, serial, from, token, expiryMs, will }: Fields<'clientAttached'>) {
   return {
     name: clientName(user ?? '', client ?? ''),
     user: user ?? '',
@@ -86,6 +88,7 @@ function connectionOf({ user, client, node, process, serial, from, expiryMs, wil
     process: process ?? '',
     serial: serial ?? 0,
     from: from ?? '',
+    token: token || null,
     expiryMs: expiryMs ?? 0,
     will: will ? willOf(will) : undefined,
   };

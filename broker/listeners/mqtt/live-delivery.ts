@@ -2,6 +2,7 @@ import { firstLevel } from '../../../proto/mqtt-names.ts';
 import { anyLevels, oneLevel } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
+import { BridgeStates } from './bridge-states.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { Publication } from './publication.ts';
 import { combine, type Subscription } from './subscriber.ts';
@@ -18,6 +19,7 @@ function levelsOf(text: string): string[] {
 /** Reads each new message once for the whole node, and passes it to the connected clients whose filters match. */
 export class LiveDelivery {
   readonly reader: LiveReader;
+  readonly bridges = new BridgeStates((state) => this.publishSystemMessages([state]));
   readonly #context: MqttContext;
   readonly #trie = new FilterTrie<Subscription>();
   readonly #all = new Set<Subscription>();
@@ -64,9 +66,9 @@ export class LiveDelivery {
     }).map(([name, value]) => Publication.ofText(`$SYS/broker/${name}`, String(value)));
   }
 
-  publishSystemMessages(): void {
+  publishSystemMessages(publications = this.systemMessages()): void {
     this.#run += 1;
-    for (const publication of this.systemMessages()) this.#route(publication, undefined);
+    for (const publication of publications) this.#route(publication, undefined);
   }
 
   #deliver(messages: readonly LiveMessage[]): void {

@@ -278,8 +278,10 @@ export class Subscriptions {
       }
       await Promise.all([...recorded, subscriber.emptied()]);
     };
-    if (isSystemTopic(filter))
-      return send(this.#live.systemMessages().filter(({ topic }) => matchesMqttFilter(filter, topic)));
+    if (isSystemTopic(filter)) {
+      const values = [...this.#live.systemMessages(), ...this.#live.bridges.candidatesFor(filter)];
+      return send(values.filter(({ topic }) => matchesMqttFilter(filter, topic)));
+    }
     const { actor, login } = this.#client;
     return this.#live.reader.retained(
       actor,

@@ -20,6 +20,8 @@ export function serveOptions({ cluster, tls, ...settings }: ServeSettings): Read
     ...{
       'mqtt-anonymous-user': settings.mqttAnonymousUser,
       'mqtt-anonymous-origin': settings.mqttAnonymousOrigins,
+      'mqtt-unknown-users': settings.mqttUnknownUsers,
+      'mqtt-client-ca': settings.mqttClientCa,
       'mqtt-auto-topics': settings.mqttAutoTopics,
       'rate-limit': rateLimit,
       'max-feature-level': settings.maxFeatureLevel,

@@ -158,6 +158,8 @@ export const limits = {
   clientSessionsMax: 100_000,
   clientSessionBytesMax: 256 * 1024 * 1024,
   sessionFiltersMax: 1_000,
+  /** The address grants by which a persistent session narrows one filter. */
+  routesPerFilterMax: 50,
   /** Persistent MQTT sessions with a QoS 1 or 2 filter that begins with a wildcard. Each costs every publish work. */
   wildcardSessionsMax: 1_000,
   /** Messages that wait for one persistent MQTT session in one partition. Beyond this, the oldest are dropped. */

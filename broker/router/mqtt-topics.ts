@@ -138,7 +138,9 @@ export class MqttTopics {
 
   /** The canonical filters whose messages a persistent session collects for the actor's valid MQTT filter. */
   routesOf(actor: Actor, filter: string): string[] {
-    return routesOfParts(this.partsOf(actor, filter));
+    const parts = this.partsOf(actor, filter);
+    // Each route costs memory in every copy. Beyond the limit the session collects too much, and delivery skips that.
+    return routesOfParts(parts.length > limits.routesPerFilterMax ? [{ filter, isGranted: true }] : parts);
   }
 
   /** Opens a reader of new messages. One reader serves all clients of the node. */

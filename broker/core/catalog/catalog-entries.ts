@@ -8,14 +8,11 @@ export function isClientEntry({ clientAttached, clientDetached, clientSubscribed
 }
 
 /** Whether an entry can take a right away. */
-export function mayTakeRights({
-  userDefined,
-  sessionRemoved,
-  grantDefined,
-  groupDefined,
-  ownerChanged,
-}: IEntry): boolean {
-  return Boolean(userDefined?.id || sessionRemoved || grantDefined || groupDefined?.id || ownerChanged);
+export function mayTakeRights(entry: IEntry): boolean {
+  const { userDefined, sessionRemoved, grantDefined, groupDefined, ownerChanged, topicDefined, topicRemoved } = entry;
+  if (userDefined?.id || sessionRemoved || grantDefined || groupDefined?.id || ownerChanged) return true;
+  // MQTT clients also have rights to topics that do not exist.
+  return Boolean(topicDefined?.options?.private || topicDefined?.owner || topicRemoved || entry.settingsDefined);
 }
 
 /** Whether a definition still has the version that a conditional change expects. True if unconditional. */

@@ -321,8 +321,6 @@ export class CatalogFold implements Fold {
       this.#define(topic);
     } else if (existing?.id === topic.id && isAsExpected(existing, definition)) {
       const { createdAt, partitions, automatic } = existing;
-      // The user who adopts an automatic topic may make it private.
-      if (automatic) this.rightsMark = {};
       const { owner } = automatic ? topic : existing;
       this.#define({ ...topic, owner, createdAt, partitions });
     }

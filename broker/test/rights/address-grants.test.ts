@@ -106,6 +106,35 @@ testFleet('the session of an absent client collects no messages of others', asyn
   assert.equal(await (await ben.connect(session)).payloads(1), [ben.name]);
 });
 
+testFleet('the session of an absent client follows a new grant', async ({ owner, ben }, fleet) => {
+  const session = { clientId: 'logger', clean: false, properties: { sessionExpiryInterval: 60 } };
+  const logger = await ben.connect(session);
+  await logger.subscribe('+/news');
+  await logger.disconnect();
+  await grant(owner, ben.name, `${fleet}/#`, 'consume');
+  await waitUntil('the session collects a message', async () => {
+    await owner.publish(`${fleet}/news`, 'today');
+    return (await ben.call('GET', `/clients/${ben.name}/logger`)).body.waiting > 0;
+  });
+  assert.equal(await (await ben.connect(session)).payloads(1), ['today']);
+});
+
+testFleet(
+  'a new token with the same pattern resumes a session with a wider filter, and a narrower one does not',
+  async ({ owner }, fleet) => {
+    const connect = async (pattern: string) => {
+      const { token } = (await owner.call('POST', '/tokens', { name: 'lamp', pattern, rights: ['consume'] })).body;
+      const session = { clientId: 'lamp', clean: false, properties: { sessionExpiryInterval: 60 } };
+      return owner.connect({ ...session, password: Buffer.from(token) });
+    };
+    const first = await connect(`${fleet}/lamp/#`);
+    await first.subscribe('#');
+    await first.disconnect();
+    assert.is((await connect(`${fleet}/lamp/on`)).connack.reasonCode, notAuthorized);
+    assert.ok((await connect(`${fleet}/lamp/#`)).connack.sessionPresent);
+  },
+);
+
 testFleet(
   'an owner and an admin include a private topic in # by a grant, and client info says so',
   async ({ owner, admin }, fleet) => {

@@ -1,18 +1,24 @@
 // Checks the webhook options of queues and subscriptions. The log stores them together, as one field.
+import { teamsFeatureLevel } from '../../proto/feature-level.ts';
 import { limits } from '../../proto/limits.ts';
 import type { GroupOptions } from '../../proto/options.ts';
+import type { WebhookStop } from '../../proto/verdict.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed } from '../core/catalog/allowed.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
-import { type GroupRecord, groupOf } from '../core/catalog/catalog-record.ts';
+import { type GroupRecord, groupOf, type TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
+import { maySetWebhook, webhookStop } from '../core/catalog/webhook-rights.ts';
 import { concurrencyOf, type Webhook } from '../core/group/group-options.ts';
+import type { NodeRuntime } from '../runtime/node-runtime.ts';
+import type { AddressGuard } from '../webhooks/address-guard.ts';
 import { parseSecrets } from '../webhooks/signature.ts';
-import type { Directory } from './directory.ts';
 import { invalidField } from './input-checks.ts';
 
 type WebhookPatch = { readonly [K in 'webhook' | 'webhookSecret' | 'webhookConcurrency']: GroupOptions[K] };
 
+/** Stands for the path and query of a URL that the caller may not see. */
+const hiddenPath = '/…';
 const secretHelp = 'Make one with: echo whsec_$(openssl rand -base64 32)';
 
 /** Applies changed options to a webhook. Returns undefined if the queue or subscription has none afterwards. */
@@ -24,16 +30,14 @@ export function toWebhook(patch: WebhookPatch, before: Webhook | undefined): Web
   }
   const parsed = /^https?:\/\/[^\s\p{C}]+$/iu.test(url) ? URL.parse(url) : null;
   if (parsed === null) throw invalidField('webhook', 'is not a URL that begins with https:// or http://');
-  if (parsed.username || parsed.password) {
-    throw invalidField('webhook', 'has a user name or password, which everyone who sees the options could read');
-  }
+  if (parsed.username || parsed.password) throw invalidField('webhook', 'has a user name or password');
+  if (url === parsed.origin + hiddenPath) throw invalidField('webhook', 'is a shortened URL: give the whole one');
   const secret = webhookSecret ?? before?.secret;
   if (!secret) throw new BrokerError('invalid_options', { detail: `A webhook needs a webhookSecret. ${secretHelp}` });
   if (parseSecrets(secret) === undefined) {
     throw invalidField('webhookSecret', 'is not whsec_ followed by 24 to 64 bytes in base64');
   }
-  const concurrency = webhookConcurrency ?? before?.concurrency;
-  return { url, secret, ...(concurrency ? { concurrency } : {}) };
+  return { ...before, url, secret, ...(webhookConcurrency !== undefined && { concurrency: webhookConcurrency }) };
 }
 
 /** The options of a webhook as clients see them. They never include the secret. */
@@ -42,24 +46,51 @@ export function shownWebhook(webhook: Webhook | undefined): Partial<GroupOptions
   return { webhook: webhook.url, ...(webhook.concurrency && { webhookConcurrency: webhook.concurrency }) };
 }
 
-/** Throws unless the actor may set the webhook of the new definition `defined`. `before` is the current webhook. */
-export function mustAllowWebhook(
-  { catalog, webhookGuard }: Directory,
+/** Returns a definition as the actor sees it: with the state of its webhook, and the whole URL only if they may set it. */
+export function seenBy<R extends GroupRecord | TopicRecord>(runtime: NodeRuntime, actor: Actor, record: R): R {
+  if (record.kind === 'topic' || !record.options.webhook) return record;
+  const catalog = runtime.catalog.log.fold;
+  const { webhook } = record.options;
+  const { origin, href } = new URL(webhook.url);
+  const url = href === `${origin}/` || maySetWebhook(catalog, actor, record) ? webhook.url : origin + hiddenPath;
+  const options = { ...record.options, webhook: { ...webhook, url } };
+  return { ...record, options, webhookStopped: webhookStop(catalog, record, runtime.now) };
+}
+
+/** The fields about the webhook in the view of a record that `seenBy` returned. */
+export function webhookState({ options, webhookStopped }: GroupRecord & { readonly webhookStopped?: WebhookStop }) {
+  const webhookSetBy = options.webhook?.setBy;
+  return { ...(webhookSetBy && { webhookSetBy }), ...(webhookStopped && { webhookStopped }) };
+}
+
+/**
+ * Checks the webhook of the new definition `defined`, and returns the definition with the user who set the URL.
+ * `before` is the current webhook. An actor who may set the URL takes the webhook over by giving the same URL again.
+ */
+export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' | 'options'>>(
+  { catalog, webhookGuard }: { readonly catalog: CatalogFold; readonly webhookGuard: AddressGuard },
   actor: Actor,
-  defined: Pick<GroupRecord, 'name' | 'owner' | 'options'> & { readonly filter?: string },
+  defined: D,
+  patch: Partial<GroupOptions>,
   before?: Webhook,
-): void {
+): D {
   const { webhook } = defined.options;
-  if (webhook === undefined) return;
-  if (webhook.url !== before?.url) {
-    // Otherwise the right to change options would be enough to read the messages.
-    allowed(catalog, actor, 'receive', groupOf(defined, 0, 0));
+  if (webhook === undefined) return defined;
+  const record = { ...groupOf(defined, 0, 0), ...defined };
+  const isNewUrl = webhook.url !== before?.url;
+  if (isNewUrl) {
+    allowed(catalog, actor, 'receive', record);
     if (webhookGuard.refuses(new URL(webhook.url))) throw new BrokerError('forbidden_address');
   }
   const added = concurrencyOf(webhook) - concurrencyOf(before);
-  if (added <= 0 || totalConcurrency(catalog) + added <= limits.webhookRequestsMax) return;
-  const detail = `The total concurrency of all webhooks is limited to ${limits.webhookRequestsMax} (webhookRequestsMax).`;
-  throw new BrokerError('limit_reached', { detail });
+  if (added > 0 && totalConcurrency(catalog) + added > limits.webhookRequestsMax) {
+    const detail = `The total concurrency of all webhooks is limited to ${limits.webhookRequestsMax} (webhookRequestsMax).`;
+    throw new BrokerError('limit_reached', { detail });
+  }
+  const setsUrl = isNewUrl || (patch.webhook && maySetWebhook(catalog, actor, record));
+  if (!setsUrl || catalog.featureLevel < teamsFeatureLevel) return defined;
+  const setter = { setBy: actor.user, token: actor.token?.id };
+  return { ...defined, options: { ...defined.options, webhook: { ...webhook, ...setter } } };
 }
 
 function totalConcurrency({ queues, subscriptions }: CatalogFold): number {

@@ -1,11 +1,12 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from 'pino';
 import { limits } from '../../proto/limits.ts';
-import type { Symptoms } from '../../proto/verdict.ts';
+import type { Symptoms, WebhookStop } from '../../proto/verdict.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { allowed, storedActor } from '../core/catalog/allowed.ts';
+import { storedActor } from '../core/catalog/allowed.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
+import { webhookStop } from '../core/catalog/webhook-rights.ts';
 import { concurrencyOf } from '../core/group/group-options.ts';
 import { GroupConsumer } from '../router/group-consumer.ts';
 import type { GroupCalls } from '../router/group-types.ts';
@@ -69,8 +70,9 @@ export class Pusher {
 
   /** The reason why the webhook pushes nothing. Empty if it works. */
   get symptoms(): Symptoms {
-    const { owner, options } = this.#record;
-    if (this.#consumingOwner() === undefined) return { webhookStopped: { owner } };
+    const { options } = this.#record;
+    const webhookStopped = this.#whyStopped();
+    if (webhookStopped) return { webhookStopped };
     const { outage } = this.#health;
     if (outage) return { webhookDown: { ...outage, host: new URL(options.webhook!.url).host } };
     const { pool, runtime } = this.#tools;
@@ -109,8 +111,8 @@ export class Pusher {
   async #step(): Promise<void> {
     const { runtime, pool } = this.#tools;
     const record = this.#record;
-    const actor = this.#consumingOwner();
-    if (actor === undefined) return this.#pause(retryMs);
+    if (this.#whyStopped()) return this.#pause(retryMs);
+    const actor = storedActor(runtime.catalog.log.fold, record.owner, undefined)!;
     if (this.#heldElsewhere !== 0) await this.#countHeldElsewhere(actor);
     const max = this.#requestsAllowed();
     const pauseMs = Math.ceil(this.#health.resumeAt - runtime.steadyNow);
@@ -140,10 +142,10 @@ export class Pusher {
     let mustPause: boolean;
     try {
       left.push(...(await source.receive(request, this.#wait.signal)));
-      // The target, the definition or the owner's rights may have changed during the wait.
+      // The target, the definition or the rights may have changed during the wait.
       const isCurrent = runtime.catalog.log.fold.groupById(record.id)?.catalogOffset === record.catalogOffset;
       const count =
-        isCurrent && !this.#isStopping && this.#consumingOwner() ? Math.min(left.length, this.#requestsAllowed()) : 0;
+        isCurrent && !this.#isStopping && !this.#whyStopped() ? Math.min(left.length, this.#requestsAllowed()) : 0;
       // A stopping partition returns no messages at once. Without a pause, the loop would spin.
       mustPause = left.length === 0 ? asked.waitMs > 0 && runtime.steadyNow - askedAt < retryMs : count < left.length;
       const hasBacklog = this.#takesSlotsFirst && left.length === asked.max;
@@ -157,16 +159,9 @@ export class Pusher {
     if (mustPause) await this.#pause(retryMs);
   }
 
-  /** The owner with their current rights. Undefined if they are disabled, or may not receive these messages. */
-  #consumingOwner(): Actor | undefined {
-    const catalog = this.#tools.runtime.catalog.log.fold;
-    const actor = storedActor(catalog, this.#record.owner, undefined);
-    try {
-      return actor && allowed(catalog, actor, 'receive', this.#record) && actor;
-    } catch (error) {
-      if (error instanceof BrokerError) return undefined;
-      throw error;
-    }
+  #whyStopped(): WebhookStop | undefined {
+    const { catalog, now } = this.#tools.runtime;
+    return webhookStop(catalog.log.fold, this.#record, now);
   }
 
   /** Counts the open requests of the previous pusher, so that a leader change cannot exceed the concurrency. */

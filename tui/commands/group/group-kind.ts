@@ -1,4 +1,5 @@
 import { groupOptions } from '../../../proto/options.ts';
+import { webhookStopText } from '../../../proto/verdict.ts';
 import type { Chasqui, Queue, QueueClient, Subscription, SubscriptionClient } from '../../client/client.ts';
 import type { Groups } from '../../client/resources/groups.ts';
 import { flag } from '../option.ts';
@@ -71,6 +72,8 @@ export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]
     ['created', view.createdAt],
     ...own,
     ...optionDetails(groupOptions, view.options),
+    ['webhook set by', view.webhookSetBy],
+    ['webhook stopped', view.webhookStopped && webhookStopText(view.webhookStopped)],
     ['paused', view.paused ? 'yes' : undefined],
     ...states.map((state) => [state, view.counts[state]] as const),
     ['size', bytesText(view.bytes)],

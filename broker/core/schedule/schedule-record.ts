@@ -19,6 +19,8 @@ export interface ScheduleRecord extends Identity, Timing {
   readonly delayMs: number;
   readonly ttlMs: number;
   readonly nextAt: number;
+  readonly token?: string;
+  readonly queueId?: number;
 }
 
 export function scheduleOf(defined: IScheduleDefined, id?: number, catalogOffset?: number): ScheduleRecord {
@@ -36,6 +38,8 @@ export function scheduleOf(defined: IScheduleDefined, id?: number, catalogOffset
     delayMs: defined.delayMs ?? 0,
     ttlMs: defined.ttlMs ?? 0,
     nextAt: defined.nextAt ?? 0,
+    ...(defined.token && { token: defined.token }),
+    ...(defined.queueId && { queueId: defined.queueId }),
   };
 }
 

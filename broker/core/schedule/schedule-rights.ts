@@ -1,6 +1,8 @@
+import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { storedActor } from '../catalog/allowed.ts';
 import type { CatalogFold } from '../catalog/catalog-fold.ts';
 import { type Actor, may } from '../catalog/may.ts';
+import { hasTokenEnded } from '../catalog/webhook-rights.ts';
 import type { ScheduleRecord } from './schedule-record.ts';
 
 /** The actions on a schedule. `pause` includes resuming it and running it now. */
@@ -17,14 +19,27 @@ export function mayUseSchedule(catalog: CatalogFold, actor: Actor, action: Sched
   const withoutGrants = { user, scope, admin: actor.admin || catalog.user(user)?.admin === true };
   // A token that may alter a schedule may also read it.
   if (may(withoutGrants, action, asPrivateQueue) || may(withoutGrants, 'alter', asPrivateQueue)) return true;
-  const queue = catalog.queues.get(schedule.queue);
+  const queue = queueOf(catalog, schedule);
   return action !== 'alter' && queue !== undefined && may(actor, action, queue);
 }
 
-/** The id of the queue to which a schedule sends, or the reason why it cannot send. */
-export function destinationOf(catalog: CatalogFold, { queue: name, owner }: ScheduleRecord) {
+/** The queue to which a schedule belongs. Undefined after its deletion, even if a new queue has the same name. */
+export function queueOf(catalog: CatalogFold, { id, owner, queue: name, queueId }: ScheduleRecord) {
   const queue = catalog.queues.get(name);
+  if (queue === undefined || catalog.featureLevel < teamsFeatureLevel) return queue;
+  // An older schedule has no id of its queue. A queue that is newer than the schedule must be its owner's.
+  return (queueId ? queue.id === queueId : queue.id < id || queue.owner === owner) ? queue : undefined;
+}
+
+/** The id of the queue to which a schedule sends, or the reason why it cannot send. */
+export function destinationOf(catalog: CatalogFold, schedule: ScheduleRecord, now: number) {
+  const { owner, token } = schedule;
+  const queue = queueOf(catalog, schedule);
   if (queue === undefined) return { stream: 0, reason: 'queue_not_found' };
-  const actor = storedActor(catalog, owner, undefined);
-  return actor && may(actor, 'send', queue) ? { stream: queue.id, reason: '' } : { stream: 0, reason: 'forbidden' };
+  if (hasTokenEnded(catalog, token, now)) return { stream: 0, reason: 'token_ended' };
+  const actors = [storedActor(catalog, owner, undefined)];
+  // The token may be that of an admin or of an earlier owner.
+  if (token) actors.push(storedActor(catalog, catalog.sessions.get(token)!.user, token));
+  const maySend = actors.every((actor) => actor && may(actor, 'send', queue));
+  return maySend ? { stream: queue.id, reason: '' } : { stream: 0, reason: 'forbidden' };
 }

@@ -20,7 +20,9 @@ const withQueue = (body: (alice: Call, edge: BrokerEdge) => Promise<void>) =>
 
 /** Moves the clock to the schedule's next time, and returns the schedule after that run. */
 async function nextRun({ clock }: BrokerEdge, call: Call) {
-  const { nextAt } = (await call('GET', path)).body;
+  const { body } = await call('GET', path);
+  // A schedule without its queue shows no next time.
+  const { nextAt = new Date(Date.parse(body.lastRun?.dueAt) + body.everyMs).toISOString() } = body;
   clock.tick(Date.parse(nextAt) - clock.now());
   return waitUntil('the schedule has run', async () => {
     const { body } = await call('GET', path);
@@ -74,14 +76,19 @@ test('a run that cannot send shows why, is reported once, and the schedule goes 
   withQueue(async (alice, edge) => {
     const [bob, admin] = [await edge.as('bob'), await edge.as('admin')];
     await bob('POST', '/v1/schedules', { json: poll });
+    const { id } = (await alice('GET', '/v1/queues/jobs')).body;
     const outcomes: unknown[] = [];
     for (const change of [
       () => alice('PATCH', '/v1/queues/jobs', { json: { maxLength: 1 } }),
       () => undefined,
       () => undefined,
       () => alice('PATCH', '/v1/queues/jobs', { json: { private: true } }),
-      () => alice('DELETE', '/v1/queues/jobs'),
-      () => alice('POST', '/v1/queues', { json: { name: 'jobs' } }),
+      // The schedule is not paused with its queue, as when the node fails right after the deletion.
+      () => edge.runtime.sharedCatalog.append({ groupRemoved: { id } }),
+      async () => {
+        await alice('POST', '/v1/queues', { json: { name: 'jobs' } });
+        await bob('PATCH', path, { json: { paused: false } });
+      },
       () => admin('PATCH', '/v1/users/bob', { json: { disabled: true } }),
       () => admin('POST', '/v1/users/bob/handover', { json: { to: 'alice' } }),
     ]) {
@@ -97,6 +104,78 @@ test('a run that cannot send shows why, is reported once, and the schedule goes 
       [events.length, events[0]!.text],
       [4, 'The schedule poll sent nothing to the queue jobs: the queue is full.'],
     );
+  }));
+
+test('a schedule pauses with its queue, and is hidden from a new queue of that name until it is resumed', () =>
+  withQueue(async (alice, edge) => {
+    const bob = await edge.as('bob');
+    await alice('POST', '/v1/schedules', { json: poll });
+    await alice('DELETE', '/v1/queues/jobs');
+    assert.is((await alice('PATCH', path, { json: { paused: false } })).body.code, 'queue_not_found');
+    await bob('POST', '/v1/queues', { json: { name: 'jobs' } });
+    const { body: changed } = await alice('PATCH', path, { json: { everyMs: 5_000 } });
+    assert.equal([changed.paused, changed.stopped], [true, 'queue_not_found']);
+    const resume = { json: { paused: false } };
+    const tries = [bob('GET', path), bob('PATCH', path, resume), bob('POST', `${path}/run`), bob('DELETE', path)];
+    for (const { status } of await Promise.all(tries)) assert.is(status, 403);
+    assert.equal((await bob('GET', '/v1/schedules')).body.schedules, []);
+    assert.match((await alice('POST', `${path}/run`)).body.detail, 'Resume the schedule');
+    edge.clock.tick(35_000);
+    await alice('PATCH', path, resume);
+    const { sent, skipped } = await nextRun(edge, bob);
+    assert.equal([sent, skipped], [1, 0]);
+  }));
+
+test("a schedule from an older store belongs to a queue that is older, or that is its owner's", () =>
+  withQueue(async (alice, { as, runtime, clock }) => {
+    const bob = await as('bob');
+    for (const queue of ['jobs', 'own', 'other']) {
+      const timing = { everyMs: 1_000, nextAt: clock.now() + 1_000 };
+      await runtime.sharedCatalog.append({ scheduleDefined: { name: queue, queue, owner: 'bob', ...timing } });
+    }
+    await bob('POST', '/v1/queues', { json: { name: 'own' } });
+    await alice('POST', '/v1/queues', { json: { name: 'other' } });
+    const stateOf = async (name: string) => (await bob('GET', `/v1/schedules/${name}`)).body;
+    await runtime.definitions.catchUp();
+    clock.tick(1_000);
+    const outcomes = ['jobs', 'own', 'other'].map(async (name) => {
+      const lastRun = await waitUntil('it has run', async () => (await stateOf(name)).lastRun);
+      return lastRun.skipped ?? 'sent';
+    });
+    assert.equal(await Promise.all(outcomes), ['sent', 'sent', 'queue_not_found']);
+    await bob('DELETE', '/v1/queues/own');
+    await bob('POST', '/v1/queues', { json: { name: 'own' } });
+    for (const name of ['own', 'other']) assert.is((await stateOf(name)).paused, true);
+  }));
+
+test('a schedule stops with the token that made it, until its owner resumes it', () =>
+  withQueue(async (alice, edge) => {
+    const bob = await edge.as('bob');
+    const { id, token } = (await bob('POST', '/v1/tokens', { json: { name: 'ci', rights: ['admin', 'publish'] } }))
+      .body;
+    await bob('POST', '/v1/schedules', { token, json: poll });
+    assert.is((await nextRun(edge, bob)).sent, 1);
+    await bob('DELETE', `/v1/tokens/${id}`);
+    assert.is((await alice('PATCH', path, { json: { paused: false } })).body.stopped, 'token_ended');
+    assert.is((await nextRun(edge, bob)).lastRun.skipped, 'token_ended');
+    await bob('PATCH', path, { json: { paused: false } });
+    assert.is((await nextRun(edge, bob)).sent, 2);
+  }));
+
+test('a user who may pause and run a schedule, but not read its queue, never gets its message', () =>
+  withQueue(async (alice, edge) => {
+    const bob = await edge.as('bob');
+    await alice('PATCH', '/v1/queues/jobs', { json: { private: true } });
+    await alice('PUT', '/v1/grants/bob/jobs', { json: { rights: ['admin', 'publish'] } });
+    const message = { payload: 'geheim', key: 'geheim', headers: { a: 'geheim' } };
+    await alice('POST', '/v1/schedules', { json: { ...poll, message } });
+    for (const paused of [true, false]) {
+      const { body, text } = await bob('PATCH', path, { json: { paused } });
+      assert.equal([body.paused, body.messageHidden, text.includes('geheim')], [paused, true, false]);
+    }
+    const { id } = (await bob('POST', `${path}/run`)).body;
+    assert.is((await bob('GET', `/v1/messages/${id}`)).body.code, 'message_not_found');
+    assert.match((await alice('GET', `/v1/messages/${id}`)).text, 'geheim');
   }));
 
 test('concurrent changes are all kept, and only a new timing moves the next time', () =>

@@ -1,10 +1,12 @@
+import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { mayCreate } from '../../core/catalog/allowed.ts';
+import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { messageOfRun, type ScheduleRecord, scheduleOf } from '../../core/schedule/schedule-record.ts';
-import { mayUseSchedule, type ScheduleAction } from '../../core/schedule/schedule-rights.ts';
+import { destinationOf, mayUseSchedule, queueOf, type ScheduleAction } from '../../core/schedule/schedule-rights.ts';
 import type { LastRun } from '../../core/schedule/schedule-table.ts';
 import type { SchedulePart } from '../../runtime/schedules/schedule-parts.ts';
 import type { Directory } from '../directory.ts';
@@ -18,6 +20,8 @@ import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import { changedSchedule, messageOf } from './schedule-definition.ts';
 import type * as api from './schedule-types.ts';
+
+const pauseBatchSize = 200;
 
 /** The router's calls for schedules. Definitions are in the catalog, and progress is in the partition of the queue. */
 export class RoutedSchedules implements api.ScheduleCalls {
@@ -34,10 +38,11 @@ export class RoutedSchedules implements api.ScheduleCalls {
     await this.#catchUp();
     const { now } = directory.runtime;
     const blank = scheduleOf({ name, queue, owner: actor.user, createdAt: now });
-    const scheduleDefined = changedSchedule(blank, schedule, now);
-    // A schedule outlives the token that creates it, so the right to publish is not enough.
+    const changed = changedSchedule(blank, schedule, now);
+    // A schedule stays after its token has ended, so the right to publish is not enough.
     mayCreate(actor, queue);
-    directory.find(actor, 'send', 'queue', queue);
+    const queueId = directory.find(actor, 'send', 'queue', queue).id;
+    const scheduleDefined = { ...changed, ...ties(directory, queueId, actor.token?.id) };
     if (directory.catalog.schedules.get(name)) throw new BrokerError('schedule_exists');
     if (directory.catalog.schedules.size >= limits.schedulesMax) {
       const detail = `The cluster has ${limits.schedulesMax} schedules (schedulesMax).`;
@@ -49,14 +54,14 @@ export class RoutedSchedules implements api.ScheduleCalls {
     if (record === undefined) throw new BrokerError('schedule_exists');
     // A failure shows as `pending`. After an error, the client would retry and get `schedule_exists`.
     await this.#portOf(record).applyCatalog(record.catalogOffset).catch(ignoreRefusal);
-    return this.#view(record);
+    return this.#view(actor, record);
   }
 
   async get(actor: Actor, name: string): Promise<api.ScheduleView> {
     const caughtUp = this.#catchUp();
     // While the catalog is unavailable, this node's copy is good enough for a schedule that it knows.
     await (this.#directory.catalog.schedules.get(name) ? caughtUp.catch(ignoreRefusal) : caughtUp);
-    return this.#view(this.#find(actor, 'browse', name));
+    return this.#view(actor, this.#find(actor, 'browse', name));
   }
 
   async list(actor: Actor, query: api.ListSchedules): Promise<ListPage<api.ScheduleView>> {
@@ -69,7 +74,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
       matches(`${record.name} ${record.queue}`) &&
       mayUseSchedule(catalog, actor, 'browse', record);
     const page = pageOfNames(catalog.schedules, directory.resolveOwner(query), isShown);
-    return { ...page, items: await this.#views(page.items) };
+    return { ...page, items: await this.#views(actor, page.items) };
   }
 
   async update(actor: Actor, name: string, patch: api.SchedulePatch): Promise<api.ScheduleView> {
@@ -78,15 +83,15 @@ export class RoutedSchedules implements api.ScheduleCalls {
     for (;;) {
       await this.#catchUp();
       const before = this.#find(actor, isPause ? 'pause' : 'alter', name);
-      // Each run checks the owner's right to send, but not the right of the token that made this change.
       if (actor.scope && !(isPause && patch.paused)) directory.find(actor, 'send', 'queue', before.queue);
-      const changed = changedSchedule(before, patch, directory.runtime.now);
+      const tied = this.#tiesAfter(actor, before, isPause, patch.paused === false);
+      const changed = { ...changedSchedule(before, patch, directory.runtime.now), ...tied };
       const offset = await directory.append({ scheduleDefined: { ...changed, ifDefinedAt: before.catalogOffset } });
       const record = directory.catalog.scheduleById(before.id);
       // Another change raced with this one. Applying the patch again keeps both.
       if (record?.catalogOffset !== offset) continue;
       await this.#portOf(record).applyCatalog(offset);
-      return this.#view(record);
+      return this.#view(actor, record);
     }
   }
 
@@ -108,12 +113,28 @@ export class RoutedSchedules implements api.ScheduleCalls {
     await this.#catchUp();
     const record = this.#find(actor, 'pause', name);
     const queue = directory.find(actor, 'send', 'queue', record.queue);
+    if (queueOf(directory.catalog, record) === undefined) {
+      const detail = 'The queue of this schedule was deleted. Resume the schedule to use the new queue of that name.';
+      throw new BrokerError('queue_not_found', { detail });
+    }
     const port = this.#portOf(record);
-    const messages = [messageOfRun(record, { stream: queue.id, by: actor.user }, directory.runtime.now)];
+    // A sender may read its own message, so a caller who may not read the schedule must not become the sender.
+    const by = mayUseSchedule(directory.catalog, actor, 'browse', record) ? actor.user : record.owner;
+    const messages = [messageOfRun(record, { stream: queue.id, by }, directory.runtime.now)];
     const reply = expectReply('published', await port.request({ type: 'publish', messages, producer: undefined }));
     const result = resultOf(port.partition, reply.outcomes[0]!, reply.copies);
     if ('error' in result) throw new BrokerError(result.error.code, result.error);
     return result;
+  }
+
+  /** Chooses the queue and the token of a changed schedule. Only resuming ties it to a new queue of the same name. */
+  #tiesAfter(actor: Actor, before: ScheduleRecord, isPause: boolean, resumes: boolean) {
+    const directory = this.#directory;
+    const { catalog } = directory;
+    let queue = queueOf(catalog, before);
+    if (resumes) queue ??= directory.find(actor, 'send', 'queue', before.queue);
+    const takesOver = !isPause || (resumes && before.token && mayUseSchedule(catalog, actor, 'alter', before));
+    return ties(directory, queue?.id ?? before.queueId, takesOver ? actor.token?.id : before.token);
   }
 
   #catchUp(): Promise<void> {
@@ -133,11 +154,11 @@ export class RoutedSchedules implements api.ScheduleCalls {
     return this.#directory.ports.ofName(queue);
   }
 
-  async #view(record: ScheduleRecord): Promise<api.ScheduleView> {
-    return (await this.#views([record]))[0]!;
+  async #view(actor: Actor, record: ScheduleRecord): Promise<api.ScheduleView> {
+    return (await this.#views(actor, [record]))[0]!;
   }
 
-  async #views(records: readonly ScheduleRecord[]): Promise<api.ScheduleView[]> {
+  async #views(actor: Actor, records: readonly ScheduleRecord[]): Promise<api.ScheduleView[]> {
     const survey = new Survey(this.#directory);
     const answers = [...Map.groupBy(records, (record) => this.#portOf(record))].map(([port, own]) =>
       survey.ask(port, { type: 'schedules', ids: own.map(({ id }) => id) }).catch(ignoreRefusal),
@@ -145,8 +166,35 @@ export class RoutedSchedules implements api.ScheduleCalls {
     const parts = new Map(
       (await Promise.all(answers)).flatMap((answer) => answer ?? []).map((part) => [part.id, part]),
     );
-    return records.map((record) => viewOf(record, parts.get(record.id), this.#portOf(record).partition));
+    const { catalog, runtime } = this.#directory;
+    return records.map((record) => {
+      const { reason: stopped } = destinationOf(catalog, record, runtime.now);
+      const paused = record.paused || stopped === 'queue_not_found';
+      const view = viewOf({ ...record, paused }, parts.get(record.id), this.#portOf(record).partition);
+      return { ...view, ...(stopped && { stopped }), ...(!mayUseSchedule(catalog, actor, 'browse', record) && hidden) };
+    });
   }
+}
+
+/** Replaces the message in the answer to a caller who may pause a schedule, but not read it. */
+const hidden = {
+  message: { payload: Buffer.alloc(0), contentType: 'application/octet-stream', key: '', headers: [] },
+  messageHidden: true,
+} as const;
+
+/** The stored fields that tie a schedule to its queue and to a token, if the cluster can store them. */
+const ties = ({ catalog }: Directory, queueId = 0, token = '') =>
+  catalog.featureLevel >= teamsFeatureLevel && { queueId, token };
+
+/** Pauses the schedules of a queue that was just deleted. A schedule for which that fails skips its runs instead. */
+export async function pauseSchedulesOf(directory: Directory, { id, name }: QueueRecord): Promise<void> {
+  const { catalog } = directory;
+  const own = [...catalog.schedules.values()].filter(({ queue, queueId = id }) => queue === name && queueId === id);
+  const pause = (schedule: ScheduleRecord) => {
+    const paused = { ...schedule, ...ties(directory, id, schedule.token), paused: true, nextAt: 0 };
+    return directory.append({ scheduleDefined: { ...paused, ifDefinedAt: schedule.catalogOffset } });
+  };
+  while (own.length > 0) await Promise.all(own.splice(0, pauseBatchSize).map(pause)).catch(ignoreRefusal);
 }
 
 function viewOf(record: ScheduleRecord, part: SchedulePart | undefined, partition: number): api.ScheduleView {
@@ -158,7 +206,7 @@ function viewOf(record: ScheduleRecord, part: SchedulePart | undefined, partitio
     missed: record.skipMissed ? 'skip' : 'once',
     paused,
     message: messageOf(record),
-    nextAt: (!pending && part.nextAt) || undefined,
+    nextAt: (!pending && !paused && part.nextAt) || undefined,
     lastRun: part?.lastRun && lastRunView(part.lastRun, partition),
     sent: part?.sent ?? 0,
     skipped: part?.skipped ?? 0,

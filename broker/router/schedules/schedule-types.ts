@@ -25,7 +25,11 @@ export type NewSchedule = SchedulePatch & Required<Pick<SchedulePatch, 'queue' |
 export interface ScheduleView extends ResourceView, OptionValues<typeof scheduleOptions> {
   readonly queue: string;
   readonly paused: boolean;
+  /** The reason why the schedule cannot send, as a skip reason. */
+  readonly stopped?: string;
   readonly message: ScheduleMessage;
+  /** `message` is empty, because the caller may not read it. */
+  readonly messageHidden?: true;
   readonly nextAt: number | undefined;
   readonly lastRun: LastRunView | undefined;
   readonly sent: number;
@@ -51,6 +55,6 @@ export interface ScheduleCalls {
   list(actor: Actor, query: ListSchedules): Promise<ListPage<ScheduleView>>;
   update(actor: Actor, name: string, patch: SchedulePatch): Promise<ScheduleView>;
   delete(actor: Actor, name: string): Promise<void>;
-  /** Sends the schedule's message now, in the caller's name. The next time stays as it is. */
+  /** Sends the schedule's message now, in the caller's name if the caller may read it. The next time stays as it is. */
   run(actor: Actor, name: string): Promise<Receipt>;
 }

@@ -66,7 +66,7 @@ export class Scheduler {
   /** Sends or skips the due run of one schedule, and tells whether the schedule advanced. */
   async #run(runner: QueueRunner, state: ScheduleState): Promise<boolean> {
     const { catalog, sharedCatalog } = this.#node;
-    const destination = () => destinationOf(catalog.log.fold, state.definition);
+    const destination = () => destinationOf(catalog.log.fold, state.definition, this.#node.now);
     // The queue or the owner's right may be newer than this node's copy of the catalog.
     if (destination().reason) await sharedCatalog.catchUp();
     const { stream, reason: obstacle } = destination();

@@ -37,6 +37,7 @@ export function rowText(row: Row): string {
   return [
     `${signs[action]} ${kind} ${name}${reason === undefined ? '' : `: ${reason}`}${place}`,
     ...fields.map(({ field, from, to }) => {
+      if (from === to) return `    ${field}: ${valueText(field, to)} (set again, to take it over)`;
       return `    ${field}: ${from === undefined ? '' : `${valueText(field, from)} → `}${valueText(field, to)}`;
     }),
   ]

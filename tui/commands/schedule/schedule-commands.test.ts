@@ -89,4 +89,27 @@ test('below feature level 4, a schedule is refused with upgrade_needed', () =>
     { maxFeatureLevel: 3 },
   ));
 
+test('definitions restart a schedule whose token has ended, or whose queue they create', () =>
+  withCommands(async ({ run }) => {
+    const schedules = [{ name: 's', queue: 'q', cron: '@yearly', message: { payload: 1 } }];
+    const file = { stdin: JSON.stringify({ queues: [{ name: 'q' }], schedules }) };
+    const state = async () => (await run('schedule info s', { terminal: { stdout: true } })).out;
+    const [{ id, token }] = (await run('token create ci --admin --publish --json')).rows;
+    await run(`defs apply - --token ${token}`, file);
+    for (const [command, stopped] of [
+      [`token rm ${id}`, /next +stopped\nstopped +the token that made it .* can resume it/],
+      ['queue rm q --yes', /next +paused\nstopped +its queue was deleted/],
+    ] as const) {
+      await run(command);
+      assert.match(await state(), stopped);
+      await run('defs apply -', file);
+      assert.not.match(await state(), /stopped|paused/);
+      assert.is((await run('defs apply -', file)).err, 'Nothing to change.\n');
+    }
+    await run('queue rm q --yes');
+    await run('queue create q --context bob');
+    await run('defs apply -', file);
+    assert.match(await state(), /next +paused/);
+  }));
+
 test.run();

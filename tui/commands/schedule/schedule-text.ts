@@ -11,8 +11,8 @@ type TimeText = (instant: string) => string;
 export const timingText = ({ cron, timezone, everyMs }: Schedule): string =>
   everyMs === undefined ? `${cron} ${timezone}` : `every ${durationText(everyMs)}`;
 
-export function nextText({ paused, nextAt, pending }: Schedule, timeText: TimeText): string {
-  if (paused) return 'paused';
+export function nextText({ paused, stopped, nextAt, pending }: Schedule, timeText: TimeText): string {
+  if (paused || stopped) return paused ? 'paused' : 'stopped';
   return nextAt === undefined ? (pending ? 'unknown' : 'never') : timeText(nextAt);
 }
 
@@ -23,13 +23,14 @@ export function lastRunText({ lastRun }: Schedule, timeText: TimeText): string {
 
 /** Formats a schedule's details as label → lines, for both `schedule info` and the terminal UI. */
 export function scheduleFacts(schedule: Schedule, timeText: TimeText): Record<string, string[]> {
-  const { lastRun: last, message, sent, skipped } = schedule;
+  const { lastRun: last, message, sent, skipped, stopped } = schedule;
   const { headers = {}, contentType, ...options } = message;
   const outcome = last?.skipped ? `skipped: ${skipText(last.skipped)}` : `sent ${last?.messageId}`;
   const facts = {
     queue: schedule.queue,
     when: timingText(schedule),
     next: nextText(schedule, timeText),
+    stopped: stopped && `${skipText(stopped)}${stopped === 'forbidden' ? '' : '; its owner or an admin can resume it'}`,
     'last run': last && `${timeText(last.at)}${last.dueAt ? '' : ' by hand'}, ${outcome}`,
     runs: `${sent} sent, ${skipped} skipped`,
     pending: schedule.pending && 'yes, its partition does not answer or lacks the newest definition',

@@ -6,6 +6,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { isNamedBy, may, mustBeAllowed } from '../core/catalog/may.ts';
+import { ownerAsSetter } from '../core/catalog/webhook-rights.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/lists/page-of-names.ts';
 import type { Clock } from '../runtime/time/clock.ts';
@@ -19,6 +20,7 @@ import {
   keyReplacedError,
 } from './access-tokens.ts';
 import { Accounts, assertStrong, assertUnchanged, type Credentials as PasswordCredentials } from './accounts.ts';
+import { affectedOf, dependingOn } from './affected.ts';
 import type { AlteredUser, Auth, Identity, IssuedTokens, UserChange, UserView } from './auth.ts';
 import { type AuthEnvironment, type AuthLog, type CatalogWriter, randomText } from './auth-environment.ts';
 import { Connection, type ConnectionHost } from './connection.ts';
@@ -162,7 +164,9 @@ export class NodeAuth implements Auth {
     return this.#sessions.refresh(refreshToken);
   }
 
-  logOut(identity: Identity): Promise<void> {
+  async logOut(identity: Identity): Promise<void> {
+    const detail = 'A token for programs cannot log out. Its user can delete it with chasqui token rm.';
+    if (identity.token) throw new BrokerError('forbidden', { detail });
     return this.#sessions.end(identity);
   }
 
@@ -230,19 +234,22 @@ export class NodeAuth implements Auth {
     if (by.user === name && (change.disabled || change.admin === false)) {
       throw new BrokerError('forbidden', { detail: 'Another admin must do this: nobody locks themselves out.' });
     }
+    const { catalog, clock } = this.#env;
     const tokens = this.#tokensOf(name);
+    const depending = dependingOn(catalog.fold, name);
     const altered = await this.#accounts.alter(user, change, () => {
       if (change.disabled) return this.#sessions.endAll(name, 'disabled');
       if (change.password === undefined) return undefined;
       return this.#sessions.endAll(name, by.user === name ? 'newPassword' : 'reset', by.sessionId);
     });
     this.catalogChanged();
-    return { ...viewOf(altered), endedTokens: tokens - this.#tokensOf(name) };
+    const affected = affectedOf(catalog.fold, depending, clock.now()).filter(({ stopped }) => stopped);
+    return { ...viewOf(altered), endedTokens: tokens - this.#tokensOf(name), ...(affected.length > 0 && { affected }) };
   }
 
   async handOver(by: Actor, username: string, { to, pattern = '*', kind: only }: Handover): Promise<HandoverCounts> {
     mustBeAllowed(by, 'manageUsers');
-    const { catalog } = this.#env;
+    const { catalog, clock } = this.#env;
     const [from, successor] = [await this.#accounts.find(username), await this.#accounts.find(to)];
     if (successor.disabled) {
       throw new BrokerError('forbidden', {
@@ -254,11 +261,19 @@ export class NodeAuth implements Auth {
     );
     const counts: HandoverCounts = { queues: 0, topics: 0, subscriptions: 0 };
     for (const { kind } of owned) counts[`${kind}s`] = (counts[`${kind}s`] ?? 0) + 1;
-    while (owned.length > 0) {
-      const batch = owned.splice(0, handoverBatchSize);
-      await Promise.all(batch.map(({ id }) => catalog.append({ ownerChanged: { id, owner: successor.name } })));
+    for (let at = 0; at < owned.length; at += handoverBatchSize) {
+      await Promise.all(owned.slice(at, at + handoverBatchSize).map(({ id }) => this.#changeOwner(id, successor.name)));
     }
-    return counts;
+    const handed = owned.flatMap(({ id }) => catalog.fold.definitionById(id) ?? []);
+    const affected = affectedOf(catalog.fold, handed, clock.now());
+    return { ...counts, ...(affected.length > 0 && { affected }) };
+  }
+
+  async #changeOwner(id: number, owner: string): Promise<void> {
+    const { catalog } = this.#env;
+    // A webhook from an older store would otherwise go on with the rights of the new owner.
+    while (ownerAsSetter(catalog.fold, id)) await catalog.append(ownerAsSetter(catalog.fold, id)!);
+    await catalog.append({ ownerChanged: { id, owner } });
   }
 
   async replaceSigningKey(by: Identity): Promise<KeyReplacement> {

@@ -62,6 +62,49 @@ test('the log shows only the known fields of a refused body, whatever its form',
     ]);
   }));
 
+test('no route logs more than a short line, whatever the body', () =>
+  withBrokerEdge(async ({ as, app, audited }) => {
+    const alice = await as('alice');
+    const { token } = (await alice('POST', '/v1/tokens', { json: { name: 'page', rights: ['watch'] } })).body;
+    const long = 'x'.repeat(5_000);
+    const named = ['name', 'username', 'rights', 'pattern', 'webhook', 'description', 'message', 'to', 'ids', long];
+    const values = [long, [...long], [long], { ...[...long].slice(0, 500) }];
+    const objects = values.map((value) => Object.fromEntries(named.map((name) => [name, value])));
+    const bodies = [...values, ...objects, { name: long }, null].map((json) => [
+      'application/json',
+      JSON.stringify(json),
+    ]);
+    for (const type of ['application/json', 'text/plain', 'application/octet-stream']) bodies.push([type, long]);
+    for (const [path, methods] of Object.entries(app.swagger().paths!)) {
+      for (const method of Object.keys(methods!).filter((one) => one !== 'get')) {
+        for (const [type, payload] of bodies) {
+          const headers = { authorization: `Bearer ${token}`, 'content-type': type! };
+          await app.inject({
+            method: method as 'post',
+            url: path.replace(/\{\w+\}/g, '1'),
+            headers,
+            payload: payload!,
+          });
+        }
+      }
+    }
+    assert.ok(audited.length > 30 * bodies.length, `only ${audited.length} lines`);
+    for (const line of audited) assert.ok(JSON.stringify(line).length < 400, JSON.stringify(line).slice(0, 400));
+  }));
+
+test('a user logs out and a token for programs cannot, and both leave a line', () =>
+  withBrokerEdge(async ({ as, audited }) => {
+    const alice = await as('alice');
+    const { id, token } = (await alice('POST', '/v1/tokens', { json: { name: 'page', rights: ['watch'] } })).body;
+    assert.match((await alice('DELETE', '/v1/sessions', { token })).body.detail, 'chasqui token rm');
+    await alice('DELETE', '/v1/sessions');
+    assert.is((await alice('GET', '/v1/me', { token })).status, 200);
+    assert.equal(withoutLogIns(audited).slice(2), [
+      { audit: 'logOut', by: 'alice', token: 'page', tokenId: id, on: undefined, status: 403 },
+      { audit: 'logOut', by: 'alice', on: undefined, status: 204 },
+    ]);
+  }));
+
 test('log-ins are logged; failed ones in bounded number and without unknown user names', () =>
   withBrokerEdge(async ({ as, call, audited, clock }) => {
     await as('alice');

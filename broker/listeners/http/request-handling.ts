@@ -177,10 +177,10 @@ export class RecentPrograms {
 const programOf = ({ headers, ip }: FastifyRequest): string => `${ip} ${headers['user-agent']}`;
 
 /** Operations that are too frequent for the audit log: message traffic and session upkeep. */
-const traffic = /^(send|publish|receive|settle|wait|logOut|refresh|createFeedTicket)/;
+const traffic = /^(send|publish|receive|settle|wait|refresh|createFeedTicket)/;
 
 /**
- * Writes the audit log: log-ins, and each attempted change with its user. Passwords are left out. Failures without a
+ * Writes the audit log: log-ins, log-outs, and each attempted change with its user. Passwords are left out. Failures without a
  * token are skipped, because a stranger could flood the log; `auth` logs failed log-ins.
  */
 export function recordChanges(app: FastifyInstance, log: ListenerContext['log']): void {

@@ -163,7 +163,7 @@ const table: Readonly<Record<string, Row>> = {
   ...groupRows('Subscription'),
   // Comes last, because a subscription needs the topic.
   deleteTopic: { needs: 'admin', answer: 'topic_in_use' },
-  logOut: { needs: 'an account' },
+  logOut: { needs: 'a session' },
 };
 
 /** The caller in a test: a user, or a program with a token of the owner or of an admin. */

@@ -31,6 +31,20 @@ test('an ordinary line is the same as without a limit', () => {
   }
 });
 
+test('direction marks and C1 controls are escaped, in values, names and the fields of a child logger', () => {
+  const text = 'a\u202e\u009b';
+  let line = '';
+  const write = (written: string) => {
+    line = written;
+  };
+  createLog('n1', 'info', { write })
+    .child({ client: text })
+    .info({ [text]: text }, text);
+  assert.match(line, /^[ -~]+\n$/);
+  assert.is(JSON.parse(line)[text], text);
+  assert.is(lineOf((log) => log.info({ list: Array(9).fill(text.repeat(2_000)) }, 'kept')).msg, 'kept');
+});
+
 test('a line with a huge or deep value is cut, stays JSON, and keeps its message', () => {
   let deep: unknown = 1;
   for (let depth = 0; depth < 100_000; depth++) deep = { deep };

@@ -1,5 +1,6 @@
 // The node's log. Each line has a size limit, so that no caller can fill the disk or stop the node with one value.
 import pino, { type DestinationStream, type Logger } from 'pino';
+import { escapeBare } from '../../proto/escape-bare.ts';
 
 /** The size limit of a line. Docker splits longer lines. */
 export const lineBytesMax = 16 * 1024;
@@ -68,7 +69,7 @@ class LineContent {
   }
 }
 
-const jsonBytes = (text: string): number => Buffer.byteLength(JSON.stringify(text));
+const jsonBytes = (text: string): number => Buffer.byteLength(escapeBare(JSON.stringify(text)));
 
 /** Limits the arguments of a log call: optional fields or an error, then the message and its format values. */
 function limitArguments([first, ...others]: readonly unknown[]): unknown[] {
@@ -83,8 +84,12 @@ function limitArguments([first, ...others]: readonly unknown[]): unknown[] {
   return [{ ...fields, ...(content.isCut && { cut: true }) }, ...message];
 }
 
-/** Replaces a line that is still too long, as it can be with the fields of a plugin's child logger. */
-function limitLine(line: string, node: string): string {
+/**
+ * Escapes the characters of a line that would mislead a reader. Replaces a line that is still too long, as it can be
+ * with the fields of a plugin's child logger.
+ */
+function limitLine(written: string, node: string): string {
+  const line = `${escapeBare(written.trimEnd())}\n`;
   if (line.length <= lineBytesMax && Buffer.byteLength(line) <= lineBytesMax) return line;
   const levelAndTime = line.slice(0, line.indexOf(',"node":'));
   const rest = JSON.stringify({ node, cut: true, msg: new LineContent().copy(line) });

@@ -2,6 +2,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import { Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit, type YAMLError } from 'yaml';
+import { escapeBare } from '../../../proto/escape-bare.ts';
 import type { DefinitionSet } from '../../client/client.ts';
 import { checkDefinitions } from '../../client/definitions/check-definitions.ts';
 import type { CommandContext } from '../command.ts';
@@ -13,6 +14,8 @@ import { fromRabbitMq, isRabbitMq, type Skipped } from './rabbitmq.ts';
 
 const fileBytesMax = 16 * 1024 * 1024;
 const mistakesShownMax = 20;
+/** The most uses of one anchor. Uses inside other anchors multiply, so a small file cannot grow without limit. */
+const aliasesMax = 100_000;
 const starHint = 'A value that begins with * needs quotes.';
 
 export interface DefinitionsFile {
@@ -65,10 +68,14 @@ export function toYaml(value: unknown): string {
     Scalar(_, node) {
       // Without quotes, this name in a payload would be read as YAML's merge key.
       if (node.value === '<<') node.type = 'QUOTE_DOUBLE';
+      // Escapes work only in double quotes.
+      if (typeof node.value === 'string' && escapeLines(node.value) !== node.value) node.type = 'QUOTE_DOUBLE';
     },
   });
-  return document.toString({ lineWidth: 0 });
+  return escapeLines(document.toString({ lineWidth: 0 }));
 }
+
+const escapeLines = (text: string): string => text.replace(/[^\n]+/g, escapeBare);
 
 async function readText(name: string, stream: AsyncIterable<Buffer | string>): Promise<string> {
   const tooLarge = () => invalid(name, `The file is larger than ${sizeText(fileBytesMax)}. Split it.`);
@@ -96,8 +103,15 @@ function parse(name: string, text: string) {
   }
   if (document.contents === null) throw invalid(name, 'The file is empty. `chasqui defs export` writes one.');
   try {
-    return { value: document.toJS() as unknown, lineOf: (path: string) => lineAt(offsetOf(document, path)) };
+    const value: unknown = document.toJS({ maxAliasCount: aliasesMax });
+    return { value, lineOf: (path: string) => lineAt(offsetOf(document, path)) };
   } catch (error) {
+    if ((error as Error).message.startsWith('Excessive alias')) {
+      throw invalid(
+        name,
+        `An anchor is used more than ${aliasesMax} times, also through other anchors. Split the file.`,
+      );
+    }
     const alias = /: (\S+)$/.exec((error as Error).message)?.[1];
     const cause = `${(error as Error).message}. ${starHint}`;
     throw invalid(`${name}:${lineAt(Math.max(0, text.indexOf(`*${alias}`)))}`, cause);

@@ -116,7 +116,8 @@ export class ProgramRunner {
       ...shell.env,
       CHASQUI_ID: message.id,
       CHASQUI_ATTEMPT: String(message.attempt),
-      CHASQUI_KEY: message.key ?? '',
+      // An environment variable cannot hold NUL.
+      CHASQUI_KEY: message.key?.replaceAll('\0', '␀') ?? '',
       CHASQUI_ADDRESS: message.address ?? '',
     };
     const keepsOutput = this.#options.results;

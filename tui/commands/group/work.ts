@@ -11,7 +11,7 @@ export const work = (kind: GroupKind) =>
     name: `${kind.noun} work`,
     summary: 'Run a program for each message',
     details: [
-      'The payload is on the stdin of the program; CHASQUI_ID, CHASQUI_ATTEMPT, CHASQUI_KEY and CHASQUI_ADDRESS are in its environment.',
+      'The payload is on the stdin of the program; CHASQUI_ID, CHASQUI_ATTEMPT, CHASQUI_KEY and CHASQUI_ADDRESS are in its environment. A NUL in the key becomes ␀.',
       'Exit code 0 acks the message. 75 means a temporary failure, such as a database outage: the message is retried at once, then after pauses from 1 s to 1 min, and no attempt is counted. Any other code gives it back after a pause that doubles with each attempt; the last attempt makes it a dead letter.',
       'Leases are extended while programs run. Ctrl-C or SIGTERM takes no more messages and waits for the running programs; a second one kills them. After SIGTERM the exit code is 0.',
     ].join('\n'),

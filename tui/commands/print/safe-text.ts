@@ -1,3 +1,5 @@
+import { escapeBare } from '../../../proto/escape-bare.ts';
+
 /**
  * Characters that a terminal would execute or hide: controls, bidi controls, invisible characters and line separators.
  * Variation selectors are allowed, because they only choose a glyph.
@@ -28,23 +30,6 @@ export function safeLines(text: string): string {
     .map((piece) => (lineOrTab.test(piece) ? piece : safeText(piece)))
     .join('');
 }
-
-/**
- * Characters that JSON does not escape but that can mislead a terminal or a reader: DEL, C1, separators, bidi and
- * invisible characters.
- */
-const bare = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}\u200b\u2060-\u206f\ufeff\ufff9-\ufffb\u{e0000}-\u{e007f}]/gu;
-
-function escapeUnits(character: string): string {
-  let escaped = '';
-  for (let index = 0; index < character.length; index += 1) {
-    escaped += `\\u${character.charCodeAt(index).toString(16).padStart(4, '0')}`;
-  }
-  return escaped;
-}
-
-/** Escapes the characters in JSON text that are unsafe on a terminal. The parsed value stays the same. */
-export const escapeBare = (json: string): string => json.replace(bare, escapeUnits);
 
 /** Encodes a value as one JSON line that is safe on a terminal. */
 export function safeJson(value: unknown): string {

@@ -36,9 +36,13 @@ export const table = <Row>(empty: string, columns: readonly Column<Row>[]): Tabl
 export const text = <Row>(show: (row: Row) => string): TextView<Row> => ({ kind: 'text', show });
 export const plain = <Row>(show: (row: Row) => string | Uint8Array): PlainView<Row> => ({ kind: 'plain', show });
 
-/** Formats `label  value` lines with the values in one column; absent values are left out. */
+/**
+ * Formats `label  value` lines with the values in one column. Absent values are left out. Each further line of a value
+ * begins with a bar, so that it cannot pass for a row.
+ */
 export function details(entries: readonly (readonly [label: string, value: string | number | undefined])[]): string {
   const present = entries.filter(([, value]) => value !== undefined);
   const width = Math.max(0, ...present.map(([label]) => label.length));
-  return present.map(([label, value]) => `${label.padEnd(width)}  ${value}`).join('\n');
+  const lineBreak = `\n${' '.repeat(width)}  │ `;
+  return present.map(([label, value]) => `${label.padEnd(width)}  ${value}`.replaceAll('\n', lineBreak)).join('\n');
 }

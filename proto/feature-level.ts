@@ -30,6 +30,8 @@ export const firstFeatureLevel = 1;
 export function levelNeededBy(entry: IEntry): number {
   if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
   if (entry.settingsDefined) return teamsFeatureLevel;
+  if (entry.scheduleDefined?.queueId || entry.scheduleDefined?.token) return teamsFeatureLevel;
+  if (entry.groupDefined?.options?.webhook?.setBy) return teamsFeatureLevel;
   if (entry.scheduleDefined || entry.scheduleRemoved) return 4;
   if (entry.topicDefined?.automatic) return mqttFeatureLevel;
   if ((entry.grantDefined?.grant ?? entry.sessionDefined?.scope)?.rights?.includes('watch')) return 4;

@@ -47,7 +47,8 @@ export const runHeaders = (name: string, dueAt: number) => [
 const skipTexts: Readonly<Record<string, string>> = {
   missed: 'the broker could not send in time',
   forbidden: 'its owner may not send to the queue',
-  queue_not_found: 'the queue does not exist',
+  token_ended: 'the token that made it was deleted or has expired',
+  queue_not_found: 'its queue was deleted',
   queue_full: 'the queue is full',
   limit_reached: 'the queue holds too many delayed, expiring or prioritised messages',
   payload_too_large: 'the message is larger than the maxBytes of the queue',

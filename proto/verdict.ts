@@ -17,8 +17,7 @@ export interface Symptoms {
   lacksCopies?: { readonly partition: number; readonly since: number };
   diskFull?: { readonly since: number };
   full?: Fullness & { readonly since?: number | undefined };
-  /** The webhook pushes nothing, because the owner may not receive the messages. */
-  webhookStopped?: { readonly owner: string };
+  webhookStopped?: WebhookStop;
   /** The webhook's target fails. `error` describes the latest failure. */
   webhookDown?: { readonly host: string; readonly error: string; readonly since: number };
   /** The webhook waits for a connection, because its node allows only `max` for all webhooks. */
@@ -31,6 +30,18 @@ export interface Symptoms {
   lastDead?: { readonly since: number; readonly error: string };
   lastSend?: { readonly since: number };
   lastAck?: { readonly since: number };
+}
+
+/** The reason why a webhook pushes nothing. Without `setBy`, the owner may not receive the messages. */
+export type WebhookStop = { readonly owner: string; readonly setBy?: string; readonly endedToken?: string };
+
+/** Explains a stopped webhook and names the way out, as the end of a sentence. */
+export function webhookStopText({ owner, setBy, endedToken }: WebhookStop): string {
+  if (setBy === undefined) return `the owner ${owner} is disabled or may not read the messages.`;
+  const cause = endedToken
+    ? ' with a token that was deleted or has expired'
+    : ', and is disabled or has lost the right';
+  return `${setBy} set its URL${cause}. Check the URL, and set it again with --webhook.`;
 }
 
 interface Fullness {
@@ -136,7 +147,7 @@ const rules = [
     applies: ({ symptoms }) => symptoms.webhookStopped !== undefined,
     explain: ({ symptoms: { webhookStopped } }) => ({
       facts: webhookStopped!,
-      sentence: `Webhook stopped: the owner ${webhookStopped!.owner} is disabled or may not read the messages.`,
+      sentence: `Webhook stopped: ${webhookStopText(webhookStopped!)}`,
     }),
   },
   {

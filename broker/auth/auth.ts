@@ -1,5 +1,5 @@
 import type { KeyReplacement } from '../../proto/http/cluster.ts';
-import type { Handover, HandoverCounts } from '../../proto/http/users.ts';
+import type { Affected, Handover, HandoverCounts } from '../../proto/http/users.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import type { UserChange } from './accounts.ts';
@@ -22,6 +22,7 @@ export interface UserView {
 export interface AlteredUser extends UserView {
   /** Number of service tokens that the change revoked. */
   readonly endedTokens: number;
+  readonly affected?: Affected[];
 }
 
 /** Manages users, sessions and tokens. Methods report failures as `BrokerError`. */

@@ -13,6 +13,7 @@ import { AddressGuard } from '../webhooks/address-guard.ts';
 import { checkName } from './input-checks.ts';
 import type { ListNames } from './lists/list-types.ts';
 import { expectReply, type PartitionPort, PartitionPorts } from './partition-ports.ts';
+import { seenBy } from './webhook-options.ts';
 
 interface Records {
   readonly queue: QueueRecord;
@@ -132,7 +133,7 @@ export class Directory {
     viewsOf: (records: RecordOf<K>[]) => Promise<V[]>,
   ): Promise<V> {
     return this.retryIfOutdated(async (isCaughtUp) => {
-      const [view] = await viewsOf([this.find(actor, 'see', kind, name)]);
+      const [view] = await viewsOf([seenBy(this.runtime, actor, this.find(actor, 'see', kind, name))]);
       // A definition that was deleted through another node also looks pending.
       if (view!.pending && !isCaughtUp) throw new BrokerError(`${kind}_not_found`);
       return view!;
@@ -209,7 +210,7 @@ export class Directory {
     const record = this.records(kind).get(name);
     if (record?.id !== before.id) throw new BrokerError(`${kind}_not_found`);
     await this.propagate(record);
-    return record;
+    return seenBy(this.runtime, actor, record);
   }
 
   /**

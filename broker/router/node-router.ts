@@ -40,12 +40,12 @@ import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
 import { RoutedSubscriptions } from './routed-subscriptions.ts';
 import { RoutedTopics } from './routed-topics.ts';
 import type { Router } from './router.ts';
-import { RoutedSchedules } from './schedules/routed-schedules.ts';
+import { pauseSchedulesOf, RoutedSchedules } from './schedules/routed-schedules.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
 import { SharedSubscriptions } from './shared-subscriptions.ts';
 import { AutomaticTopics } from './topics/automatic-topics.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
-import { mustAllowWebhook } from './webhook-options.ts';
+import { withCheckedWebhook } from './webhook-options.ts';
 
 /** The router of one node. It passes each call to the leaders of the partitions involved, on this node or another. */
 export class NodeRouter implements Router {
@@ -91,8 +91,8 @@ export class NodeRouter implements Router {
     const directory = this.#directory;
     await directory.retryIfOutdated(() => directory.mustBeCreatable(actor, 'queue', name));
     const options = toGroupOptions('queue', patch);
-    const groupDefined = { name, owner: actor.user, createdAt: this.#runtime.now, options };
-    mustAllowWebhook(directory, actor, groupDefined);
+    const defined = { name, owner: actor.user, createdAt: this.#runtime.now, options };
+    const groupDefined = withCheckedWebhook(directory, actor, defined, patch);
     const record = await directory.create('queue', name, { groupDefined });
     return (await directory.viewCreated(record, groupViews)) ?? groupView(directory.ports, record, []);
   }
@@ -115,9 +115,14 @@ export class NodeRouter implements Router {
   deleteQueue(actor: Actor, name: string, { ifEmpty } = { ifEmpty: false }): Promise<void> {
     const directory = this.#directory;
     const by = actor.user;
-    return directory.remove(actor, 'queue', name, (record) =>
-      ifEmpty ? removeIfEmpty(directory, record, by) : directory.append({ groupRemoved: { id: record.id, by } }),
-    );
+    return directory.remove(actor, 'queue', name, async (record) => {
+      const { id } = record;
+      const offset = await (ifEmpty
+        ? removeIfEmpty(directory, record, by)
+        : directory.append({ groupRemoved: { id, by } }));
+      await pauseSchedulesOf(directory, record);
+      return offset;
+    });
   }
 
   async send(actor: Actor, messages: readonly OutgoingMessage[], identity: SendIdentity = {}) {

@@ -33,7 +33,7 @@ import { type Granted, receiveMessages } from './messages/receive-messages.ts';
 import { refusal } from './messages/send-messages.ts';
 import { resultAcks } from './messages/store-results.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
-import { mustAllowWebhook } from './webhook-options.ts';
+import { withCheckedWebhook } from './webhook-options.ts';
 
 type GroupKind = GroupRecord['kind'];
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
@@ -233,6 +233,6 @@ export function optionsUpdate(directory: Directory, actor: Actor, group: GroupRe
   const { catalog, ports } = directory;
   const options = toGroupOptions(group.kind, patch, ports.ofRecord(group).length, group.options);
   if (options.private !== group.options.private) allowed(catalog, actor, 'changePrivate', group);
-  mustAllowWebhook(directory, actor, { ...group, options }, group.options.webhook);
-  return redefinition(group, options);
+  const checked = withCheckedWebhook(directory, actor, { ...group, options }, patch, group.options.webhook);
+  return redefinition(group, checked.options);
 }

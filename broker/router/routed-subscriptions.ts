@@ -17,7 +17,7 @@ import { groupViews, sumFields } from './lists/views.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
 import type { AutomaticTopics } from './topics/automatic-topics.ts';
-import { mustAllowWebhook } from './webhook-options.ts';
+import { withCheckedWebhook } from './webhook-options.ts';
 
 const kind = 'subscription';
 
@@ -93,8 +93,7 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     const options = toGroupOptions(kind, this.#inheritPrivacy(filter, patch), ports.length);
     const start = from && { start: { ...from, offsets: [...from.offsets] } };
     const groupDefined = { name, owner: actor.user, createdAt: directory.runtime.now, filter, options, ...start };
-    mustAllowWebhook(directory, actor, groupDefined);
-    const id = await directory.append({ groupDefined });
+    const id = await directory.append({ groupDefined: withCheckedWebhook(directory, actor, groupDefined, patch) });
     const record = directory.records(kind).get(name);
     // The deletion of the topic, or another subscription of this name, may have come first in the log.
     if (record === undefined) this.#mustReadTopic(actor, filter);

@@ -32,4 +32,13 @@ test('a member gets no more messages once the subscription that it joined is pri
     assert.is(judge('home/door'), 'forbidden');
   }));
 
+test("another user's private subscription does not block the group of its name", () =>
+  withRuntime(async ({ router }) => {
+    await router.topics.create(ann, 'home', {});
+    await router.subscriptions.put(ben, 'workers', { filter: 'home/#' }, { private: true });
+    const { name, judge } = await router.sharedSubscriptions.find(ann, share);
+    assert.match(name, /^workers\.share-/);
+    assert.is(judge('home/door'), 'wanted');
+  }));
+
 test.run();

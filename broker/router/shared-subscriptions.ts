@@ -71,8 +71,8 @@ export class SharedSubscriptions {
   }
 
   /**
-   * Resolves an MQTT `$share/group/filter` to the existing subscription named `group`, if it has the same filter.
-   * Otherwise uses a broker-owned subscription, and creates it if needed.
+   * Resolves an MQTT `$share/group/filter` to the existing subscription named `group`, if it has the same filter and the
+   * actor may receive from it. Otherwise uses a broker-owned subscription, and creates it if needed.
    */
   async find(actor: Actor, share: string): Promise<SharedSubscription> {
     const directory = this.#directory;
@@ -81,8 +81,7 @@ export class SharedSubscriptions {
     if (stored === undefined || Buffer.byteLength(group) > limits.addressBytesMax)
       throw new BrokerError('invalid_filter');
     await directory.catchUp();
-    if (directory.catalog.subscriptions.get(group)?.filter === stored) {
-      directory.find(actor, 'receive', 'subscription', group);
+    if (directory.catalog.subscriptions.get(group)?.filter === stored && this.#mayReceive(actor, group)) {
       return { name: group, consumer: actor, judge: () => (this.#mayReceive(actor, group) ? 'wanted' : 'forbidden') };
     }
     await this.#topics.prepare(actor, filter);

@@ -68,6 +68,13 @@ export const groupView = {
   consumers: Counter,
   paused: Type.Boolean({ description: 'Delivery is paused. Existing leases can still be settled' }),
   pending: Type.Boolean(),
+  webhookSetBy: optionalString({ description: 'The user who set the URL of the webhook' }),
+  webhookStopped: Type.Optional(
+    exact(
+      { owner: Type.String(), setBy: optionalString(), endedToken: optionalString() },
+      { description: 'The webhook pushes nothing, because `setBy` or else `owner` lacks the right' },
+    ),
+  ),
   why: Type.Optional(Verdict),
   traffic: Type.Optional(Traffic),
   oldestAt: Type.Optional({

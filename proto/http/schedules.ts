@@ -54,6 +54,8 @@ export const Schedule = component('Schedule', {
   queue: Type.String(),
   ...optionOutputs(scheduleOptions),
   paused: Type.Boolean(),
+  stopped: optionalString({ description: 'Why it cannot send: `queue_not_found`, `token_ended` or `forbidden`' }),
+  messageHidden: optionalBoolean({ description: 'true: `message` is empty, because you may not read it' }),
   message: exact({ ...ScheduleMessage.properties, contentType: Type.String() }),
   nextAt: Type.Optional({ ...Instant, description: 'When the next run is due. Absent while paused or pending' }),
   lastRun: Type.Optional(

@@ -30,9 +30,19 @@ const user = {
 export const User = component('User', user);
 export type User = Static<typeof User>;
 
+const Affected = exact({
+  kind: oneOf(['queue', 'subscription', 'schedule'], 'A schedule, or the kind that has the webhook'),
+  name: Type.String(),
+  target: Type.String({ description: "The origin of the webhook's URL, or the queue of the schedule" }),
+  stopped: Type.Boolean(),
+});
+export type Affected = Static<typeof Affected>;
+const affected = (description: string) => Type.Optional(Type.Array(Affected, { description }));
+
 export const AlteredUser = component('AlteredUser', {
   ...user,
   endedTokens: Type.Integer({ minimum: 0, description: 'Tokens for programs that ended with the change' }),
+  affected: affected('The stopped webhooks and schedules that depend on the user. Absent if there are none'),
 });
 export type AlteredUser = Static<typeof AlteredUser>;
 
@@ -87,6 +97,7 @@ export const HandoverCounts = Type.Object(
     topics: Type.Integer(),
     subscriptions: Type.Integer(),
     schedules: Type.Optional(Type.Integer()),
+    affected: affected('The webhooks and schedules that changed their owner. Absent if there are none'),
   },
   { additionalProperties: false, examples: [{ queues: 2, topics: 0, subscriptions: 1 }] },
 );

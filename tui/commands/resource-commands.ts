@@ -12,6 +12,7 @@ import { pageByPage } from './connection/page-by-page.ts';
 import { type Argument, choice, flag, integer, type OptionSet, one, text as textOption } from './option.ts';
 import { flagsOf, forUpdate, optionSummary, readFlags, typedValues } from './option-flags.ts';
 import { defined } from './parse/defined.ts';
+import { safeText } from './print/safe-text.ts';
 import { type TableView, text } from './print/view.ts';
 
 interface Resource {
@@ -159,7 +160,10 @@ export const update = (kind: ResourceKind) =>
     current: async (args, { client, call }) =>
       typedValues(kind.update.table, (await kind.calls(await client()).info(nameIn(args), call)).options),
     view: () =>
-      text(({ name, options }: Resource) => `${kind.Word} ${name}: ${optionSummary(kind.update.table, options)}.`),
+      text(
+        ({ name, options }: Resource) =>
+          `${kind.Word} ${name}: ${safeText(optionSummary(kind.update.table, options))}.`,
+      ),
     async run({ args, options, context }) {
       const patch = readFlags(kind.update.table, options);
       if (Object.keys(patch).length === 0)

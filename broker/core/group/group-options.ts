@@ -10,6 +10,10 @@ export interface Webhook {
   readonly url: string;
   readonly secret: string;
   readonly concurrency?: number;
+  /** The user who set the URL. Absent if that happened below feature level 5. */
+  readonly setBy?: string;
+  /** The id of the token with which the URL was set. */
+  readonly token?: string;
 }
 
 /** The most open requests of a webhook. 0 without a webhook. */
@@ -28,13 +32,14 @@ export interface GroupOptions extends OptionValues<typeof storedByName> {
 }
 
 export function decodeGroupOptions(options: IGroupOptions | null | undefined): GroupOptions {
-  const { url, secret, concurrency } = options?.webhook ?? {};
+  const { url, secret, concurrency, setBy, token } = options?.webhook ?? {};
+  const ifSet = { ...(concurrency && { concurrency }), ...(setBy && { setBy }), ...(token && { token }) };
   return {
     ...decodeOptions(storedByName, options),
     deadOnExpiry: options?.deadOnExpiry ?? false,
     dropOldest: options?.dropOldest ?? false,
     paused: options?.paused ?? false,
-    ...(url && secret && { webhook: { url, secret, ...(concurrency && { concurrency }) } }),
+    ...(url && secret && { webhook: { url, secret, ...ifSet } }),
   };
 }
 

@@ -9,6 +9,7 @@ import { rankAround } from '../../runtime/queries/rank-queues.ts';
 import { formatCursor, parseCursor } from '../cursor.ts';
 import type { Directory, Kind, RecordOf } from '../directory.ts';
 import { type PartitionPort, plainActor } from '../partition-ports.ts';
+import { seenBy } from '../webhook-options.ts';
 import type { ListPage, ListRequest } from './list-types.ts';
 import { nameFilter, pageOfNames } from './page-of-names.ts';
 import { type Ranker, rankedPage } from './ranked-page.ts';
@@ -31,7 +32,7 @@ export async function listPage<K extends Kind>(
   const { catalog, ports } = directory;
   const survey = isOverview ? new Survey(directory, query.seconds) : undefined;
   const page = await new Listing<Kind>(directory, actor, kind, directory.resolveOwner(query), survey).page();
-  const records = page.items.map((record) => withTopicPrivacy(catalog, record));
+  const records = page.items.map((record) => seenBy(directory.runtime, actor, withTopicPrivacy(catalog, record)));
   let views: Promise<object[]>;
   if (kind === 'topic') views = topicViews(ports, records as TopicRecord[], survey, survey?.span);
   else if (survey) views = diagnosedViews(survey, actor, records as GroupRecord[]);

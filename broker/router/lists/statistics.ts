@@ -4,6 +4,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import { formatCursor, parseNumberCursor } from '../cursor.ts';
 import type { Directory } from '../directory.ts';
+import { seenBy } from '../webhook-options.ts';
 import type { StatsQuery, StatsView } from './list-types.ts';
 import { Listing } from './listing.ts';
 import { Survey } from './survey.ts';
@@ -27,7 +28,8 @@ export async function statistics(
     nodeTotals(directory, actor, query.seconds),
     chosenQueues(directory, actor, query),
   ]);
-  return { cursor: formatCursor('v', version), at: now, node, queues: await groupViews(directory.ports, queues) };
+  const seenQueues = queues.map((record) => seenBy(runtime, actor, record));
+  return { cursor: formatCursor('v', version), at: now, node, queues: await groupViews(directory.ports, seenQueues) };
 }
 
 async function chosenQueues(

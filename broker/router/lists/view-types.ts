@@ -1,6 +1,6 @@
 import type { Traffic } from '../../../proto/http/shared.ts';
 import type { GroupOptions, TopicOptions } from '../../../proto/options.ts';
-import type { Reason } from '../../../proto/verdict.ts';
+import type { Reason, WebhookStop } from '../../../proto/verdict.ts';
 import type { ConsumerPart, GroupCounts } from '../../runtime/queries/partition-query.ts';
 
 /** The fields that queues, subscriptions, topics and schedules have in common. */
@@ -22,6 +22,8 @@ export interface GroupView extends ResourceView {
   readonly paused: boolean;
   /** `true` while the newest settings of the queue or subscription have not reached all of its partitions. */
   readonly pending: boolean;
+  readonly webhookSetBy?: string;
+  readonly webhookStopped?: WebhookStop;
   /** When the oldest unsettled message was published. Lists of queues or subscriptions include it only on request. */
   readonly oldestAt?: number | undefined;
 }

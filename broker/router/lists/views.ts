@@ -18,7 +18,7 @@ import type {
 } from '../../runtime/queries/partition-query.ts';
 import type { Directory } from '../directory.ts';
 import type { PartitionPorts } from '../partition-ports.ts';
-import { shownWebhook } from '../webhook-options.ts';
+import { shownWebhook, webhookState } from '../webhook-options.ts';
 import type { Survey } from './survey.ts';
 import type { ConsumerView, SubscriptionStart, TopicView, ViewsByKind } from './view-types.ts';
 
@@ -145,7 +145,8 @@ export function groupView<R extends GroupRecord>(
   const { paused } = record.options;
   const pending = isPending(record, parts, partitions.length);
   const age = oldest && { oldestAt: Math.min(...oldest.map(({ publishedAt }) => publishedAt)) };
-  const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, paused, pending };
+  const state = { paused, pending, ...webhookState(record) };
+  const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, ...state };
   if (record.kind === 'queue') return { ...view, partition: partitions[0], ...age } as ViewsByKind[R['kind']];
   const filling = parts.some((part) => part.filling);
   const seeking = parts.some((part) => part.seeking);

@@ -56,8 +56,8 @@ function topicContent({ pending, kept, retained }: Topic): string | undefined {
 }
 
 function foundGroup(group: Queue | Subscription): Found {
-  const { name, owner, options } = group;
-  const item = { name, owner, ...('filter' in group && { filter: group.filter }), ...options };
+  const { name, owner, options, webhookStopped } = group;
+  const item = { name, owner, webhookStopped, ...('filter' in group && { filter: group.filter }), ...options };
   return { item, whyNotEmpty: groupContent(group) };
 }
 

@@ -1,5 +1,6 @@
 // Compares definitions with a broker's. It does no I/O.
 import { firstLevel, reservedTopic } from '../../../proto/mqtt-names.ts';
+import { restartsOf } from './restarts.ts';
 import { Secret } from './secret.ts';
 import {
   type DefinitionSet,
@@ -82,7 +83,11 @@ function compare(kind: Kind, given: Item, state: BrokerState, find: Lookup): Cha
   // A subscription to a private topic is always private.
   const item = find('topic', topicOf(given))?.private ? { ...given, private: true } : given;
   const existing = state.existing.get(keyOf(kind, item));
-  const differences = existing && differencesOf(kind, existing.item, item);
+  const createsQueue = find('queue', item.queue) !== undefined && !existingItem(state, 'queue', item.queue);
+  const differences = existing && [
+    ...differencesOf(kind, existing.item, item),
+    ...restartsOf(existing.item, item, createsQueue && kind === 'schedule'),
+  ];
   if (differences?.length === 0) return undefined;
   const named = { kind, name: nameOf(kind, item) };
   // A `create` turns an automatic topic into an ordinary one.

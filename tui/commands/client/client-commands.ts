@@ -140,7 +140,7 @@ export const disconnect = defineCommand({
   view: () =>
     text(
       ({ client, disconnected }: Named & { disconnected: boolean }) =>
-        `Client ${client} ${disconnected ? 'is disconnected' : 'was not connected'}.`,
+        `Client ${safeText(client)} ${disconnected ? 'is disconnected' : 'was not connected'}.`,
     ),
   async run(invocation) {
     const { user, client } = await findClient(invocation);
@@ -162,7 +162,7 @@ export const rm = defineCommand({
     const { client, waiting, inFlight } = await findClient(invocation);
     return `Delete the session of client ${client} with ${countText(waiting + inFlight, 'message')}?`;
   },
-  view: () => text(({ client }: Named) => `Client ${client} deleted.`),
+  view: () => text(({ client }: Named) => `Client ${safeText(client)} deleted.`),
   async run(invocation) {
     const { context } = invocation;
     const { user, client } = await findClient(invocation);

@@ -3,6 +3,7 @@ import type { CallOptions, ClusterEvents } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { defined } from '../parse/defined.ts';
+import { safeText } from '../print/safe-text.ts';
 import { type TableView, table, text } from '../print/view.ts';
 import { untilAnswered } from './until-answered.ts';
 
@@ -18,7 +19,8 @@ const eventTable: TableView<Event> = table('Nothing has happened yet.', [
 ]);
 
 /** One event as a line. Columns have fixed widths, because later lines are not known yet. */
-const line = ({ at, node, level, text }: Event): string => `${at}  ${node.padEnd(4)}  ${level.padEnd(5)}  ${text}`;
+const line = ({ at, node, level, text }: Event): string =>
+  `${at}  ${node.padEnd(4)}  ${level.padEnd(5)}  ${safeText(text)}`;
 
 export const events = defineCommand({
   name: 'cluster events',

@@ -5,6 +5,7 @@ import { namesOptions } from '../common-options.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
 import { flag, integer, one, optional } from '../option.ts';
 import { defined } from '../parse/defined.ts';
+import { affectedText } from '../print/affected-text.ts';
 import { countText } from '../print/units.ts';
 import { type TableView, table, text } from '../print/view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
@@ -64,7 +65,11 @@ const patchCommand = ({ verb, patch, done, question, ...help }: UserChange): Any
     client: true,
     needs: () => ({ action: 'manageUsers' }),
     question: ({ args }) => question?.(args.username),
-    view: () => text((user: AlteredUser) => `${user.username} ${typeof done === 'string' ? done : done(user)}.`),
+    view: () =>
+      text(
+        (user: AlteredUser) =>
+          `${user.username} ${typeof done === 'string' ? done : done(user)}.${affectedText(user.affected)}`,
+      ),
     async run({ args: { username }, context: { client, call } }) {
       return (await client()).users.update(username, patch, call);
     },
@@ -102,8 +107,8 @@ export const handover = defineCommand({
   needs: () => ({ action: 'manageUsers' }),
   view: () =>
     text(
-      ({ queues, topics, subscriptions, schedules }: HandoverCounts) =>
-        `Handed over ${countText(queues, 'queue')}, ${countText(topics, 'topic')}${schedules ? `, ${countText(schedules, 'schedule')}` : ''} and ${countText(subscriptions, 'subscription')}.`,
+      ({ queues, topics, subscriptions, schedules, affected }: HandoverCounts) =>
+        `Handed over ${countText(queues, 'queue')}, ${countText(topics, 'topic')}${schedules ? `, ${countText(schedules, 'schedule')}` : ''} and ${countText(subscriptions, 'subscription')}.${affectedText(affected)}`,
     ),
   async run({ args: { username, to, pattern = '*' }, context: { client, call } }) {
     return (await client()).users.handOver(username, { to, pattern }, call);

@@ -51,6 +51,7 @@ export const userRoutes = [
 
   route('DELETE /v1/sessions', 'logOut', {
     summary: 'Log out: the session of this token ends at once',
+    permission: 'any signed-in user, not with a token',
     answers: { 204: { description: 'Logged out' } },
     handle: ({ auth }, { identity }) => auth.logOut(identity),
   }),

@@ -30,8 +30,7 @@ export const firstFeatureLevel = 1;
 /** The log format version that the cluster must have enabled before this entry may enter its catalog. */
 export function levelNeededBy(entry: IEntry): number {
   if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
-  if (entry.settingsDefined || entry.clientAttached?.token || isNewKindOfGrant(entry)) return teamsFeatureLevel;
-  if (entry.topicDefined?.firstUser || entry.topicRemoved?.keepsPrivate) return teamsFeatureLevel;
+  if (hasTeamsField(entry)) return teamsFeatureLevel;
   if (entry.scheduleDefined || entry.scheduleRemoved) return 4;
   if (entry.topicDefined?.automatic) return mqttFeatureLevel;
   if ((entry.grantDefined?.grant ?? entry.sessionDefined?.scope)?.rights?.includes('watch')) return 4;
@@ -41,9 +40,17 @@ export function levelNeededBy(entry: IEntry): number {
   return firstFeatureLevel;
 }
 
-function isNewKindOfGrant({ grantDefined, sessionDefined }: IEntry): boolean {
-  const pattern = (grantDefined?.grant ?? sessionDefined?.scope)?.pattern ?? '';
-  return isAddressPattern(pattern) || Boolean(grantDefined?.owner) || grantDefined?.user === everyUser;
+function hasTeamsField(entry: IEntry): boolean {
+  const { grantDefined, sessionDefined, topicDefined, scheduleDefined } = entry;
+  return [
+    entry.settingsDefined,
+    isAddressPattern((grantDefined?.grant ?? sessionDefined?.scope)?.pattern ?? ''),
+    grantDefined?.owner || grantDefined?.user === everyUser,
+    topicDefined?.firstUser || entry.topicRemoved?.keepsPrivate,
+    scheduleDefined?.queueId || scheduleDefined?.token,
+    entry.groupDefined?.options?.webhook?.setBy,
+    entry.clientAttached?.token,
+  ].some(Boolean);
 }
 
 function levelOfOptions(table: OptionTable, options: object): number {

@@ -19,12 +19,22 @@ export function allowed<R extends AnyRecord>(catalog: Catalog, actor: Actor, act
   return known;
 }
 
-/** Returns a filter for the queues, topics and subscriptions that the actor may see. */
-export function isShownTo(catalog: Catalog, actor: Actor): (record: AnyRecord) => boolean {
-  return (record) => isAllowed(catalog, actor, 'see', record);
+/** Whether `allowed` would pass. */
+export function isAllowed(catalog: Catalog, actor: Actor, action: Action, record: AnyRecord): boolean {
+  try {
+    return Boolean(allowed(catalog, actor, action, record));
+  } catch (error) {
+    if (error instanceof BrokerError) return false;
+    throw error;
+  }
 }
 
-function isAllowed(catalog: Catalog, actor: Actor, action: Action, record: AnyRecord): boolean {
+/** Returns a filter for the queues, topics and subscriptions that the actor may see. */
+export function isShownTo(catalog: Catalog, actor: Actor): (record: AnyRecord) => boolean {
+  return (record) => passesTable(catalog, actor, 'see', record);
+}
+
+function passesTable(catalog: Catalog, actor: Actor, action: Action, record: AnyRecord): boolean {
   return may(actor, action, withTopicPrivacy(catalog, record) as Thing);
 }
 
@@ -81,7 +91,7 @@ export function mayShareAll(catalog: CatalogFold, actor: Actor, all: readonly An
     record.kind === 'subscription' ? privateTopicOf(catalog, record.filter) : undefined,
   );
   const things = [...records, ...topics].filter((thing) => thing !== undefined);
-  return things.length > 0 && things.every((thing) => isAllowed(catalog, actor, 'share', thing));
+  return things.length > 0 && things.every((thing) => passesTable(catalog, actor, 'share', thing));
 }
 
 /** Throws `forbidden` unless the actor may read everything that a canonical filter matches, as a subscription does. */
@@ -105,7 +115,7 @@ export function maySettle(catalog: CatalogFold, { group, user, token }: LeaseHol
   // A user that the catalog does not know is an embedded program.
   if (record === undefined || catalog.user(user) === undefined) return true;
   const actor = storedActor(catalog, user, token);
-  return actor !== undefined && isAllowed(catalog, actor, 'settle', record);
+  return actor !== undefined && passesTable(catalog, actor, 'settle', record);
 }
 
 /** The current rights of a user, or of one of their tokens. Undefined if the user is disabled or the token is deleted. */

@@ -2,7 +2,7 @@ import { type AccessRule, type Action, accessTable } from '../../../proto/access
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { Reason } from '../../../proto/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { mayShare } from '../../core/catalog/allowed.ts';
+import { isAllowed, mayShare } from '../../core/catalog/allowed.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { mayTakeName } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
@@ -13,7 +13,7 @@ import type { ListPage, ListRequest, OverviewCalls } from './list-types.ts';
 import { listPage } from './listing.ts';
 import { Survey } from './survey.ts';
 import type { ViewsByKind } from './view-types.ts';
-import { diagnosedViews, isAllowed } from './views.ts';
+import { diagnosedViews } from './views.ts';
 
 export class Overview implements OverviewCalls {
   readonly #directory: Directory;
@@ -52,7 +52,7 @@ export class Overview implements OverviewCalls {
       if (action === 'create' && name && !mayTakeName(directory.catalog, actor, name)) return false;
       if (action === 'create' && name && !record)
         return may(actor, action, { name, owner: actor.user, options: { private: false } });
-      return record !== undefined && isAllowed(directory, actor, action, record);
+      return record !== undefined && isAllowed(directory.catalog, actor, action, record);
     });
     const owner = actions.includes('see') && record?.owner;
     const token = actor.token && { token: actor.token.name };

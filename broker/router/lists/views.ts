@@ -1,10 +1,8 @@
 // Builds the views of queues, subscriptions and topics from their definitions and the figures of their partitions.
 
-import type { Action } from '../../../proto/access-table.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { verdict } from '../../../proto/verdict.ts';
-import { BrokerError } from '../../core/broker-error.ts';
-import { allowed } from '../../core/catalog/allowed.ts';
+import { isAllowed } from '../../core/catalog/allowed.ts';
 import type { GroupRecord, SubscriptionStart as LoggedStart, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/group/group-options.ts';
@@ -16,9 +14,8 @@ import type {
   TopicPart,
   TrafficSpan,
 } from '../../runtime/queries/partition-query.ts';
-import type { Directory } from '../directory.ts';
 import type { PartitionPorts } from '../partition-ports.ts';
-import { shownWebhook } from '../webhook-options.ts';
+import { shownWebhook, webhookState } from '../webhook-options.ts';
 import type { Survey } from './survey.ts';
 import type { ConsumerView, SubscriptionStart, TopicView, ViewsByKind } from './view-types.ts';
 
@@ -45,26 +42,10 @@ export async function diagnosedViews(survey: Survey, actor: Actor, records: read
     const health = survey.health(record, view, own);
     const { lastDead } = health.symptoms;
     // A consumer's error may quote the message.
-    if (lastDead && !isAllowed(directory, actor, 'browse', record))
+    if (lastDead && !isAllowed(directory.catalog, actor, 'browse', record))
       health.symptoms.lastDead = { ...lastDead, error: '' };
     return { ...view, why: verdict(health), traffic: survey.traffic(own, directory.ports.ofRecord(record).length) };
   });
-}
-
-/** Whether the actor may do this action to a queue, topic or subscription. */
-export function isAllowed(
-  { catalog }: Directory,
-  actor: Actor,
-  action: Action,
-  record: GroupRecord | TopicRecord,
-): boolean {
-  try {
-    allowed(catalog, actor, action, record);
-    return true;
-  } catch (error) {
-    if (error instanceof BrokerError) return false;
-    throw error;
-  }
 }
 
 /** Returns the settings and statistics of topics. With a survey, `span` adds their traffic. */
@@ -145,7 +126,8 @@ export function groupView<R extends GroupRecord>(
   const { paused } = record.options;
   const pending = isPending(record, parts, partitions.length);
   const age = oldest && { oldestAt: Math.min(...oldest.map(({ publishedAt }) => publishedAt)) };
-  const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, paused, pending };
+  const state = { paused, pending, ...webhookState(record) };
+  const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, ...state };
   if (record.kind === 'queue') return { ...view, partition: partitions[0], ...age } as ViewsByKind[R['kind']];
   const filling = parts.some((part) => part.filling);
   const seeking = parts.some((part) => part.seeking);

@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { firstLevel } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { allowed } from '../../core/catalog/allowed.ts';
+import { allowed, isAllowed } from '../../core/catalog/allowed.ts';
 import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
 import { mayRead, mustReadPart, toMqttFilter } from '../../core/catalog/readers.ts';
 import { evenPrivate, formatLevels, parseFilter, topicOfFilter, withoutMark } from '../../core/routing/filter.ts';
@@ -9,7 +9,6 @@ import type { Feed, FeedEntry, FeedSubject } from '../../runtime/feed/feed.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import { formatCursor, parseCursor } from '../cursor.ts';
 import type { Directory } from '../directory.ts';
-import { isAllowed } from '../lists/views.ts';
 import type { FeedMessage, FeedOf, FeedQuery, FeedView } from './feed-types.ts';
 import { storedMessage } from './read-messages.ts';
 
@@ -61,7 +60,7 @@ function visibleTo(directory: Directory, actor: Actor, subject: FeedSubject): (e
   const { catalog } = directory;
   if (subject.kind !== 'filter') {
     const group = catalog.groupById(subject.group) ?? catalog.deletedGroup(subject.group);
-    if (group === undefined || !isAllowed(directory, actor, 'watch', group)) return () => false;
+    if (group === undefined || !isAllowed(catalog, actor, 'watch', group)) return () => false;
   }
   const byWildcard = topicOfFilter(subject.name.split('/')) === undefined;
   return ({ entry }) => {

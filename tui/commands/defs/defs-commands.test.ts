@@ -101,7 +101,7 @@ test('a RabbitMQ file is applied as far as it has an equivalent, and the rest is
     assert.equal(
       rows.filter(({ action }) => action === 'skip').map(({ kind, name }) => `${kind} ${name}`),
       [
-        ...['exchange by-header', 'binding shop → by-header', 'queue mail:out', 'queue mail:out'],
+        ...['exchange by-header', 'binding shop → by-header', 'queue mail:out', 'queue mail:out', 'queue invoices'],
         ...['queue audit', 'queue audit', 'queue audit', 'permission billing', 'policy all', 'policy short'],
         ...['topic_permission billing', 'shovel to-cloud'],
       ],

@@ -14,6 +14,17 @@ const numbers = new Map<string, keyof typeof groupOptions>([
 ]);
 /** Settings for how RabbitMQ stores and copies a queue. They are ignored: Chasqui stores and replicates every queue. */
 const aboutStorage = /^(?:ha-|queue-(?:mode|version|master|leader)|quorum-|initial-cluster|target-group|max-in-memory)/;
+/** The keys that do not fit a type of queue. RabbitMQ passes over the whole policy if it has one of them. */
+const unfitKeys = new Map(
+  Object.entries({
+    classic:
+      'max-age stream-max-segment-size-bytes initial-cluster-size delivery-limit dead-letter-strategy max-in-memory-.* target-group-size',
+    quorum:
+      'max-age stream-max-segment-size-bytes initial-cluster-size max-priority queue-mode ha-(?!sync-batch).* queue-master-locator',
+    stream:
+      'expires message-ttl dead-letter-.* max-length max-in-memory-.* max-priority overflow queue-mode delivery-limit ha-(?!sync-batch).* queue-master-locator target-group-size',
+  }).map(([type, keys]) => [type, new RegExp(`^(?:${keys.replaceAll(' ', '|')}|selector-field.*)$`)]),
+);
 const hints = new Map([
   ['dead-letter-exchange', 'Dead letters stay in their queue, and can be redriven.'],
   ['single-active-consumer', 'maxLeased: 1 hands out one message at a time.'],
@@ -30,51 +41,66 @@ export function patternOf({ pattern }: Item): RegExp | undefined {
   }
 }
 
-/** Finds the matching policy of the highest priority. `target` is a value of `apply-to`, such as `quorum_queues`. */
-export function policyFor(policies: readonly Item[], name: string, target: string): Item | undefined {
+/** The matching policies, highest priority first. `target` is a value of `apply-to`, such as `quorum_queues`. */
+export function policiesFor(policies: readonly Item[], name: string, target: string): Item[] {
   const appliesTo = ['all', target, ...(target === 'exchanges' ? [] : ['queues'])];
   return policies
     .filter((policy) => appliesTo.includes(String(policy['apply-to'] ?? 'all')) && patternOf(policy)?.test(name))
-    .sort((a, b) => Number(b.priority ?? 0) - Number(a.priority ?? 0))[0];
+    .sort((a, b) => Number(b.priority ?? 0) - Number(a.priority ?? 0));
+}
+
+/** The settings of the policy that RabbitMQ uses for a queue. Adds a note for each policy that it passes over. */
+function policySettings(name: string, type: string, policies: readonly Item[], notes: string[]): Item {
+  for (const policy of policiesFor(policies, name, type === 'stream' ? 'streams' : `${type}_queues`)) {
+    const settings = isMapping(policy.definition) ? policy.definition : {};
+    const unfit = Object.keys(settings).find((key) => unfitKeys.get(type)?.test(key));
+    if (unfit === undefined) return settings;
+    notes.push(`The policy ${policy.name} is passed over, as in RabbitMQ: ${unfit} does not fit a ${type} queue.`);
+  }
+  return {};
 }
 
 /** The arguments of a queue without their `x-`, merged with its policy. */
-function settingsOf(queue: Item, policies: readonly Item[]): Map<string, unknown> {
+function settingsOf(queue: Item, policies: readonly Item[], notes: string[]): Map<string, unknown> {
   const own = isMapping(queue.arguments) ? queue.arguments : {};
-  const type = own['x-queue-type'] ?? queue.type ?? 'classic';
-  const definition = policyFor(
-    policies,
-    String(queue.name),
-    type === 'stream' ? 'streams' : `${type}_queues`,
-  )?.definition;
+  const type = String(own['x-queue-type'] ?? queue.type ?? 'classic');
   const settings = new Map<string, unknown>(
-    Object.entries({ ...(isMapping(definition) && definition), 'queue-type': type }),
+    Object.entries({ ...policySettings(String(queue.name), type, policies, notes), 'queue-type': type }),
   );
   for (const [argument, value] of Object.entries(own)) {
     const key = argument.replace(/^x-/, '');
-    const isCapped = numbers.has(key) && settings.has(key);
-    settings.set(key, isCapped ? Math.min(Number(value), Number(settings.get(key))) : value);
+    if (key === 'overflow' && type === 'quorum' && settings.has(key)) continue; // Here the policy wins.
+    const both = [Number(value), Number(settings.get(key))];
+    // A negative value means no limit, so the other one wins.
+    const stricter = Math.min(...both) < 0 ? Math.max(...both) : Math.min(...both);
+    settings.set(key, numbers.has(key) && settings.has(key) ? stricter : value);
   }
   return settings;
 }
 
 /** Converts the settings of a queue to options. `notes` name the settings that have no equivalent. */
 export function queueOptions(queue: Item, policies: readonly Item[], kind: 'queue' | 'subscription') {
-  const settings = settingsOf(queue, policies);
   const options: Record<string, unknown> = {};
   const notes = queue.auto_delete === true ? ['auto_delete has no equivalent. It stays until you delete it.'] : [];
+  const settings = settingsOf(queue, policies, notes);
   for (const [key, value] of settings) {
     const option = numbers.get(key);
-    // RabbitMQ counts the deliveries after the first one. Its limit of 0 is not our 0, which means no limit.
+    // RabbitMQ counts the deliveries after the first one. For our other options, 0 would mean no limit.
     const converted = option && readValue(groupOptions[option], Number(value) + Number(option === 'maxAttempts')).value;
     if (converted) options[option] = converted;
-    else if (!needsNoNote(key, value, kind)) notes.push(noteOn(key, value));
+    else if (option && isBeyondRange(option, Number(value))) {
+      options[option] = groupOptions[option].max;
+      notes.push(`${noteOn(key, value)} It becomes the highest ${option}, ${options[option]}.`);
+    } else if (!needsNoNote(key, value, kind)) notes.push(noteOn(key, value));
   }
   if ((options.maxLength || options.maxBytes) && !rejects(settings.get('overflow'))) options.overflow = 'drop-oldest';
   if (options.ttlMs && settings.has('dead-letter-exchange')) options.expiredTo = 'dead';
   return { options, notes };
 }
 
+/** Whether an option that cannot be switched off needs more than its highest value. RabbitMQ writes -1 for no limit. */
+const isBeyondRange = (option: string, value: number): option is 'maxAttempts' | 'leaseMs' =>
+  (option === 'maxAttempts' || option === 'leaseMs') && (value < 0 || value >= groupOptions[option].max);
 const rejects = (overflow: unknown) => String(overflow).startsWith('reject-publish');
 const noteOn = (key: string, value: unknown) =>
   `${key} ${JSON.stringify(value)} has no equivalent. ${hints.get(key) ?? ''}`.trim();

@@ -45,6 +45,74 @@ test('a star in the key of a direct exchange does not become a wildcard', () => 
   );
 });
 
+/** Converts one queue with policies that all match it. The first policy has the highest priority. */
+function convertQueue(given: object, ...definitions: object[]) {
+  const { definitions: converted, skipped } = fromRabbitMq({
+    queues: [{ name: 'q', arguments: given }],
+    policies: definitions.map((definition, index) => ({
+      name: `p${index}`,
+      pattern: '',
+      definition,
+      priority: -index,
+    })),
+  });
+  const { name: _, ...options } = converted.queues![0]!;
+  return { options, notes: skipped.filter(({ kind }) => kind === 'queue').map(({ reason }) => reason) };
+}
+
+test("a policy with a key that does not fit the queue's type is passed over, and the next one applies", () => {
+  const unfit = { quorum: ['queue-mode', 'ha-mode', 'max-age'], classic: ['delivery-limit'], stream: ['max-length'] };
+  for (const [type, keys] of Object.entries(unfit)) {
+    for (const key of keys) {
+      const policies = [{ [key]: 3, 'max-length-bytes': 1 }, { 'max-length-bytes': 2 }];
+      const { options, notes } = convertQueue({ 'x-queue-type': type }, ...policies);
+      assert.equal(options, { maxBytes: 2, overflow: 'drop-oldest' });
+      assert.is(notes[0], `The policy p0 is passed over, as in RabbitMQ: ${key} does not fit a ${type} queue.`);
+    }
+  }
+  assert.equal(convertQueue({}, { 'queue-mode': 'lazy', 'message-ttl': 2000 }), {
+    options: { ttlMs: 2000 },
+    notes: [],
+  });
+});
+
+test("a policy's overflow beats the argument only in a quorum queue", () => {
+  const overflowOf = (type: string) =>
+    convertQueue({ 'x-queue-type': type, 'x-overflow': 'drop-head' }, { 'max-length': 1, overflow: 'reject-publish' })
+      .options.overflow;
+  assert.equal(['quorum', 'classic'].map(overflowOf), [undefined, 'drop-oldest']);
+});
+
+test('a delivery limit or timeout beyond our range becomes the highest value, not the default', () => {
+  const quorum = (limit: number) => ({ 'x-queue-type': 'quorum', 'x-delivery-limit': limit });
+  for (const limit of [-1, 1000]) {
+    assert.equal(convertQueue(quorum(limit)), {
+      options: { maxAttempts: 1000 },
+      notes: [`delivery-limit ${limit} has no equivalent. It becomes the highest maxAttempts, 1000.`],
+    });
+  }
+  assert.equal(convertQueue(quorum(0)).options, { maxAttempts: 1 });
+  assert.equal(convertQueue(quorum(-1), { 'delivery-limit': 7 }).options, { maxAttempts: 8 });
+  assert.equal(convertQueue({ 'x-consumer-timeout': 86_400_000 }).options, { leaseMs: 43_200_000 });
+});
+
+test('a permission follows a queue to all its subscriptions, and a grant that covers a new name by chance is listed', () => {
+  const { definitions, skipped } = fromRabbitMq({
+    users: [{ name: 'worker' }, { name: 'other' }],
+    permissions: [
+      { user: 'worker', read: '^audit$' },
+      { user: 'other', read: '^audit\\..*' },
+    ],
+    queues: [{ name: 'audit' }],
+    bindings: ['a', 'b'].map((key) => ({ source: 'amq.topic', destination: 'audit', routing_key: key })),
+  });
+  assert.equal(
+    definitions.grants!.map(({ user, pattern }) => `${user} ${pattern}`),
+    ['worker audit', 'worker audit.2', 'other audit.*'],
+  );
+  assert.is(skipped.at(-1)!.reason, 'audit.2 comes from audit, which read did not match. Narrow the grant.');
+});
+
 test('our own file with a wrong list is not mistaken for a RabbitMQ file', () => {
   assert.not.ok(isRabbitMq({ queues: [{ name: 'a' }], permissions: [{ user: 'ana' }] }));
   assert.ok(isRabbitMq({ queues: [{ name: 'a', vhost: '/' }] }));

@@ -1,20 +1,9 @@
 // Converts a definitions file of RabbitMQ, as `rabbitmqctl export_definitions` writes it.
 import { limits } from '../../../proto/limits.ts';
-import type { Issue } from '../../client/client.ts';
 import { isMapping } from '../../client/definitions/check-definitions.ts';
-import { type Item, type Kind, keyOf } from '../../client/definitions/sections.ts';
-import { grantPatterns, patternOf, policyFor, queueOptions } from './rabbitmq-rules.ts';
-
-/** A part of the file that has no equivalent, or only a rough one. */
-export interface Skipped {
-  readonly action: 'skip';
-  /** RabbitMQ's word, such as `exchange`. */
-  readonly kind: string;
-  readonly name: string;
-  readonly reason: string;
-  /** Its place in the file, as a JSON pointer. */
-  readonly path: string;
-}
+import type { Item, Kind } from '../../client/definitions/sections.ts';
+import { Conversion } from './conversion.ts';
+import { grantPatterns, patternOf, policiesFor, queueOptions } from './rabbitmq-rules.ts';
 
 interface Entry {
   readonly item: Item;
@@ -36,7 +25,7 @@ const requiredFields = new Map<string, readonly string[]>([
 const builtInExchanges = new Map(['direct', 'fanout', 'topic'].map((type) => [`amq.${type}`, type]));
 /** Global parameters that only describe the RabbitMQ cluster. */
 const clusterFacts = ['cluster_name', 'internal_cluster_id', 'cluster_tags'];
-const rightsOf = { write: 'publish', read: 'consume', configure: 'admin' };
+const rightsOf = { write: 'publish', read: 'consume', configure: 'admin' } as const;
 
 /** Whether a parsed file is RabbitMQ's: it names a version or a virtual host, and has no list that only Chasqui knows. */
 export function isRabbitMq(value: unknown): value is Item {
@@ -47,20 +36,12 @@ export function isRabbitMq(value: unknown): value is Item {
   return namesHost || 'rabbit_version' in value || 'rabbitmq_version' in value;
 }
 
-export function fromRabbitMq(file: Item) {
-  const { definitions, skipped, issues, origins } = new Conversion(file);
-  /** Converts a JSON pointer into `definitions` to one into the file. */
-  const originOf = (path: string) => origins.get(path.split('/', 3).join('/')) ?? '';
-  return { definitions, skipped, issues, originOf };
-}
+export const fromRabbitMq = (file: Item): Conversion => new RabbitMqConversion(file);
 
-class Conversion {
-  readonly definitions: Record<string, Item[]> = {};
-  readonly skipped: Skipped[] = [];
-  readonly issues: Issue[] = [];
-  readonly origins = new Map<string, string>();
+class RabbitMqConversion extends Conversion {
   readonly #sections = new Map<string, Entry[]>();
-  readonly #defined = new Set<string>();
+  /** The definitions whose name differs from the one that RabbitMQ's permissions match. */
+  readonly #renamed: { readonly original: string; readonly name: string }[] = [];
   /** The topic of each exchange, by `vhost/exchange`. */
   readonly #topics = new Map<string, { readonly name: string | undefined; readonly type: unknown }>();
   /** The bindings of the queues that are not converted yet, by `vhost/queue`. */
@@ -70,6 +51,7 @@ class Conversion {
   readonly #privacy: Item;
 
   constructor(file: Item) {
+    super();
     for (const [section, list] of Object.entries(file)) this.#readSection(section, list);
     const hosts = ['queues', 'exchanges', 'bindings'].flatMap((section) =>
       this.#all(section).map(({ vhost }) => vhost),
@@ -108,16 +90,7 @@ class Conversion {
 
   #skip(kind: string, { item, path }: Entry, reason: string): void {
     const name = item.source === undefined ? (item.name ?? item.user ?? '') : `${item.source} → ${item.destination}`;
-    this.skipped.push({ action: 'skip', kind, name: String(name), reason, path });
-  }
-
-  /** Adds a definition. Returns false if its name is taken. */
-  #define(kind: Kind, item: Item, { path }: Entry): boolean {
-    if (this.#defined.has(keyOf(kind, item))) return false;
-    this.#defined.add(keyOf(kind, item));
-    this.definitions[`${kind}s`] ??= [];
-    this.origins.set(`/${kind}s/${this.definitions[`${kind}s`]!.push(item) - 1}`, path);
-    return true;
+    this.skip(kind, String(name), path, reason);
   }
 
   /** The start of all names of a virtual host. It is empty unless the file has several. */
@@ -129,20 +102,20 @@ class Conversion {
   #defineNamed(kind: Kind, entry: Entry, given: string, fields: Item): string | undefined {
     const word = kind === 'topic' ? 'exchange' : 'queue';
     const name = (this.#prefixOf(entry.vhost) + validName(given)).slice(0, limits.nameLengthMax);
-    if (!this.#define(kind, { name, ...fields, ...this.#privacy }, entry)) {
+    if (!this.define(kind, { name, ...fields, ...this.#privacy }, entry.path)) {
       this.#skip(word, entry, `Another definition has taken the name ${name}.`);
       return undefined;
     }
     if (!name.endsWith(given)) this.#skip(word, entry, `The name is not valid in Chasqui, and becomes ${name}.`);
+    const original = this.#prefixOf(entry.vhost) + (entry.item.name ?? given);
+    if (name !== original) this.#renamed.push({ original, name });
     return name;
   }
 
   #convertUser(entry: Entry): void {
     const { name, tags, limits: userLimits } = entry.item;
     const admin = /(?:^|,)\s*administrator\s*(?:,|$)/.test(String(tags));
-    if (!new RegExp(limits.usernamePattern).test(String(name)) || !this.#define('user', { name, admin }, entry))
-      this.#skip('user', entry, 'A user name has 1 to 64 of A-Z a-z 0-9 . _ @ -, and is unique whatever its case.');
-    else if (isMapping(userLimits) && Object.keys(userLimits).length > 0)
+    if (this.defineUser({ name, admin }, entry.path) && isMapping(userLimits) && Object.keys(userLimits).length > 0)
       this.#skip('user', entry, 'Chasqui has no limits for a single user.');
   }
 
@@ -152,7 +125,7 @@ class Conversion {
     if (!isKnown) this.#skip('exchange', entry, `The type ${type} has no equivalent. Filters match only addresses.`);
     const name = isKnown ? this.#defineNamed('topic', entry, given, {}) : undefined;
     this.#topics.set(`${entry.vhost}/${given}`, { name, type });
-    const { definition } = policyFor(this.#policies(entry), given, 'exchanges') ?? {};
+    const { definition } = policiesFor(this.#policies(entry), given, 'exchanges')[0] ?? {};
     for (const key of Object.keys({ ...(entry.item.arguments as object), ...(definition as object) }))
       if (/alternate|federation/.test(key)) this.#skip('exchange', entry, `${key} has no equivalent.`);
   }
@@ -196,22 +169,29 @@ class Conversion {
   }
 
   #convertPermissions(): void {
-    const grants = new Map<string, { entry: Entry; user: unknown; pattern: string; rights: Set<string> }>();
     for (const entry of this.#all('permissions')) {
       const { user } = entry.item;
-      if (!this.#defined.has(keyOf('user', { name: user }))) {
+      if (!this.find('user', { name: user })) {
         this.#skip('permission', entry, 'Its user has no equivalent, or is not in the file.');
         continue;
       }
       for (const [field, right] of Object.entries(rightsOf)) {
-        for (const pattern of this.#patternsOf(entry, field)) {
-          const key = keyOf('grant', { user, pattern });
-          grants.set(key, { entry, user, pattern, rights: (grants.get(key)?.rights ?? new Set<string>()).add(right) });
-        }
+        for (const pattern of this.#withRenamed(entry, field)) this.grant(user, pattern, right, entry.path);
       }
     }
-    for (const { entry, rights, ...grant } of grants.values())
-      this.#define('grant', { ...grant, rights: [...rights] }, entry);
+  }
+
+  /** The grant patterns for one field of a permission, and the new names of the things that it matched. */
+  #withRenamed(entry: Entry, field: string): string[] {
+    const patterns = this.#patternsOf(entry, field);
+    const covers = (name: string) =>
+      patterns.some((pattern) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern));
+    const changed = this.#renamed.filter(({ original, name }) => covers(original) !== covers(name));
+    for (const { original, name } of changed) {
+      const outcome = covers(name) ? 'did not match. Narrow the grant' : 'matched. It gets a grant too';
+      this.#skip('permission', entry, `${name} comes from ${original}, which ${field} ${outcome}.`);
+    }
+    return [...patterns, ...changed.map(({ name }) => name).filter((name) => !covers(name))];
   }
 
   /** The grant patterns for one regular expression of a permission. */
@@ -236,7 +216,7 @@ class Conversion {
     }
     for (const entry of this.#all('policies')) {
       const outcome = patternOf(entry.item)
-        ? 'Its options go to the matching queues of this file.'
+        ? 'Its options go to the queues of this file that use it.'
         : 'Its pattern cannot be read.';
       this.#skip('policy', entry, `Chasqui has no policies. ${outcome}`);
     }

@@ -1,0 +1,61 @@
+// The common part of converting another broker's file to definitions.
+import type { Right } from '../../../proto/access-table.ts';
+import { limits } from '../../../proto/limits.ts';
+import type { Issue } from '../../client/client.ts';
+import { type Item, type Kind, keyOf } from '../../client/definitions/sections.ts';
+
+/** A part of the file that has no equivalent, or only a rough one. */
+export interface Skipped {
+  readonly action: 'skip';
+  /** The other broker's word, such as `exchange`. */
+  readonly kind: string;
+  readonly name: string;
+  readonly reason: string;
+  /** Its place in the file: a JSON pointer, or the number of a line. */
+  readonly path: string;
+}
+
+export class Conversion {
+  readonly definitions: Record<string, Item[]> = {};
+  readonly skipped: Skipped[] = [];
+  readonly issues: Issue[] = [];
+  readonly #origins = new Map<string, string>();
+  readonly #defined = new Map<string, Item>();
+
+  /** Converts a JSON pointer into `definitions` to a place in the file. */
+  originOf(path: string): string {
+    return this.#origins.get(path.split('/', 3).join('/')) ?? '';
+  }
+
+  protected find(kind: Kind, item: Item): Item | undefined {
+    return this.#defined.get(keyOf(kind, item));
+  }
+
+  /** Adds a definition. Returns false if its name is taken. */
+  protected define(kind: Kind, item: Item, path: string): boolean {
+    if (this.find(kind, item)) return false;
+    this.#defined.set(keyOf(kind, item), item);
+    this.definitions[`${kind}s`] ??= [];
+    this.#origins.set(`/${kind}s/${this.definitions[`${kind}s`]!.push(item) - 1}`, path);
+    return true;
+  }
+
+  /** Adds a user. Returns false, and lists the user as skipped, if the name is invalid or taken. */
+  protected defineUser(user: Item, path: string): boolean {
+    const name = String(user.name);
+    if (new RegExp(limits.usernamePattern).test(name) && this.define('user', user, path)) return true;
+    this.skip('user', name, path, 'A user name has 1 to 64 of A-Z a-z 0-9 . _ @ -, and is unique whatever its case.');
+    return false;
+  }
+
+  /** Adds a right to the grant for a user and a pattern. */
+  protected grant(user: unknown, pattern: string, right: Right, path: string): void {
+    this.define('grant', { user, pattern, rights: [] }, path);
+    const rights = this.find('grant', { user, pattern })!.rights as Right[];
+    if (!rights.includes(right)) rights.push(right);
+  }
+
+  protected skip(kind: string, name: string, path: string, reason: string): void {
+    this.skipped.push({ action: 'skip', kind, name, reason, path });
+  }
+}

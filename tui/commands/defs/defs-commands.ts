@@ -8,7 +8,7 @@ import { plain, text } from '../print/view.ts';
 import type { DefinitionsFile } from './definitions-file.ts';
 import { countsText, type Row, rowText, withUnits } from './definitions-text.ts';
 
-const file = one('A YAML or JSON file, or a definitions file of RabbitMQ; - is stdin');
+const file = one('A YAML or JSON file, a RabbitMQ export or a Mosquitto acl_file; - is stdin');
 
 const exportDefinitions = defineCommand({
   name: 'defs export',
@@ -34,7 +34,7 @@ export const diff = defineCommand({
   name: 'defs diff',
   summary: 'Show how a file differs from the broker',
   details:
-    'The signs are + only in the file, ~ different, = only on the broker, ! cannot be applied, and ? no equivalent of a RabbitMQ definition.',
+    'The signs are + only in the file, ~ different, = only on the broker, ! cannot be applied, and ? no equivalent of a part of a RabbitMQ or Mosquitto file.',
   arguments: { file },
   options: { exitCode: flag('Exit with 6 if applying the file would change something or fail') },
   examples: ['chasqui defs diff broker.yaml', 'chasqui defs diff broker.yaml --exit-code'],

@@ -90,6 +90,12 @@ export const systemPackages: readonly SystemPackage[] = [
     why: 'a node serves behind it',
   })),
   {
+    package: 'mosquitto',
+    brings: { file: '/usr/sbin/mosquitto' },
+    neededBy: /defs\/mosquitto\.long\.test\.ts$/,
+    why: 'an imported ACL file is compared with it',
+  },
+  {
     package: 'mosquitto-clients',
     brings: { command: 'mosquitto_pub' },
     neededBy: /(?:mosquitto-clients|mqtt\/snippets)[^/]*\.test\.ts$/,

@@ -1,6 +1,7 @@
 // Checks definitions that a person wrote, and converts their values to the form of the REST API.
 
 import { rights } from '../../../proto/access-table.ts';
+import { patternFault } from '../../../proto/address-pattern.ts';
 import { isJsonContent } from '../../../proto/json-text.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { parseRate } from '../../../proto/typed-rate.ts';
@@ -102,6 +103,8 @@ function checkTogether(kind: Kind, item: Record<string, unknown>, report: Report
     report('rate', `rate must be a rate such as 10/s, 30/m or 5/h, not ${quote(item.rate)}.`);
   const contradiction = retryContradiction(item);
   if (contradiction !== undefined) report('', contradiction);
+  const fault = kind === 'grant' && patternFault(String(item.pattern));
+  if (fault) report('pattern', fault);
   if (kind === 'schedule') checkSchedule(item, report);
 }
 

@@ -85,6 +85,8 @@ export class Definitions {
     const { owner, ...values } = Object.fromEntries(
       fields.map(({ field, to }) => [field, to instanceof Secret ? to.reveal() : to]),
     );
+    // The owner of a grant is a limit, so nothing is handed over.
+    if (kind === 'grant') return void (await calls[action as 'create' | 'update'](name, { owner, ...values }));
     if (action === 'create') await calls.create(name, values);
     else if (Object.keys(values).length > 0) await calls.update(name, values);
     const from = fields.find(({ field }) => field === 'owner')?.from ?? me;

@@ -6,7 +6,6 @@ import type { Schedule } from '../../../proto/http/schedules.ts';
 import type { Subscription } from '../../../proto/http/subscriptions.ts';
 import type { Topic } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
-import { reservedTopic } from '../../../proto/mqtt-names.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { Grants } from '../resources/access.ts';
 import type { Queues } from '../resources/queues.ts';
@@ -84,8 +83,7 @@ export function kindCalls(api: Api, call: CallOptions): Record<Kind, KindCalls> 
     ...accessCalls(api, call),
     schedule: scheduleCalls(api, call),
     topic: {
-      list: () =>
-        listAll(topics, call, (page) => page.topics.filter(({ name }) => name !== reservedTopic).map(foundTopic)),
+      list: () => listAll(topics, call, (page) => page.topics.map(foundTopic)),
       create: (name, fields) => topics.create({ name, ...fields }, call),
       update: (name, fields) => topics.update(name, fields, call),
       remove: async (name) => topicContent(await topics.info(name, call)) ?? topics.remove(name, call),
@@ -132,13 +130,14 @@ function scheduleCalls({ schedules }: Api, call: CallOptions): KindCalls {
   };
 }
 
-function foundGrant({ username, pattern, rights: given }: Grant): Found {
-  return { item: { user: username, pattern, rights: rights.filter((right) => given.includes(right)) } };
+function foundGrant({ username, pattern, rights: given, owner }: Grant): Found {
+  return { item: { user: username, pattern, rights: rights.filter((right) => given.includes(right)), owner } };
 }
 
 function accessCalls({ users, grants }: Api, call: CallOptions): Record<'user' | 'grant', KindCalls> {
-  const split = (name: string) => name.split('/') as [user: string, pattern: string];
-  const putGrant = (name: string, fields: Item) => grants.put(...split(name), fields.rights as [], call);
+  const split = (name: string) => name.split(/\/(.*)/s, 2) as [user: string, pattern: string];
+  const putGrant = (name: string, fields: Item) =>
+    grants.put(...split(name), fields.rights as [], { ...call, owner: fields.owner as string | undefined });
   return {
     user: {
       list: () =>
@@ -153,7 +152,12 @@ function accessCalls({ users, grants }: Api, call: CallOptions): Record<'user' |
     grant: {
       list: () => listAll(grants, call, (page) => page.grants.map(foundGrant)),
       create: putGrant,
-      update: putGrant,
+      async update(name, fields) {
+        const [username, pattern] = split(name);
+        const ofUser = { list: (query: object) => grants.list({ ...query, username }, call) };
+        const all = await listAll(ofUser, call, (page) => page.grants.map(foundGrant));
+        await putGrant(name, { ...fields, owner: all.findLast(({ item }) => item.pattern === pattern)?.item.owner });
+      },
       remove: (name) => grants.remove(...split(name), call),
     },
   };

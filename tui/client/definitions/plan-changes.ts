@@ -1,4 +1,5 @@
 // Compares definitions with a broker's. It does no I/O.
+import { everyUser, nameOfPattern } from '../../../proto/address-pattern.ts';
 import { firstLevel, reservedTopic } from '../../../proto/mqtt-names.ts';
 import { Secret } from './secret.ts';
 import {
@@ -126,7 +127,8 @@ function referencesOf(item: Item): [Kind, string][] {
   const all = [
     ['topic', topicOf(item)],
     ['queue', item.queue],
-    ['user', item.owner ?? item.user],
+    ['user', item.owner],
+    ['user', item.user === everyUser ? undefined : item.user],
   ] as const;
   return all.flatMap(([kind, name]) => (typeof name === 'string' && name !== reservedTopic ? [[kind, name]] : []));
 }
@@ -186,8 +188,9 @@ function planRemovals(extra: ReadonlyMap<string, Existing>, wanted: DefinitionSe
   const neededBy = new Map<string, string>();
   const retain = (kind: Kind, item: Item) => {
     const needed = referencedKeys(item);
-    // Deleting a resource also deletes the grants for its exact name.
-    if (kind === 'grant' && wanted.grants) needed.push(...kinds.map((other) => keyOf(other, { name: item.pattern })));
+    // Deleting a resource also deletes the grants for its exact name, and for its addresses.
+    if (kind === 'grant' && wanted.grants)
+      needed.push(...kinds.map((other) => keyOf(other, { name: nameOfPattern(String(item.pattern)) })));
     for (const key of needed) neededBy.set(key, `The ${kind} ${nameOf(kind, item)} needs it.`);
   };
   for (const kind of kinds) for (const item of itemsOf(wanted, kind) ?? []) retain(kind, item);

@@ -40,6 +40,8 @@ export interface GrantDefinition {
   readonly user: string;
   readonly pattern: string;
   readonly rights: readonly Right[];
+  /** Limits the grant to the resources of this user. */
+  readonly owner?: string;
 }
 
 /** The users, resources and grants of a broker. An option that is left out has its default. */
@@ -75,8 +77,9 @@ const text = (pattern: string, rule: string): Field => ({
 });
 const flag: Field = { type: 'boolean', default: false, summary: '' };
 const inName = { required: true, inName: true } as const;
-const userName = text(limits.usernamePattern, '1 to 64 of A-Z a-z 0-9 . _ @ -');
-const resourceName = text(limits.namePattern, '1 to 128 of A-Z a-z 0-9 . _ -');
+const [userRule, nameRule] = ['1 to 64 of A-Z a-z 0-9 . _ @ -', '1 to 128 of A-Z a-z 0-9 . _ -'];
+const userName = text(limits.usernamePattern, userRule);
+const resourceName = text(limits.namePattern, nameRule);
 const owned = {
   name: { ...resourceName, ...inName },
   owner: { ...userName, keptIfAbsent: true },
@@ -109,6 +112,7 @@ export const fieldsOf: Readonly<Record<Kind, Fields>> = {
   user: { name: { ...userName, ...inName }, admin: flag, disabled: flag },
   topic: {
     ...owned,
+    name: { ...text(limits.topicPattern, nameRule), ...inName },
     ...mapOptions(
       newTopicOptions,
       (spec, name): Field => (name in changeableTopicOptions ? spec : { ...spec, fixed: true }),
@@ -131,9 +135,10 @@ export const fieldsOf: Readonly<Record<Kind, Fields>> = {
     message: { type: 'message', required: true },
   },
   grant: {
-    user: { ...userName, ...inName },
-    pattern: { ...text(limits.grantPattern, 'a name, or a prefix followed by *'), ...inName },
+    user: { ...text(`^\\*$|${limits.usernamePattern}`, `* for every user, or ${userRule}`), ...inName },
+    pattern: { ...text('', 'a name, a prefix followed by *, or an address pattern'), ...inName },
     rights: { type: 'rights', required: true },
+    owner: { ...owned.owner, fixed: true },
   },
 };
 

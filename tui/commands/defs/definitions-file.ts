@@ -9,7 +9,9 @@ import { CommandError } from '../command-error.ts';
 import { decodeText } from '../parse/decode-text.ts';
 import { readAtMost, readFile } from '../parse/read-payload.ts';
 import { sizeText } from '../print/units.ts';
-import { fromRabbitMq, isRabbitMq, type Skipped } from './rabbitmq.ts';
+import type { Conversion, Skipped } from './conversion.ts';
+import { fromMosquitto, isAclFile } from './mosquitto.ts';
+import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';
 
 const fileBytesMax = 16 * 1024 * 1024;
 const mistakesShownMax = 20;
@@ -17,7 +19,7 @@ const starHint = 'A value that begins with * needs quotes.';
 
 export interface DefinitionsFile {
   readonly definitions: DefinitionSet;
-  /** The parts of a RabbitMQ file that have no equivalent. */
+  /** The parts of another broker's file that have no equivalent. */
   readonly skipped: readonly (Omit<Skipped, 'path'> & { readonly at: string })[];
   /** Returns `file:line` for a JSON pointer into `definitions`. */
   placeOf(path: string): string;
@@ -32,8 +34,9 @@ const invalid = (place: string, cause: string) => new CommandError('invalid_defi
 export async function readDefinitionsFile(file: string, context: CommandContext): Promise<DefinitionsFile> {
   const name = file === '-' ? 'stdin' : file;
   const text = await readText(name, file === '-' ? context.shell.stdin : readFile(file));
+  const broker = isAclFile(text) && (await (await context.client()).definitions.export(context.call));
   try {
-    return definitionsOf(name, text, context);
+    return definitionsOf(name, text, context, broker ? fromMosquitto(text, broker) : undefined);
   } catch (error) {
     // Text from a web page has no-break spaces. As indentation or after a colon, they cause misleading errors.
     const line = lineMatching(text, /^[ -]*(?:"?\w+"?:)? *\u00a0/);
@@ -42,10 +45,10 @@ export async function readDefinitionsFile(file: string, context: CommandContext)
 }
 
 /** Parses and checks a file's text. Throws the last mistake, and prints the earlier ones as notes. */
-function definitionsOf(name: string, text: string, context: CommandContext): DefinitionsFile {
-  const { value, lineOf } = parse(name, text);
+function definitionsOf(name: string, text: string, context: CommandContext, acl?: Conversion): DefinitionsFile {
+  const { value, lineOf } = acl ? { value: undefined, lineOf: Number } : parse(name, text);
   const inFile = (path: string) => `${name}:${lineOf(path)}`;
-  const converted = isRabbitMq(value) ? fromRabbitMq(value) : undefined;
+  const converted = isRabbitMq(value) ? fromRabbitMq(value) : acl;
   const placeOf = (path: string) => inFile(converted?.originOf(path) ?? path);
   const { definitions, issues } = checkDefinitions(converted?.definitions ?? value);
   const mistakes = [

@@ -3,7 +3,7 @@ import type { Change, DefinitionSet } from '../../client/client.ts';
 import { fieldsOf, type Item, itemsOf, type Kind, kinds } from '../../client/definitions/sections.ts';
 import { safeText } from '../print/safe-text.ts';
 import { durationText, sizeText } from '../print/units.ts';
-import type { Skipped } from './rabbitmq.ts';
+import type { Skipped } from './conversion.ts';
 
 /** A line of `defs diff` or `defs apply`. `at` is the `file:line` of its definition. */
 export type Row = (Omit<Change, 'path'> | Omit<Skipped, 'path'>) & { readonly at?: string };

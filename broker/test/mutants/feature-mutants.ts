@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts';
 
-/** Bugs in MQTT sessions, webhooks, results, key order and recovery. */
+/** Bugs in MQTT sessions, webhooks, results, key order, recovery and rights. */
 export const featureMutants: readonly Mutant[] = [
   {
     name: 'sessions: overlapping filters deliver a message twice',
@@ -155,5 +155,53 @@ export const featureMutants: readonly Mutant[] = [
     find: 'led.some((one) => one.partition === partition && one.leaderEpoch === record.leaderEpoch)',
     replace: 'led.some((one) => one.partition === partition)',
     killer: { test: '/replace-doubtful.test' },
+  },
+  {
+    name: "rights: an owner's grant covers the namesakes of others",
+    find: '(grant.owner && grant.owner !== thing.owner) || !hasRight(grant, action)',
+    replace: '!hasRight(grant, action)',
+    killer: { test: 'random-histories.test' },
+  },
+  {
+    name: 'rights: a feed shows the addresses of others',
+    find: 'page.entries = entries.filter(visibleTo(directory, actor, feed.subject));',
+    replace: 'page.entries = entries;',
+    killer: { test: 'random-histories.test' },
+  },
+  {
+    name: 'rights: one allowed message lets the rest of its run through',
+    find: 'subscription.acceptsRun = subscriber.acceptsAll(subscription, publication)',
+    replace: 'subscription.acceptsRun = true',
+    killer: { test: 'address-grants.test' },
+  },
+  {
+    name: 'rights: a client id with a wildcard widens a pattern',
+    find: "name !== '' && !/[/+#*]/.test(name)",
+    replace: "name !== ''",
+    killer: { test: 'address-grants.test' },
+  },
+  {
+    name: 'rights: anybody adopts an automatic topic',
+    find: 'admin || user === firstUser',
+    replace: 'true',
+    killer: { test: 'random-histories.test' },
+  },
+  {
+    name: 'rights: a deleted private topic comes back public',
+    find: 'catalog.settings.closed || catalog.deletedTopics.get(name) !== undefined',
+    replace: 'catalog.settings.closed',
+    killer: { test: 'router/ownership.test' },
+  },
+  {
+    name: 'rights: a webhook outlives the right of the user who set it',
+    find: 'if (setBy === undefined) return undefined;',
+    replace: 'return undefined;',
+    killer: { test: 'webhooks/setter.test' },
+  },
+  {
+    name: 'rights: a schedule sends into a new queue of the same name',
+    find: 'queue.id === queueId',
+    replace: 'true',
+    killer: { test: 'http/schedules.test' },
   },
 ];

@@ -83,7 +83,11 @@ for (const persistent of [false, true]) {
         const reader = await ben.connect(session);
         assert.is(await reader.subscribe(filter), 1);
         assert.equal((await reader.payloads(3)).sort(), names.slice(1).sort(), filter);
-        for (const name of names) await source.publish(`${fleet}/${name}`, `new ${name}`);
+        // Messages of one write reach the readers as one run, for which the node checks rights in a shorter way.
+        source.send(
+          ...[names[1]!, names[0]!, ...names.slice(2)].map((name) => source.message(`${fleet}/${name}`, `new ${name}`)),
+        );
+        for (const _ of names) await source.take('puback');
         assert.equal(
           await reader.payloads(3),
           names.slice(1).map((name) => `new ${name}`),

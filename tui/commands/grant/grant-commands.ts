@@ -61,7 +61,7 @@ export const add = defineCommand({
   summary: 'Give a user rights to queues, topics and subscriptions',
   details: [
     'Owners grant rights to the exact names that they own, and to addresses in their topics. Admins may use any pattern. Quote a * or a #, or the shell replaces it.',
-    'An address pattern is an MQTT filter. %u stands for the user, and %c for the MQTT client id. A client chooses its id, so %c proves nothing unless the log-in fixes it.',
+    'An address pattern is an MQTT filter. %u stands for the user, and %c for the MQTT client id. A client chooses its id, so %c is no identity.',
     'Grants only add rights, so they keep nobody out of a public queue or topic.',
     'The rights replace those that were granted for the same pattern before. Rights to one name, or to addresses in one topic, end when it is deleted.',
   ].join('\n'),
@@ -83,7 +83,7 @@ export const add = defineCommand({
     const grant = await (await client()).grants.put(username, pattern, toRights(options), call);
     if (grant.warning) note(`Warning: ${grant.warning}`);
     if (pattern.includes('%c'))
-      note('Clients choose their own id, so %c keeps them apart only if the log-in fixes it.');
+      note('Clients choose their own id, so %c is no identity. Only %u is fixed by the log-in.');
     return grant;
   },
 });

@@ -1,13 +1,14 @@
+import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { IInboxDefined } from '../../../proto/log-messages.ts';
 import type { ClientRecord } from '../session/client-record.ts';
 import { placesOfRoute } from '../session/client-records.ts';
 import type { Inbox } from '../session/inbox.ts';
-import type { Inboxes } from '../session/inboxes.ts';
+import { type Inboxes, qos0Rules } from '../session/inboxes.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 
 /**
  * Yields the log entries that create, update or remove a partition's inboxes (the message queues of MQTT sessions), to
- * match the sessions in the catalog.
+ * match the sessions and settings in the catalog.
  */
 export function* inboxDefinitions(
   { fold: catalog, highWatermark }: { readonly fold: CatalogFold; readonly highWatermark: number },
@@ -15,18 +16,33 @@ export function* inboxDefinitions(
   partition: number,
   since: number,
 ): Generator<IInboxDefined> {
-  const recent = catalog.clientChanges.since(since);
+  const qos0Rule = qos0RuleOf(catalog);
+  const isNewRule = qos0Rule !== qos0Rules.keep && qos0Rule !== inboxes.qos0Rule;
+  let hasInboxes = inboxes.bySession.size > 0;
+  const recent = isNewRule && hasInboxes ? undefined : catalog.clientChanges.since(since);
   const changed = Array.from<{ readonly id: number }, number>(recent ?? catalog.clients.values(), ({ id }) => id);
   for (const session of new Set([...changed, ...(recent ? inboxes.publishers : inboxes.bySession.keys())])) {
     const record = catalog.clientById(session);
     const inbox = inboxes.bySession.get(session);
-    if (record === undefined) {
-      // A session that is newer than this copy of the catalog has not ended.
-      if (inbox !== undefined && session < highWatermark) yield { session, hasEnded: true };
-    } else if (record.version > (inbox?.version ?? 0) && record.partitions.includes(partition)) {
-      yield difference(catalog, record, inbox, partition);
-    }
+    // A session that is newer than this copy of the catalog has not ended.
+    if (record === undefined && inbox !== undefined && session < highWatermark) yield { session, hasEnded: true };
+    if (!record?.partitions.includes(partition) || !isOutdated(inbox, record, qos0Rule)) continue;
+    hasInboxes = true;
+    yield difference(catalog, record, inbox, partition);
   }
+  // The rule comes last, because it needs to know which clients are connected.
+  if (isNewRule && hasInboxes) yield { qos0Rule };
+}
+
+function qos0RuleOf({ featureLevel, settings }: CatalogFold): number {
+  if (featureLevel < teamsFeatureLevel) return qos0Rules.keep;
+  return settings.dropsAbsentQos0 ? qos0Rules.dropIfAbsent : qos0Rules.dropFirst;
+}
+
+/** Whether an inbox lags behind its record. An inbox does not learn by itself of a new client, or of a dead node. */
+function isOutdated(inbox: Inbox | undefined, record: ClientRecord, qos0Rule: number): boolean {
+  if (record.version !== inbox?.version) return record.version > (inbox?.version ?? 0);
+  return qos0Rule === qos0Rules.dropIfAbsent && record.epoch >= inbox.epoch && record.isConnected !== inbox.isConnected;
 }
 
 function difference(catalog: CatalogFold, record: ClientRecord, inbox: Inbox | undefined, partition: number) {
@@ -34,5 +50,6 @@ function difference(catalog: CatalogFold, record: ClientRecord, inbox: Inbox | u
   const wanted = new Set(record.filters.flatMap(({ routes }) => routes));
   const added = [...wanted].filter((route) => !known.has(route) && placesOfRoute(catalog, route).includes(partition));
   const removed = [...known].filter((route) => !wanted.has(route));
-  return { session: record.id, version: record.version, added, removed };
+  const { id: session, version, epoch, isConnected } = record;
+  return { session, version, added, removed, ...(catalog.settings.dropsAbsentQos0 && { epoch, isConnected }) };
 }

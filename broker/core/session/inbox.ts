@@ -53,6 +53,23 @@ class MessageList extends PackedRows<Columns> {
     this.bytes -= message.size;
     return message;
   }
+
+  /** Removes the messages of `part`, which must all be in this list. Returns their offsets. */
+  subtract(part: MessageList): number[] {
+    const offsets = Array.from({ length: part.count }, (_, index) => part.at(index).offset);
+    this.removeEach(offsets.map((offset) => this.indexFrom(offset)));
+    this.bytes -= part.bytes;
+    return offsets;
+  }
+
+  static decode(encoded: Uint8Array | null | undefined): MessageList {
+    const [list, reader] = [new MessageList(EMPTY), new VarintReader(encoded ?? new Uint8Array())];
+    for (let offset = 0; !reader.done; ) {
+      offset += reader.read();
+      list.push(offset, reader.read());
+    }
+    return list;
+  }
 }
 
 /** The committed state of one persistent MQTT session in one partition: its unacknowledged messages and packet ids. */
@@ -66,13 +83,15 @@ export class Inbox {
   epoch = 0;
   /** The sequence number of the last update from the MQTT session's connection. It detects repeated updates. */
   #sequence = 0;
-  /** Whether the MQTT client is connected, as far as this partition knows. It stays true if the client's node dies. */
+  /** Whether the MQTT client is connected, as far as this partition knows. It may stay true if the client's node dies. */
   isConnected = false;
   #accepted = 0;
   #acked = 0;
   #dropped = 0;
   /** The MQTT session's queued messages for which no packet id is logged yet. */
-  readonly waiting = new MessageList(EMPTY);
+  waiting = new MessageList(EMPTY);
+  /** The waiting messages that have QoS 0, and are dropped first. Most sessions never have one. */
+  #qos0: MessageList | undefined;
   /** The MQTT session's in-flight messages with their packet ids, by offset. A full session never drops them. */
   readonly sent = new Map<number, SentMessage & InboxMessage>();
   /** The packet ids of outgoing QoS 2 messages that wait for PUBCOMP. */
@@ -98,15 +117,31 @@ export class Inbox {
     return messages.length === length ? messages : messages.sort((a, b) => a.offset - b.offset).slice(0, max);
   }
 
-  accept(offset: number, size: number): void {
+  accept(offset: number, size: number, isQos0: boolean): void {
     this.#accepted += 1;
     this.waiting.push(offset, size);
+    if (!isQos0) return;
+    this.#qos0 ??= new MessageList(EMPTY);
+    this.#qos0.push(offset, size);
   }
 
-  /** Drops the oldest waiting message, and returns its offset. */
+  /** Drops the oldest waiting message with QoS 0, or else the oldest of all. Returns its offset. */
   dropOldest(): number {
     this.#dropped += 1;
-    return this.waiting.removeAt(0).offset;
+    return (this.#qos0?.count ? this.#take(this.#qos0.at(0).offset)! : this.waiting.removeAt(0)).offset;
+  }
+
+  /** Drops all waiting messages with QoS 0, and returns their offsets. */
+  dropQos0(): number[] {
+    const offsets = this.#qos0 ? this.waiting.subtract(this.#qos0) : [];
+    this.#qos0 = undefined;
+    this.#dropped += offsets.length;
+    return offsets;
+  }
+
+  #take(offset: number): InboxMessage | undefined {
+    this.#qos0?.remove(offset);
+    return this.waiting.remove(offset);
   }
 
   /** Makes the MQTT session ignore its older connections. `epoch` is a number that rises with each connection. */
@@ -133,7 +168,7 @@ export class Inbox {
   }
 
   #assign(offset: number, packetId: number, qos: number): void {
-    const message = this.waiting.remove(offset);
+    const message = this.#take(offset);
     if (message !== undefined) this.sent.set(offset, { offset, size: message.size, packetId, qos });
     // The message was dropped on its way to the client. The client holds the packet id until it gets a PUBREL.
     else if (qos === 2) this.releasing.add(packetId);
@@ -142,7 +177,7 @@ export class Inbox {
   #acknowledge(offset: number): boolean {
     const sent = this.sent.get(offset);
     if (sent?.qos === 2) this.releasing.add(sent.packetId);
-    if (!this.sent.delete(offset) && this.waiting.remove(offset) === undefined) return false;
+    if (!this.sent.delete(offset) && this.#take(offset) === undefined) return false;
     this.#acked += 1;
     return true;
   }
@@ -158,6 +193,7 @@ export class Inbox {
       acked: this.#acked,
       dropped: this.#dropped,
       waiting: this.waiting.encode(),
+      waitingQos0: this.#qos0?.count ? this.#qos0.encode() : null,
       sent: [...this.sent.values()],
       releasing: [...this.releasing],
       incoming: [...this.incoming.values()],
@@ -174,7 +210,8 @@ export class Inbox {
     inbox.#accepted = state.accepted ?? 0;
     inbox.#acked = state.acked ?? 0;
     inbox.#dropped = state.dropped ?? 0;
-    inbox.#decodeWaiting(new VarintReader(state.waiting ?? new Uint8Array()));
+    inbox.waiting = MessageList.decode(state.waiting);
+    if (state.waitingQos0?.length) inbox.#qos0 = MessageList.decode(state.waitingQos0);
     // A decoded number is never null.
     for (const { offset, size, packetId, qos } of (state.sent ?? []) as (SentMessage & InboxMessage)[]) {
       inbox.sent.set(offset, { offset, size, packetId, qos });
@@ -184,12 +221,5 @@ export class Inbox {
     }
     for (const packetId of state.releasing ?? []) inbox.releasing.add(packetId);
     return inbox;
-  }
-
-  #decodeWaiting(reader: VarintReader): void {
-    for (let offset = 0; !reader.done; ) {
-      offset += reader.read();
-      this.waiting.push(offset, reader.read());
-    }
   }
 }

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { type IInboxChange, type IMessage, PartState } from '../../../proto/log-messages.ts';
 import { Garbage } from '../group/garbage.ts';
-import { Inboxes, incomingOf } from './inboxes.ts';
+import { Inboxes, incomingOf, qos0Rules } from './inboxes.ts';
 
 const half = limits.inboxBytesMax / 2;
 
@@ -46,6 +46,7 @@ class Partition {
   restored(): Partition {
     const copy = new Partition();
     copy.#offset = this.#offset;
+    copy.inboxes.qos0Rule = this.inboxes.qos0Rule;
     copy.#sequence = this.#sequence;
     for (const [session, inbox] of this.inboxes.bySession) {
       const stored = PartState.encode({ inbox: inbox.encode() }).finish();
@@ -199,6 +200,44 @@ test('the inbox of a connected client holds more, and stops growing when the cli
   partition.publish();
   const { waiting, dropped } = partition.inbox().counts;
   assert.equal([waiting, dropped], [limits.inboxMessagesMax + 5, 1]);
+});
+
+/** The log stores the QoS plus 1. */
+const [qos0, qos1] = [{ qos: 1 }, { qos: 2 }];
+
+test('a full inbox drops QoS 0 first, also after a restart, but only once the log has said so', () => {
+  const firstLeft = [qos0Rules.keep, qos0Rules.dropFirst].map((qos0Rule) => {
+    const partition = withWaiting(0);
+    if (qos0Rule) partition.inboxes.define({ qos0Rule });
+    partition.publish(1, qos1);
+    partition.publish(limits.inboxMessagesMax - 1, qos0);
+    partition.change({ acked: [1], sent: [sent(2, 1)], leaves: true });
+    const restored = partition.restored();
+    for (const replica of [partition, restored]) replica.publish(4, qos1);
+    assert.equal(restored.inbox().encode(), partition.inbox().encode());
+    return restored.offsets().slice(0, 3);
+  });
+  assert.equal(firstLeft, [
+    [2, 4, 5],
+    [0, 2, 5],
+  ]);
+});
+
+test('under the rule for absent clients, QoS 0 waits only while its client is connected', () => {
+  const partition = withWaiting(0);
+  const publishBoth = () => [qos0, qos1].map((message) => partition.publish(1, message));
+  partition.inboxes.define({ qos0Rule: qos0Rules.dropFirst });
+  publishBoth();
+  partition.inboxes.define({ qos0Rule: qos0Rules.dropIfAbsent });
+  publishBoth();
+  assert.equal(partition.offsets(), [1, 3]);
+  partition.change({});
+  partition.inboxes.define({ session: 1, version: 1, epoch: 4, isConnected: false });
+  publishBoth();
+  assert.equal(partition.offsets(), [1, 3, 4, 5], 'the end of an older connection changes nothing');
+  partition.inboxes.define({ session: 1, version: 1, epoch: 5, isConnected: false });
+  assert.equal([partition.offsets(), partition.held, partition.inbox().waiting.bytes], [[1, 3, 5], [1, 3, 5], 30]);
+  assert.equal(partition.inbox().counts, { accepted: 5, waiting: 3, inFlight: 0, acked: 0, dropped: 2 });
 });
 
 test('the inbox of a connected client has a limit too', () => {

@@ -8,6 +8,9 @@ import { Inbox, type IncomingMessage } from './inbox.ts';
 
 const none: readonly Inbox[] = [];
 
+/** How sessions treat messages with QoS 0. The log switches a rule on. `dropIfAbsent` includes `dropFirst`. */
+export const qos0Rules = { keep: 0, dropFirst: 1, dropIfAbsent: 2 } as const;
+
 /** The message queues of the persistent MQTT sessions in one partition. Replicated, so all replicas drop the same. */
 export class Inboxes {
   readonly bySession = new Map<number, Inbox>();
@@ -20,6 +23,7 @@ export class Inboxes {
   reached = none;
   /** The number of old messages that full MQTT sessions dropped to make room for the latest topic message. */
   displaced = 0;
+  qos0Rule: number = qos0Rules.keep;
   readonly #routes = new FilterTrie<Inbox>();
   /** Message offset → the number of MQTT sessions that still need that message. */
   readonly #holders = new Map<number, number>();
@@ -52,7 +56,10 @@ export class Inboxes {
     this.reached = none;
     this.displaced = 0;
     if (this.#routes.size === 0) return;
-    const matches = this.#routes.matches(message.address!.split('/'));
+    // The log stores the QoS plus 1.
+    const isQos0 = message.qos === 1 && this.qos0Rule !== qos0Rules.keep;
+    let matches = this.#routes.matches(message.address!.split('/'));
+    if (isQos0) matches = matches.filter((inbox) => this.#keepsQos0(inbox));
     if (matches.length === 0) return;
     this.reached = matches.length === 1 ? matches : [...new Set(matches)];
     // Computed before any inbox changes, because the order of the matches differs between replicas.
@@ -61,7 +68,7 @@ export class Inboxes {
     this.#hold(offset, this.reached.length);
     for (const inbox of this.reached) {
       this.#dirty.add(inbox.session);
-      inbox.accept(offset, size);
+      inbox.accept(offset, size, isQos0);
       this.#enforceLimits(inbox, share);
     }
   }
@@ -75,18 +82,37 @@ export class Inboxes {
     this.displaced += count - waiting.count;
   }
 
+  #keepsQos0({ isConnected }: Inbox): boolean {
+    return isConnected || this.qos0Rule !== qos0Rules.dropIfAbsent;
+  }
+
+  #dropQos0IfAbsent(inbox: Inbox): void {
+    for (const offset of this.#keepsQos0(inbox) ? [] : inbox.dropQos0()) {
+      this.#dirty.add(inbox.session);
+      this.#hold(offset, -1);
+    }
+  }
+
   change({ changes }: NonNullable<IEntry['inboxesChanged']>): void {
     for (const change of changes ?? []) {
       const inbox = this.bySession.get(change.session ?? 0);
       if (inbox === undefined) continue;
       this.#dirty.add(inbox.session);
       for (const offset of inbox.change(change)) this.#hold(offset, -1);
+      this.#dropQos0IfAbsent(inbox);
     }
   }
 
-  /** Creates an MQTT session's message queue, changes its topic filters, or deletes it when the session has ended. */
-  define({ session, version, added, removed, hasEnded }: IInboxDefined): void {
+  /** Creates, changes or deletes an MQTT session's inbox, or sets the rule for QoS 0 of all sessions. */
+  define({ session, version, added, removed, hasEnded, qos0Rule, epoch, isConnected }: IInboxDefined): void {
+    if (qos0Rule) {
+      this.qos0Rule = qos0Rule;
+      for (const inbox of this.bySession.values()) this.#dropQos0IfAbsent(inbox);
+      return;
+    }
     const inbox = this.#open(session ?? 0);
+    if (epoch && epoch >= inbox.epoch) inbox.isConnected = isConnected === true;
+    this.#dropQos0IfAbsent(inbox);
     const gone = new Set(hasEnded ? inbox.routes : removed);
     for (const route of gone) this.#routes.remove(route.split('/'), inbox);
     for (const route of added ?? []) this.#routes.add(route.split('/'), inbox);

@@ -63,4 +63,20 @@ test('info says why a client gets nothing, and its messages wait until its sessi
     assert.is((await connect(rig, 'ana', 'lamp', persistent)).connack.sessionPresent, false);
   }, settings));
 
+test('rm deletes many clients or none, and prune deletes only the ones that have been away long enough', () =>
+  withCommands(async (rig) => {
+    const { run } = rig;
+    const ids = async (line: string) => (await run(line)).rows.map(({ client }) => client);
+    for (const id of ['a', 'b', 'c', 'd']) await (await connect(rig, 'ana', id, persistent)).disconnect();
+    await (await connect(rig, 'bob', 'e', persistent)).disconnect();
+    await connect(rig, 'ana', 'here', persistent);
+    const mistyped = await run('client rm a typo --yes');
+    assert.equal([mistyped.exitCode, /typo/.test(mistyped.err)], [4, true]);
+    assert.equal(await ids('client rm a b a --yes'), ['a', 'b']);
+    for (const line of ['client prune 1ms', 'client prune soon --yes']) assert.is((await run(line)).exitCode, 2, line);
+    assert.equal(await ids('client prune 1h --yes'), []);
+    assert.equal(await ids('client prune 1ms --yes'), ['c', 'd']);
+    assert.equal([await ids('client ls'), await ids('client ls --context bob')], [['here'], ['e']]);
+  }, settings));
+
 test.run();

@@ -1,13 +1,14 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import type { MqttClient } from '../../client/client.ts';
-import { defineCommand, type Invocation } from '../command.ts';
+import { type CommandContext, defineCommand, type Invocation } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
-import { pageByPage } from '../connection/page-by-page.ts';
-import { choice, integer, one, text as textOption } from '../option.ts';
+import { type PageRequest, pageByPage } from '../connection/page-by-page.ts';
+import { any, choice, integer, one, text as textOption } from '../option.ts';
 import { defined } from '../parse/defined.ts';
+import { parseDuration } from '../parse/duration.ts';
 import { safeText } from '../print/safe-text.ts';
-import { countText } from '../print/units.ts';
+import { countText, durationText } from '../print/units.ts';
 import { details, table, text } from '../print/view.ts';
 
 const clientArguments = { client: one('The client id') };
@@ -30,7 +31,7 @@ async function findClient({
       `Several users have this client id: ${clients.map(({ user }) => user).join(', ')}. Choose one with --user.`,
     );
   const hint = downNodes.length > 0 ? ` ${downText(downNodes)}` : '';
-  throw new CommandError('client_not_found', errorCatalogue.client_not_found.sentence + hint);
+  throw new CommandError('client_not_found', `${client}: ${errorCatalogue.client_not_found.sentence}${hint}`);
 }
 
 export const downText = (nodes: readonly string[]): string =>
@@ -149,25 +150,69 @@ export const disconnect = defineCommand({
   },
 });
 
+const rmArguments = { ...clientArguments, more: { ...any('More client ids'), shellOnly: true } };
+const deletedView = () => text(({ client }: Named) => `Client ${client} deleted.`);
+
+/** Looks up all clients that `client rm` was given, so that a mistyped id deletes nothing. */
+async function findClients(invocation: Invocation<typeof rmArguments, typeof userOption>): Promise<MqttClient[]> {
+  const { client: first, more } = invocation.args;
+  const found: MqttClient[] = [];
+  for (const client of new Set([first, ...more])) found.push(await findClient({ ...invocation, args: { client } }));
+  return found;
+}
+
+async function remove({ user, client }: Named, context: CommandContext) {
+  await (await context.client()).clients.remove(user, client, context.call);
+  return { user, client, deleted: true };
+}
+
 export const rm = defineCommand({
   name: 'client rm',
-  summary: 'Disconnect an MQTT client, and delete its session',
-  details: 'Its filters and waiting messages are deleted, and its will is published.',
-  arguments: clientArguments,
+  summary: 'Disconnect MQTT clients, and delete their sessions',
+  details: 'Their filters and waiting messages are deleted, and their wills are published.',
+  arguments: rmArguments,
   options: { ...userOption, yes: confirmFlag },
-  examples: ['chasqui client rm lamp', 'chasqui client rm lamp --user ana --yes'],
+  examples: ['chasqui client rm lamp', 'chasqui client rm lamp door --user ana --yes'],
   client: true,
   needs,
   async question(invocation) {
-    const { client, waiting, inFlight } = await findClient(invocation);
-    return `Delete the session of client ${client} with ${countText(waiting + inFlight, 'message')}?`;
+    const found = await findClients(invocation);
+    const messages = found.reduce((sum, { waiting, inFlight }) => sum + waiting + inFlight, 0);
+    const what = found.length === 1 ? `session of client ${found[0]!.client}` : `sessions of ${found.length} clients`;
+    return `Delete the ${what} with ${countText(messages, 'message')}?`;
   },
-  view: () => text(({ client }: Named) => `Client ${client} deleted.`),
-  async run(invocation) {
-    const { context } = invocation;
-    const { user, client } = await findClient(invocation);
+  view: deletedView,
+  async *run(invocation) {
+    const found = await findClients(invocation);
+    await invocation.context.confirm();
+    for (const client of found) yield await remove(client, invocation.context);
+  },
+});
+
+export const prune = defineCommand({
+  name: 'client prune',
+  summary: 'Delete the sessions of MQTT clients that have been away for a time',
+  details: 'Their filters and waiting messages are deleted. An admin deletes the sessions of all users.',
+  arguments: { away: { ...one('The least time since a client left, such as 30d'), check: parseDuration } },
+  options: { user: textOption('name', 'Only the clients of this user'), yes: confirmFlag },
+  examples: ['chasqui client prune 30d', 'chasqui client prune 12h --user sensors --yes'],
+  client: true,
+  needs,
+  question: ({ args: { away } }) =>
+    `Delete the sessions of all clients that left over ${durationText(Number(away))} ago?`,
+  view: deletedView,
+  async *run({ args: { away }, options: { user }, context }) {
     await context.confirm();
-    await (await context.client()).clients.remove(user, client, context.call);
-    return { user, client, deleted: true };
+    const { clients } = await context.client();
+    const isOld = ({ disconnectedAt = '' }: MqttClient) => Date.parse(disconnectedAt) <= Date.now() - Number(away);
+    // Each small page is deleted as soon as it is read, so that a client has little time to return in between.
+    const deletePage = async (page: PageRequest) => {
+      const listed = await clients.list({ ...defined({ owner: user }), connected: false, ...page }, context.call);
+      return {
+        rows: await Promise.all(listed.clients.filter(isOld).map((old) => remove(old, context))),
+        cursor: listed.cursor,
+      };
+    };
+    yield* pageByPage(Number.POSITIVE_INFINITY, 'rows', deletePage, 50);
   },
 });

@@ -3,6 +3,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
+import { addressTest } from '../routing/address-test.ts';
+import { parseFilter } from '../routing/filter.ts';
 import { GroupFold } from './group-fold.ts';
 
 const topic = 1;
@@ -82,6 +84,38 @@ test('a publish rewrites one small block, and deleting the topic deletes all blo
     fold.takeDirtyParts().map(({ state }) => state),
     all.map(() => undefined),
   );
+});
+
+function indexOf(addresses: readonly string[]) {
+  const fold = new GroupFold();
+  for (const [offset, address] of addresses.entries())
+    fold.retained.retain(offset, { stream: topic, address, payload });
+  return (filter: string) => Array.from(fold.retained.from(topic, '', parseFilter(filter)), ({ address }) => address);
+}
+
+test('a search by filter misses no address that matches', () => {
+  const levels = ['', 'a', 'ab', 'a.', '(a|', '\\d', '[^', '$', '?{1}', 'a\u2028b', '😀', '😁'];
+  for (let seed = 1; seed <= 30; seed++) {
+    const random = new Random(seed);
+    const own = levels.filter(() => random.chance(0.5)).concat('abc');
+    const path = (from: readonly string[]) => Array.from({ length: random.between(0, 5) }, () => random.pick(from));
+    const addresses = Array.from({ length: random.pick([1, 3, 3_000]) }, () => ['t', ...path(own)].join('/'));
+    const search = indexOf(addresses);
+    const all = [...new Set(addresses)].sort();
+    for (let round = 0; round < 40; round++) {
+      const filter = ['t', ...path([...own, '+', '+', '+', '#'])].join('/');
+      const matches = addressTest(filter)!;
+      assert.equal(search(filter).filter(matches), all.filter(matches), `${seed}: ${filter}`);
+    }
+  }
+});
+
+test('a filter with + unpacks few of the addresses that do not match, however deep they are', () => {
+  for (const tail of ['x', 'a/cmd7', 'cmd7/b/c']) {
+    const search = indexOf([...Array.from({ length: 5_000 }, (_, n) => `t/device${n}/${tail}`), 't/device77/cmd7']);
+    assert.ok(search('t/+/cmd7').includes('t/device77/cmd7'));
+    for (const filter of ['t/+/cmd7', 't/+']) assert.ok(search(filter).length < 50, `${filter} among ${tail}`);
+  }
 });
 
 test.run();

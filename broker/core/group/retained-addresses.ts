@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IRetainedBlock } from '../../../proto/log-messages.ts';
-import { withoutMark } from '../routing/filter.ts';
+import { anyLevels, type Levels, oneLevel, withoutMark } from '../routing/filter.ts';
 
 /** The retained message of one address. */
 export interface Retained {
@@ -90,6 +90,33 @@ class Block {
     return this.addresses.split('\n', this.offsets.length).map((rest, index) => this.#at(index, this.prefix + rest));
   }
 
+  /**
+   * The first retained message, and the others that fit a filter up to its first `#`. Most blocks are ruled out by their
+   * prefix or by one search of their text, without unpacking an address.
+   */
+  candidates(filter: Levels): Retained[] {
+    const first = this.#at(0, this.first);
+    const pattern = this.#patternOf(filter);
+    if (pattern === undefined || !pattern.test(this.addresses)) return [first];
+    return this.unpack().filter(({ address }, index) => index === 0 || pattern.test(address.slice(this.prefix.length)));
+  }
+
+  /** Translates a filter into a pattern for this block's lines. Undefined if no line can match. */
+  #patternOf(filter: Levels): RegExp | undefined {
+    const isOpen = filter.includes(anyLevels);
+    const fixed = isOpen ? filter.slice(0, filter.indexOf(anyLevels)) : filter;
+    const known = this.prefix.split('/');
+    const begun = known.pop()!;
+    if (known.some((level, depth) => ![level, oneLevel, undefined].includes(fixed[depth]))) return undefined;
+    const [next, ...deeper] = fixed.slice(known.length);
+    if (next === undefined) return isOpen ? /^/ : undefined;
+    if (next !== oneLevel && !next.startsWith(begun)) return undefined;
+    const rest = [next === oneLevel ? next : next.slice(begun.length), ...deeper];
+    if (rest.some((level) => level !== oneLevel && !this.addresses.includes(level))) return undefined;
+    const parts = rest.map((level) => (level === oneLevel ? '[^/\\n]*' : level.replace(/[$(-.?[-^{-}]/g, '\\$&')));
+    return new RegExp(`^${parts.join('/')}${isOpen ? '(/|$)' : '$'}`, 'm');
+  }
+
   /** Fills this index block with the retained messages `all`, sorted by address. Their `prefix` is stored once. */
   pack(all: readonly Retained[], prefix = commonPrefix(all[0]?.address ?? '', all.at(-1)?.address ?? '')): void {
     this.prefix = prefix;
@@ -164,6 +191,8 @@ export class RetainedIndex {
   readonly #observer: IndexObserver;
   readonly #topics = new Map<number, TopicIndex>();
   readonly #blocks = new Map<number, Block>();
+  /** Whether the node has memory for more addresses of a topic. Only a leader asks, so copies may disagree. */
+  mayGrow: (topic: number) => boolean = () => true;
 
   constructor(observer: IndexObserver) {
     this.#observer = observer;
@@ -176,6 +205,11 @@ export class RetainedIndex {
 
   count(topic: number): number {
     return this.#topics.get(topic)?.count ?? 0;
+  }
+
+  /** Yields each topic with the approximate bytes of its index. */
+  *sizes(): Generator<[topic: number, bytes: number]> {
+    for (const [topic, { count, length }] of this.#topics) yield [topic, 12 * count + length];
   }
 
   countBelow(topic: number, below: number): number {
@@ -194,18 +228,19 @@ export class RetainedIndex {
     return blocks?.[placeOf(blocks, address)]?.get(address);
   }
 
-  /** Iterates over a topic's retained messages in the order of their addresses, starting at `first`. */
-  *from(topic: number, first: string): Generator<Retained> {
+  /** Yields a topic's retained messages by address, from `first` on. It leaves out most that do not match `filter`. */
+  *from(topic: number, first: string, filter: Levels = [anyLevels], onSearched?: (characters: number) => void) {
     const blocks = this.#topics.get(topic)?.blocks ?? [];
     for (let place = placeOf(blocks, first); place < blocks.length; place++) {
-      yield* blocks[place]!.unpack().filter(({ address }) => address >= first);
+      yield* blocks[place]!.candidates(filter).filter(({ address }) => address >= first);
+      onSearched?.(blocks[place]!.addresses.length);
     }
   }
 
   /** Whether the topic's limit of retained messages allows this one. Replacing or clearing one is always allowed. */
   hasRoomFor({ stream, address, payload }: IMessage): boolean {
     const { count = 0, length = 0 } = this.#topics.get(stream!) ?? {};
-    if (count < limits.retainedMax && length < limits.retainedIndexBytesMax) return true;
+    if (count < limits.retainedMax && length < limits.retainedIndexBytesMax && this.mayGrow(stream!)) return true;
     return !payload?.length || this.get(stream!, address!) !== undefined;
   }
 

@@ -8,6 +8,8 @@ import type { QuerySource } from './query-source.ts';
 
 /** The most addresses that are compared with the topic filter for one page of retained messages. */
 const examinedMax = 10_000;
+/** A search through this many characters of packed addresses counts as one comparison. */
+const searchedPerAddress = 256;
 const pageBytesMax = 2 * 1024 * 1024;
 
 type Page = Answers['retained'];
@@ -48,13 +50,12 @@ function findPage({ log, now }: QuerySource, query: QueryOf<'retained'>): { foun
   const { fold } = log;
   const found: Found[] = [];
   let examined = 0;
+  const onSearched = (characters: number) => {
+    examined += characters / searchedPerAddress;
+  };
   for (const topic of topics.filter((id) => fold.retained.count(id) > 0)) {
-    for (const retained of candidates(
-      fold.retained,
-      fold.topics.get(topic)!,
-      filter,
-      topic === topics[0] ? from : '',
-    )) {
+    const first = topic === topics[0] ? from : '';
+    for (const retained of candidates(fold.retained, fold.topics.get(topic)!, filter, first, onSearched)) {
       const { address } = retained;
       if (found.length >= limit || ++examined > examinedMax) return { found, next: { topic, address } };
       if (isWanted(address) && !isExpired(retained, now)) found.push({ ...retained, topic });
@@ -63,8 +64,14 @@ function findPage({ log, now }: QuerySource, query: QueryOf<'retained'>): { foun
   return { found, next: undefined };
 }
 
-/** Yields a topic's retained messages that may match `filter`, judged by its literal prefix, from address `from` on. */
-function* candidates(index: RetainedIndex, { id, definition }: TopicStream, filter: string, from: string) {
+/** Yields a topic's retained messages that may match `filter`, from address `from` on. */
+function* candidates(
+  index: RetainedIndex,
+  { id, definition }: TopicStream,
+  filter: string,
+  from: string,
+  onSearched: (characters: number) => void,
+) {
   const levels = filter.split('/');
   const path = levels[0] === anyLevels ? levels : levels.slice(1);
   const wildcard = path.findIndex((level) => level === oneLevel || level === anyLevels);
@@ -73,7 +80,7 @@ function* candidates(index: RetainedIndex, { id, definition }: TopicStream, filt
   if (own !== undefined && parent >= from) yield own;
   if (wildcard < 0) return;
   const prefix = `${parent}/`;
-  for (const retained of index.from(id, from > prefix ? from : prefix)) {
+  for (const retained of index.from(id, from > prefix ? from : prefix, [definition.name, ...path], onSearched)) {
     if (!retained.address.startsWith(prefix)) return;
     yield retained;
   }

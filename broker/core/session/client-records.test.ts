@@ -50,23 +50,6 @@ test('a wildcard session that unsubscribes or ends makes room for another', () =
   }
 });
 
-test('filters and wills count as memory until they are gone', () => {
-  const records = new ClientRecords();
-  const text = 'x'.repeat(1_000);
-  const will = { name: text, payload: new Uint8Array(1_000), headers: [{ name: text, value: text }] };
-  records.set(session('lamp'));
-  const bare = records.bytes;
-  records.set(clientOf({ connection: { user: 'ana', client: 'lamp', will } }, 1));
-  assert.is(records.bytes, bare + 4_000);
-  records.set(session('lamp', text));
-  assert.ok(records.bytes >= bare + 2_000);
-  records.delete(session('lamp'));
-  assert.is(records.bytes, 0);
-  records.set(session('lamp'));
-  records.clear();
-  assert.is(records.bytes, 0);
-});
-
 test('a session collects from a topic only through a filter that begins with its name', () => {
   const collects = ['t', 't/#', 'other/t', '#'].map((route) => collectsFrom(filters(route), 't'));
   assert.equal(collects, [true, true, false, false]);

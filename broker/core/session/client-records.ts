@@ -4,12 +4,10 @@ import { NamedRecords } from '../catalog/named-records.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import type { ClientRecord, SessionFilter } from './client-record.ts';
 
-/** All stored MQTT sessions by `user/client`. It also totals their memory and wildcard use, to enforce limits. */
+/** All stored MQTT sessions by `user/client`. It also counts the sessions with a leading wildcard, to enforce their limit. */
 export class ClientRecords extends NamedRecords<ClientRecord> {
   /** The number of MQTT sessions that queue messages for a filter with a leading wildcard, which covers all topics. */
   #wildcards = 0;
-  /** The approximate memory of all sessions' names, wills and filters. */
-  bytes = 0;
 
   /** Whether this change of an MQTT session's filters would exceed the limit of sessions with a leading wildcard. */
   exceedsWildcards(before: readonly SessionFilter[], after: readonly SessionFilter[]): boolean {
@@ -31,24 +29,12 @@ export class ClientRecords extends NamedRecords<ClientRecord> {
   override clear(): void {
     super.clear();
     this.#wildcards = 0;
-    this.bytes = 0;
   }
 
   #count(record: ClientRecord | undefined, sign: 1 | -1): void {
     if (record === undefined) return;
     if (collectsFrom(record.filters, undefined)) this.#wildcards += sign;
-    this.bytes += sign * bytesOf(record);
   }
-}
-
-/** The approximate memory of a subscription's objects, without its text. */
-const filterBytes = 200;
-
-function bytesOf({ name, will, filters }: ClientRecord): number {
-  let bytes = name.length + (will ? will.name.length + will.payload.length : 0);
-  for (const header of will?.headers ?? []) bytes += header.name.length + header.value.length;
-  for (const { filter, routes } of filters) bytes += filterBytes + filter.length * (1 + routes.length);
-  return bytes;
 }
 
 const topicOfRoute = (route: string) => topicOfFilter(route.split('/', 1));

@@ -21,11 +21,13 @@ export const mqttLimits = {
   topicAliasMax: 10,
   /** The most QoS 2 messages that may wait for their PUBREL. The limit is high because some clients, such as mqtt.js, ignore it. */
   receiveMaximum: 10_000,
-  /** The most unacknowledged messages to a client. An MQTT 5 client may ask for fewer. */
-  inFlightMax: 256,
+  /**
+   * The most unacknowledged messages without --mqtt-in-flight-max: to a client that names its receive maximum, to any
+   * other, and to such a member of a shared subscription. A small number there leaves the backlog to faster members.
+   */
+  inFlightDefaults: { asked: 1_024, unasked: 256, unaskedShared: 32 },
   /** Published bytes that wait for their commit. Beyond this, the node stops reading from the client. */
   uncommittedBytesMax: mebibyte,
-  nodeUncommittedBytesMax: 64 * mebibyte,
   /** Bytes of packets that wait behind a SUBSCRIBE or UNSUBSCRIBE. Beyond this, the node stops reading from the client. */
   deferredBytesMax: mebibyte,
   /** Bytes that the socket has not taken yet. Beyond this, messages wait in the client's queue. */
@@ -34,8 +36,10 @@ export const mqttLimits = {
   unsentReplyBytesMax: 8 * mebibyte,
   /** Bytes of messages in a slow client's queue. Later messages are read from the log when the client is ready. */
   queuedBytesMax: 8 * mebibyte,
-  nodeQueuedBytesMax: 256 * mebibyte,
 } as const;
 
 /** The memory that a waiting message takes besides its payload, roughly. */
 export const messageOverheadBytes = 256;
+
+/** The heap that each of these takes, roughly. A filter's text and levels come on top. */
+export const heapBytes = { connection: 7_000, filter: 100, sharedFilter: 6_500, inFlight: 200, queued: 600 };

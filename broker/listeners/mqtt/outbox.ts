@@ -1,7 +1,8 @@
+import type { Holding } from '../../core/memory/budget.ts';
 import type { ClientCounts } from './client-counts.ts';
 import type { Connection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
-import { mqttLimits } from './mqtt-limits.ts';
+import { heapBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeAck } from './packets/encode.ts';
 import { type Ack, protocolError, reasons } from './packets/packet.ts';
 import type { Publication, Sending } from './publication.ts';
@@ -23,22 +24,41 @@ interface Exchange {
   awaits: Ack['type'] | undefined;
 }
 
+/** The number of packet ids for which the outbox takes memory at a time. The first step is part of the connection. */
+const windowStep = 16;
+const stepBytes = windowStep * heapBytes.inFlight;
+
 /** Sends messages to one client. It shares the packet ids and the client's receive maximum among the sources. */
 export class Outbox {
   readonly #connection: Connection;
   readonly #context: MqttContext;
   readonly #counts: ClientCounts;
-  readonly inFlightMax: number;
+  readonly #memory: Holding;
+  /** The most unacknowledged messages of one shared subscription. */
+  readonly sharedMax: number;
+  readonly #windowMax: number;
+  /** The number of packet ids for which the outbox has taken memory. */
+  #window = windowStep;
   readonly #exchanges = new Map<number, Exchange>();
   #sources: readonly Source[] = [];
   #lastId = 0;
   #isPumpDue = false;
 
-  constructor(connection: Connection, context: MqttContext, counts: ClientCounts, receiveMaximum = 0xffff) {
+  constructor(connection: Connection, context: MqttContext, counts: ClientCounts, queued: Holding, receiveMaximum = 0) {
+    const { asked, unasked, unaskedShared } = mqttLimits.inFlightDefaults;
     this.#connection = connection;
     this.#context = context;
     this.#counts = counts;
-    this.inFlightMax = Math.min(receiveMaximum, mqttLimits.inFlightMax);
+    this.#memory = queued;
+    const { mqttInFlightMax } = context.settings;
+    this.#windowMax = Math.min(receiveMaximum || 0xffff, mqttInFlightMax ?? (receiveMaximum ? asked : unasked));
+    this.sharedMax = receiveMaximum || mqttInFlightMax ? this.#windowMax : unaskedShared;
+  }
+
+  /** The most unacknowledged messages. The window stops growing while the user's share of memory is used up. */
+  get inFlightMax(): number {
+    const mayGrow = this.inFlight < this.#window || this.#memory.hasRoom(stepBytes);
+    return mayGrow ? this.#windowMax : Math.min(this.#window, this.#windowMax);
   }
 
   get inFlight(): number {
@@ -65,11 +85,13 @@ export class Outbox {
   /** Takes a free packet id, or the id that a resumed session has stored. */
   reserve(source: Source, packetId = this.#freeId()): number {
     this.#exchanges.set(packetId, { source, awaits: undefined });
+    for (; this.#window < this.inFlight; this.#window += windowStep) this.#memory.add(stepBytes);
     return packetId;
   }
 
   free(packetId: number): void {
     this.#exchanges.delete(packetId);
+    for (; this.#window > this.inFlight + 2 * windowStep; this.#window -= windowStep) this.#memory.add(-stepBytes);
     this.pumpSoon();
   }
 

@@ -1,10 +1,12 @@
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { Holding } from '../../core/memory/budget.ts';
 import type { SentMessage } from '../../core/session/inbox.ts';
 import type { ClientSession } from '../../router/sessions/client-session.ts';
 import type { SessionMessage } from '../../router/sessions/inbox-port.ts';
 import type { InboxSteps, SessionInbox } from '../../router/sessions/session-inbox.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
+import { heapBytes } from './mqtt-limits.ts';
 import type { AckStep, Outbox, Source } from './outbox.ts';
 import { type Position, Publication, type Sending } from './publication.ts';
 
@@ -15,11 +17,14 @@ export interface PumpedClient {
     'inFlight' | 'inFlightMax' | 'hasRoomFor' | 'addSource' | 'reserve' | 'free' | 'publish' | 'release'
   >;
   readonly subscriptions: { match(publication: Publication, position: Position): Sending | undefined };
+  readonly memory: Pick<Holding, 'add' | 'hasRoom'>;
   mayRead(topic: string): boolean;
   close(reason: 'unspecifiedError', text: string): void;
 }
 
 const pageMax = 500;
+/** The size of a page while the user's share of memory is used up. */
+const smallPageMax = 4;
 /** The time after which the packet id of an unacknowledged QoS 1 message is recorded. Most acks come sooner. */
 const recordIdsMs = 100;
 /** How often delayed messages are checked. */
@@ -125,6 +130,8 @@ class InboxSource implements Source {
   readonly #retained: { readonly publication: Publication; readonly how: Sending; done(): void }[] = [];
   #releasing: readonly number[] = [];
   #buffer: SessionMessage[] = [];
+  /** The bytes that this source has in the client's memory. */
+  #bytes = 0;
   #next = 0;
   #hasMore = true;
   #state: 'new' | 'idle' | 'running' | 'stopped' = 'new';
@@ -222,6 +229,13 @@ class InboxSource implements Source {
       }
     }
     if (this.#state === 'running') this.#state = 'idle';
+    this.#countMemory();
+  }
+
+  #countMemory(): void {
+    const bytes = this.#buffer.length * heapBytes.queued + this.#delayed.length * heapBytes.inFlight;
+    this.#shared.client.memory.add(bytes - this.#bytes);
+    this.#bytes = bytes;
   }
 
   async #sendRetained(): Promise<void> {
@@ -239,16 +253,21 @@ class InboxSource implements Source {
     if (this.#due.length > 0) return this.#readDue();
     // Cleared first, so that an arrival during the read causes another one.
     this.#hasMore = false;
-    const { messages, next, hasMore } = await this.#inbox.read(this.#next, pageMax);
+    const { memory } = this.#shared.client;
+    const page = await this.#inbox.read(this.#next, memory.hasRoom() ? pageMax : smallPageMax);
+    // Many sessions read at once, so the memory may have run out meanwhile.
+    const messages = memory.hasRoom() ? page.messages : page.messages.slice(0, smallPageMax);
+    const firstLeft = page.messages[messages.length]?.offset;
     const { now } = this.#shared.session.clock;
-    this.#hasMore ||= hasMore;
-    this.#next = next;
+    this.#hasMore ||= page.hasMore || firstLeft !== undefined;
+    this.#next = firstLeft ?? page.next;
     for (const message of messages) {
       if (message.dueAt <= now) this.#buffer.push(message);
       else this.#delayed.push({ offset: message.offset, dueAt: message.dueAt });
     }
     // The inbox has dropped the older ones.
     this.#delayed.splice(0, this.#delayed.length - limits.connectedInboxMessagesMax);
+    this.#countMemory();
     this.#awaitDelayed();
   }
 

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { GroupConsumer } from '../../router/group-consumer.ts';
-import type { Delivery } from '../../router/messages/message-types.ts';
+import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
 import type { SharedSubscription } from '../../router/shared-subscriptions.ts';
 import { pause, systemAfter } from '../../runtime/time/clock.ts';
 import type { ClientState } from './client-state.ts';
@@ -13,8 +13,7 @@ import { type Match, sendingOf } from './subscriber.ts';
 /** The time after which other members get the messages of a member whose node died. */
 const leaseMs = 15_000;
 const retryMs = 500;
-/** The most unacknowledged messages of one member. A small number leaves the backlog to the faster members. */
-const heldMax = 32;
+const batchMax = 32;
 
 interface Held {
   readonly id: string;
@@ -36,6 +35,7 @@ export class SharedConsumer implements Source {
   readonly #unsent: Held[] = [];
   /** The sent messages, by packet id. */
   readonly #inFlight = new Map<number, Omit<Held, 'publication'>>();
+  readonly #inFlightById = new Map<string, Omit<Held, 'publication'>>();
   readonly #acks: string[] = [];
   #isReceiving = false;
   /** Whether the subscription must be looked up, and the right to it checked, before the next receive. */
@@ -62,14 +62,16 @@ export class SharedConsumer implements Source {
     while (this.#unsent.length > 0 && this.#client.outbox.room > 0) this.#send(this.#unsent.shift()!);
     const held = this.#inFlight.size;
     // A member without messages always asks for one. That shows the other nodes that the subscription is in use.
-    const room = Math.min(this.#batchSize, heldMax - held, this.#client.outbox.room || Number(held === 0));
+    const { outbox } = this.#client;
+    const room = Math.min(this.#batchSize, outbox.sharedMax - held, outbox.room || Number(held === 0));
     if (room > 0 && this.#unsent.length === 0 && !this.#isReceiving) {
       this.#receive(room).catch((error) => this.#client.connection.close(error));
     }
   }
 
   acknowledged(packetId: number): void {
-    const lease = this.#inFlight.get(packetId)?.lease;
+    const { id = '', lease } = this.#inFlight.get(packetId) ?? {};
+    this.#inFlightById.delete(id);
     this.#inFlight.delete(packetId);
     this.#client.outbox.free(packetId);
     if (lease !== undefined) this.#ack(lease);
@@ -87,7 +89,7 @@ export class SharedConsumer implements Source {
       delayMs: 0,
       error: 'The MQTT client disconnected.',
     }));
-    await this.#source?.settle({ ack: this.#acks.splice(0), release, nack });
+    await this.#settle({ ack: this.#acks.splice(0), release, nack });
     await this.#leave();
   }
 
@@ -99,7 +101,7 @@ export class SharedConsumer implements Source {
       if (this.#mustFind) await this.#find();
       const request = { max, waitMs: limits.waitMsMax, leaseMs, consumer: id.slice(0, limits.consumerLengthMax) };
       const deliveries = await this.#source!.receive(request, signal);
-      this.#batchSize = deliveries.length < max ? 1 : Math.min(this.#batchSize + 1, heldMax);
+      this.#batchSize = deliveries.length < max ? 1 : Math.min(this.#batchSize + 1, batchMax);
       if (signal.aborted) await this.#source!.release(deliveries);
       else for (const delivery of deliveries) this.#take(delivery);
     } catch (error) {
@@ -127,7 +129,7 @@ export class SharedConsumer implements Source {
     const message =
       expiresAt > 0 && expiresAt <= leaseUntil - leaseMs ? { ...delivery, expiresAt: undefined } : delivery;
     // A new leader hands out unacknowledged messages again. They must not be repeated on the same connection (§4.4).
-    const sent = [...this.#inFlight.values()].find((message) => message.id === id);
+    const sent = this.#inFlightById.get(id);
     if (sent === undefined) this.#unsent.push({ id, lease, publication: new Publication(message) });
     else sent.lease = lease;
   }
@@ -150,17 +152,27 @@ export class SharedConsumer implements Source {
       if (expiresAt <= context.now()) void this.#source!.settle({ release: [lease] });
       else void this.#source!.settle({ reject: [{ lease, reason: 'The message is too large for the MQTT client.' }] });
     } else if (packetId === 0) this.#ack(lease);
-    else this.#inFlight.set(packetId, { id, lease });
+    else this.#inFlight.set(packetId, this.#inFlightById.set(id, { id, lease }).get(id)!);
   }
 
   #ack(lease: string): void {
-    if (this.#acks.push(lease) === 1) queueMicrotask(() => this.#source!.settle({ ack: this.#acks.splice(0) }));
+    if (this.#acks.push(lease) === 1) queueMicrotask(() => this.#settle({ ack: this.#acks.splice(0) }));
   }
 
   #extendLeases(): void {
     // An unsent message goes back instead, because another member may have room for it.
     const release = this.#unsent.splice(0).map(({ lease }) => lease);
     const extend = [...this.#inFlight.values()].map(({ lease }) => ({ lease, leaseMs }));
-    void this.#source?.settle({ release, extend }).then(() => this.pump());
+    void this.#settle({ release, extend }).then(() => this.pump());
+  }
+
+  /** Settles any number of leases, in requests of the allowed size. */
+  #settle(request: Partial<SettleRequest>): Promise<unknown> {
+    const parts = Object.entries<readonly unknown[]>(request).flatMap(([kind, items]) =>
+      [...Map.groupBy(items, (_, index) => Math.floor(index / limits.settleMax)).values()].map((part) => ({
+        [kind]: part,
+      })),
+    );
+    return Promise.all(parts.map((part) => this.#source?.settle(part)));
   }
 }

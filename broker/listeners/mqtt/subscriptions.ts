@@ -1,11 +1,12 @@
 import { matchesMqttFilter, parseShare } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
+import { filterBytes } from '../../core/routing/filter-trie.ts';
 import type { Positions } from '../../router/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
 import type { LiveDelivery } from './live-delivery.ts';
 import { toMqttError } from './mqtt-context.ts';
-import { mqttLimits } from './mqtt-limits.ts';
+import { heapBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeSuback, encodeUnsuback } from './packets/encode.ts';
 import {
   type FilterRequest,
@@ -43,6 +44,10 @@ const filterRefusals: { readonly [Name in Reason]?: Reason } = {
   implementationSpecificError: 'implementationSpecificError',
 };
 
+const tooManyFilters = () => new MqttError('quotaExceeded', `A client may have ${mqttLimits.filtersMax} filters.`);
+const bytesOf = (filter: string) =>
+  filterBytes(filter) + (parseShare(filter) ? heapBytes.sharedFilter : heapBytes.filter);
+
 /** Handles one client's SUBSCRIBE and UNSUBSCRIBE, and connects each filter to its source of messages. */
 export class Subscriptions {
   readonly subscriber: Subscriber;
@@ -53,6 +58,8 @@ export class Subscriptions {
   readonly #pump: SessionPump | undefined;
   /** The filters for which the node's reader follows the log on behalf of this client. */
   readonly #watched = new Set<string>();
+  /** The filters that count towards the limits: the active ones, and the ones that are being added. */
+  readonly #counted = new Set<string>();
   /** Subscriptions whose retained messages are still to be sent, by filter. Undefined while none are being sent. */
   #retainedDue: Map<string, RetainedRequest> | undefined;
 
@@ -60,16 +67,17 @@ export class Subscriptions {
     this.#client = client;
     this.#live = live;
     this.subscriber = new Subscriber(client, live.reader);
-    const { session, outbox, connection } = client;
+    const { session, outbox, connection, queued: memory } = client;
     const close = (reason: Reason, text: string) => connection.close(new MqttError(reason, text));
     const mayRead = (topic: string) => client.context.router.mqttTopics.mayRead(client.actor, topic, false);
     this.#pump = session.isPersistent
-      ? new SessionPump(session, { outbox, subscriptions: this.subscriber, mayRead, close })
+      ? new SessionPump(session, { outbox, subscriptions: this.subscriber, mayRead, close, memory })
       : undefined;
   }
 
   /** Puts the filters of a resumed session back in force. Nothing is sent before `start`. */
   async restore(): Promise<void> {
+    for (const { filter } of this.#client.session.filters) this.#count(filter);
     await this.#pump?.restore();
     const requests = this.#client.session.filters.map(({ filter, qos, flags, subscriptionId }): FilterRequest => {
       const options = {
@@ -96,6 +104,7 @@ export class Subscriptions {
     const granted = () => requests.filter(({ filter }) => !refusals.has(filter));
     const resume = this.#pump?.pause();
     await this.#store(granted(), refusals);
+    for (const filter of refusals.keys()) if (!this.active.has(filter)) this.#uncount(filter);
     const newlyWatched = granted().filter(({ filter }) => !this.#watched.has(filter));
     await Promise.all(granted().map((request) => this.#watch(request)));
     if (connection.isClosed) return;
@@ -138,25 +147,36 @@ export class Subscriptions {
   /** Checks filters and creates their topics. Returns the refusals, by filter. */
   async #check(requests: readonly FilterRequest[]): Promise<Map<string, MqttError>> {
     const { context, actor, connection } = this.#client;
-    const tooMany = () => new MqttError('quotaExceeded', `A client may have ${mqttLimits.filtersMax} filters.`);
-    if (requests.length > mqttLimits.filtersMax) throw tooMany();
+    if (requests.length > 2 * mqttLimits.filtersMax) throw tooManyFilters();
     const refusals = new Map<string, MqttError>();
-    let free = mqttLimits.filtersMax - this.active.size;
     for (const { filter } of requests) {
       if (connection.isClosed) break;
       try {
-        if (!this.active.has(filter) && free-- <= 0) throw tooMany();
+        this.#count(filter);
         if (parseShare(filter)) await context.router.sharedSubscriptions.find(actor, filter);
         else if (!isSystemTopic(filter)) await context.router.mqttTopics.prepare(actor, filter);
         else if (!coreFilters(filter)) throw new BrokerError('invalid_filter');
       } catch (error) {
         refusals.set(filter, this.#refusal(filter, error));
+        if (!this.active.has(filter)) this.#uncount(filter);
       }
     }
     return refusals;
   }
 
-  /** Writes filters into a persistent session. If they exceed its limits, they are added to `refusals`. */
+  /** Takes a place and memory for a filter. Throws if the client or its user has none left. */
+  #count(filter: string): void {
+    if (this.#counted.has(filter)) return;
+    if (this.#counted.size >= mqttLimits.filtersMax) throw tooManyFilters();
+    this.#client.memory.take(bytesOf(filter));
+    this.#counted.add(filter);
+  }
+
+  #uncount(filter: string): void {
+    if (this.#counted.delete(filter)) this.#client.memory.add(-bytesOf(filter));
+  }
+
+  /** Writes filters into a persistent session. A filter over a limit is added to `refusals`. */
   async #store(requests: readonly FilterRequest[], refusals: Map<string, MqttError>): Promise<void> {
     const { session, connection, context, actor } = this.#client;
     if (!session.isPersistent || connection.isClosed) return;
@@ -171,8 +191,9 @@ export class Subscriptions {
         routes: this.#pathOf(request) === 'session' ? context.router.mqttTopics.routesOf(actor, filter) : [],
       };
     });
-    await session.subscribe(stored, []).catch((error) => {
-      for (const { filter } of requests) refusals.set(filter, this.#refusal(filter, error));
+    const refuse = (filter: string, error: unknown) => refusals.set(filter, this.#refusal(filter, error));
+    await session.subscribe(stored, [], refuse).catch((error) => {
+      for (const { filter } of requests) refuse(filter, error);
     });
   }
 
@@ -239,6 +260,7 @@ export class Subscriptions {
   async #deactivate(filter: string): Promise<void> {
     const active = this.active.get(filter);
     this.active.delete(filter);
+    this.#uncount(filter);
     this.#retainedDue?.delete(filter);
     this.#unwatch(filter);
     if (active instanceof SharedConsumer) await active.stop();
@@ -276,7 +298,7 @@ export class Subscriptions {
         if (how.qos === 2 && subscription.isDurable) recorded.push(this.#pump!.sendRetained(publication, how));
         else subscriber.send(publication, how);
       }
-      await Promise.all([...recorded, subscriber.emptied()]);
+      await Promise.all([...recorded, subscriber.sendPage(publications.length)]);
     };
     if (isSystemTopic(filter))
       return send(this.#live.systemMessages().filter(({ topic }) => matchesMqttFilter(filter, topic)));

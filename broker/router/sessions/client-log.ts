@@ -3,7 +3,8 @@ import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { storedActor } from '../../core/catalog/allowed.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import { type ClientRecord, clientName } from '../../core/session/client-record.ts';
+import { sessionBytes } from '../../core/memory/catalog-bytes.ts';
+import { type ClientRecord, clientName, clientOf } from '../../core/session/client-record.ts';
 import { Batched } from '../../runtime/batched.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { MqttTopics } from '../mqtt-topics.ts';
@@ -17,6 +18,8 @@ const willAttemptMs = 5_000;
 /** Records MQTT connects and disconnects in the catalog, and publishes last wills. Each call is safe to retry. */
 export class ClientLog {
   readonly runtime: NodeRuntime;
+  /** The longest time for which the session of an absent client is kept. It is a setting of the node. */
+  expiryMsMax = Number.POSITIVE_INFINITY;
   readonly #topics: Pick<MqttTopics, 'publish'>;
   readonly #entries = new Batched<Uint8Array, undefined>(async (entries) => {
     await this.runtime.sharedCatalog.appendClientEntries(entries);
@@ -41,8 +44,12 @@ export class ClientLog {
   /** Records an MQTT connect in the catalog. First publishes the will of the previous connection, if it is due. */
   async attach(connection: NonNullable<IEntry['clientAttached']>): Promise<ClientRecord> {
     const name = clientName(connection.user!, connection.client!);
-    if (this.catalog.clients.get(name) === undefined) this.#mustHaveRoom();
-    if (connection.will && this.catalog.clients.get(name)?.will === undefined) this.mustHaveMemory();
+    const known = this.catalog.clients.get(name);
+    if (known === undefined && this.catalog.clients.size >= limits.clientSessionsMax)
+      throw tooMany(`The cluster has ${limits.clientSessionsMax} MQTT sessions (clientSessionsMax).`);
+    const before = known ? sessionBytes(this.catalog, { ...known, filters: [], partitions: [] }) : 0;
+    const growth = sessionBytes(this.catalog, clientOf({ connection }, 0)) - before;
+    using _growth = this.runtime.memory.definitions.hold(connection.user!, Math.max(0, growth));
     await this.append({ clientAttached: connection });
     const previous = this.catalog.clients.get(name);
     if (previous?.isWillDue) {
@@ -65,20 +72,6 @@ export class ClientLog {
     if (record?.epoch !== epoch || !record.isWillDue) return;
     await this.#publishWill(record);
     await this.append({ clientDetached: { session, epoch, dropsWill: true } });
-  }
-
-  /** Throws `limit_reached` if the filters and wills of all MQTT sessions have reached their memory limit. */
-  mustHaveMemory(): void {
-    if (this.catalog.clients.bytes < limits.clientSessionBytesMax) return;
-    throw tooMany(
-      `MQTT sessions hold ${limits.clientSessionBytesMax} bytes of filters and wills (clientSessionBytesMax).`,
-    );
-  }
-
-  #mustHaveRoom(): void {
-    this.mustHaveMemory();
-    if (this.catalog.clients.size < limits.clientSessionsMax) return;
-    throw tooMany(`The cluster has ${limits.clientSessionsMax} MQTT sessions (clientSessionsMax).`);
   }
 
   /** Publishes a will with the rights that its client has now. A will that is refused for good counts as published. */
@@ -104,5 +97,5 @@ export class ClientLog {
 
 /** The error for a limit on MQTT sessions. `fact` is a sentence that names the limit. */
 export function tooMany(fact: string): BrokerError {
-  return new BrokerError('limit_reached', { detail: `${fact} Remove unused sessions with: chasqui client rm` });
+  return new BrokerError('limit_reached', { detail: `${fact} Remove unused sessions with: chasqui client prune` });
 }

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { Holding } from '../../core/memory/budget.ts';
+import { sessionFilterBytes } from '../../core/memory/catalog-bytes.ts';
 import { type ClientRecord, changedFilters, filterOf, type SessionFilter } from '../../core/session/client-record.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
 import { ignoreRefusal, retrying } from '../topics/retry.ts';
@@ -15,6 +17,9 @@ export type EndReason = 'takenOver' | 'removed' | 'detached';
 
 /** Closes a client's connection. `by` is the address of the connection that took over, if it is known. */
 export type OnEnded = (why: EndReason, by: string) => void;
+
+/** Takes a filter that a limit keeps out of a session. */
+type OnRefused = (filter: string, error: unknown) => void;
 
 /** The parts of a node that all its sessions share. */
 export interface SessionHost {
@@ -78,10 +83,13 @@ export class ClientSession {
     return this.#host.log.runtime;
   }
 
-  /** Changes the subscriptions of a persistent session, and waits until they apply. Rejects with `limit_reached`. */
-  async subscribe(added: readonly SessionFilter[], removed: readonly string[]): Promise<void> {
+  /**
+   * Changes the subscriptions of a persistent session, and waits until they apply. A filter over a limit is left out and
+   * passed to `onRefused`. Without that function, the call rejects with `limit_reached`.
+   */
+  async subscribe(added: readonly SessionFilter[], removed: readonly string[], onRefused?: OnRefused): Promise<void> {
     if (!this.isPersistent) return;
-    const change = () => this.retrying(() => this.#changeFilters(added.map(filterOf), [...removed]));
+    const change = () => this.retrying(() => this.#changeFilters(added.map(filterOf), [...removed], onRefused));
     this.#subscribing = this.#subscribing?.then(change, change) ?? change();
     await this.#subscribing;
     await this.applyFilters();
@@ -163,30 +171,47 @@ export class ClientSession {
     return found;
   }
 
-  async #changeFilters(added: ReturnType<typeof filterOf>[], removed: string[]): Promise<void> {
+  async #changeFilters(wanted: ReturnType<typeof filterOf>[], removed: string[], onRefused?: OnRefused): Promise<void> {
+    let added = wanted;
     // The fold ignores the entry if the version has changed or a limit was reached meanwhile. The next round sees that.
     for (let round = 0; this.refresh(); round++) {
-      const filters = changedFilters(this.filters, added, removed);
-      if (isDeepStrictEqual(filters, this.filters)) return;
+      using growth = this.#host.log.runtime.memory.definitions.hold(this.#record!.user, 0);
+      added = added.filter(this.#admission(removed, growth, onRefused));
+      if (isDeepStrictEqual(changedFilters(this.filters, added, removed), this.filters)) return;
       if (round > 1) throw new BrokerError('catalog_unavailable');
-      this.#checkLimits(filters);
       const { id: session, epoch, version: ifVersion } = this.#record!;
       await this.#host.log.append({ clientSubscribed: { session, epoch, ifVersion, added, removed } });
     }
     throw new BrokerError('stale_lease', { detail: 'The connection no longer has its session.' });
   }
 
-  #checkLimits(filters: readonly SessionFilter[]): void {
-    const { log } = this.#host;
-    if (filters.length > limits.sessionFiltersMax) {
-      const detail = `A persistent session has at most ${limits.sessionFiltersMax} filters (sessionFiltersMax). Use wildcards.`;
-      throw new BrokerError('limit_reached', { detail });
-    }
-    if (filters.length > this.filters.length) log.mustHaveMemory();
-    if (!log.catalog.clients.exceedsWildcards(this.filters, filters)) return;
-    throw tooMany(
-      `${limits.wildcardSessionsMax} sessions have a filter that begins with a wildcard (wildcardSessionsMax).`,
-    );
+  /** Returns a test that checks one added filter after another against the limits, and takes its memory. */
+  #admission(removed: readonly string[], growth: Holding, onRefused?: OnRefused): (added: SessionFilter) => boolean {
+    const { catalog } = this.#host.log;
+    const { sessionFiltersMax, wildcardSessionsMax } = limits;
+    const kept = new Map(changedFilters(this.filters, [], removed).map((one) => [one.filter, one]));
+    return (added) => {
+      const earlier = kept.get(added.filter);
+      try {
+        if (earlier === undefined && kept.size >= sessionFiltersMax) {
+          const detail = `A persistent session has at most ${sessionFiltersMax} filters (sessionFiltersMax). Use wildcards.`;
+          throw new BrokerError('limit_reached', { detail });
+        }
+        if (catalog.clients.exceedsWildcards(this.filters, [added]))
+          throw tooMany(
+            `${wildcardSessionsMax} sessions have a filter that begins with a wildcard (wildcardSessionsMax).`,
+          );
+        growth.take(
+          Math.max(0, sessionFilterBytes(catalog, added) - (earlier ? sessionFilterBytes(catalog, earlier) : 0)),
+        );
+      } catch (error) {
+        if (onRefused === undefined) throw error;
+        onRefused(added.filter, error);
+        return false;
+      }
+      kept.set(added.filter, added);
+      return true;
+    };
   }
 
   #inboxIn(partition: number): SessionInbox {

@@ -1,7 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
+import { GroupFold } from '../../core/group/group-fold.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
+import { qos0Rules } from '../../core/session/inboxes.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { ann, ben, lineOf, passUntil, publish, withLimits } from '../test/mqtt-calls.ts';
 import type { ClientSession } from './client-session.ts';
@@ -120,6 +122,58 @@ test('sessions, filters and wildcard sessions beyond their limits are refused', 
       await subscribed(rig, ['#'], 'third');
     }),
   ));
+
+const setDropsAbsentQos0 = async ({ runtime }: RuntimeRig, dropsAbsentQos0: boolean) => {
+  await runtime.sharedCatalog.append({ settingsDefined: { dropsAbsentQos0 } });
+  await runtime.definitions.catchUp();
+};
+
+for (const [maxFeatureLevel, kept] of [
+  [4, ['home=2', 'home=3']],
+  [5, ['home=acked', 'home=3']],
+] as const) {
+  test(`at feature level ${maxFeatureLevel}, a flood of QoS 0 leaves ${kept} in a full session`, () =>
+    withLimits({ inboxMessagesMax: 2 }, () =>
+      withRuntime(
+        async (rig) => {
+          const session = await subscribed(rig, ['home']);
+          await publish(rig, ['home=acked']);
+          await publish(rig, ['home=1', 'home=2', 'home=3'], { qos: 0 });
+          assert.equal(await linesOf(session), kept);
+        },
+        { maxFeatureLevel },
+      ),
+    ));
+}
+
+test('with the setting, a session keeps QoS 0 only while its client is connected, whenever it subscribed', () =>
+  withRuntime(async (rig) => {
+    const before = await subscribed(rig, ['home'], 'before');
+    await setDropsAbsentQos0(rig, true);
+    const after = await subscribed(rig, ['home']);
+    await publish(rig, ['home=here'], { qos: 0 });
+    assert.equal([await linesOf(before), await linesOf(after)], [['home=here'], ['home=here']]);
+    // The inbox is not told, as when a node dies.
+    await after.detach({ sendWill: false });
+    await rig.runtime.definitions.catchUp();
+    await publish(rig, ['home=away'], { qos: 0 });
+    await publish(rig, ['home=acked']);
+    await setDropsAbsentQos0(rig, false);
+    await publish(rig, ['home=kept'], { qos: 0 });
+    assert.equal(await linesOf(await attach(rig)), ['home=acked', 'home=kept']);
+    const restored = new GroupFold();
+    restored.restore(rig.runtime.runner(after.inboxes[0]!.partition)!.log.fold.header(), []);
+    assert.is(restored.inboxes.qos0Rule, qos0Rules.dropFirst);
+  }));
+
+test('a limit on the expiry also ends the sessions that were stored before it', () =>
+  withRuntime(async (rig) => {
+    await (await attach(rig)).detach({ sendWill: false });
+    await attach(rig, { client: 'connected' });
+    rig.router.sessions.log.expiryMsMax = 2_000;
+    await passUntil(rig, 'the session has ended', () => recordOf(rig) === undefined);
+    assert.is(rig.runtime.catalog.log.fold.clients.size, 1);
+  }));
 
 test('a new connection takes over the session of its own user, and the old one can neither read nor ack', () =>
   withRuntime(async (rig) => {

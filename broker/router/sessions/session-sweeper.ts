@@ -37,8 +37,14 @@ export class SessionSweeper {
     this.#sweepAt = steadyNow + sweepMs;
     for (const record of this.#log.catalog.clients.values()) {
       if (record.isConnected) this.#checkConnection(record);
-      else if (catalog.isServing && (owesWill(record, now) || hasExpired(record, now))) this.#detach(record, {});
+      else if (catalog.isServing) this.#checkAbsent(record, now);
     }
+  }
+
+  #checkAbsent(record: ClientRecord, now: number): void {
+    const expiryMs = this.#log.expiryMsMax;
+    if (owesWill(record, now) || hasExpired(record, now)) this.#detach(record, {});
+    else if (record.expiryMs > expiryMs) this.#detach(record, { setsExpiry: true, expiryMs });
   }
 
   #checkConnection(record: ClientRecord): void {

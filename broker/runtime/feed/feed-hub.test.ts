@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { Budget } from '../../core/memory/budget.ts';
 import { TestClock } from '../test/with-runtime.ts';
 import type { Feed, FeedSubject } from './feed.ts';
 import { FeedHub } from './feed-hub.ts';
@@ -12,7 +13,8 @@ const filter = (text: string): FeedSubject => ({ kind: 'filter', name: text, lev
 function rig() {
   const clock = new TestClock();
   const told: string[] = [];
-  const hub = new FeedHub(clock, ({ what, on }) => told.push(`${on ? 'watch' : 'leave'} ${what}`));
+  const budget = new Budget('feeds', limits.feedsBytesMax);
+  const hub = new FeedHub(clock, budget, ({ what, on }) => told.push(`${on ? 'watch' : 'leave'} ${what}`));
   let offset = 0;
   /** Accepts a message for a queue (by number) or for a topic address. */
   const accept = (to: number | string, bytes = 10) => {
@@ -20,7 +22,7 @@ function rig() {
     const groups = typeof to === 'string' ? [] : [to];
     hub.accepted(3, { type: 'accepted', offset: offset++, entry: { timestamp: 1, message }, groups });
   };
-  return { clock, told, hub, accept };
+  return { clock, told, hub, budget, accept };
 }
 
 const count = (feed: Feed) => feed.read(0).entries.length;
@@ -94,7 +96,7 @@ test('at the limit per user the longest idle feed is closed, and without an idle
 });
 
 test('a thousand feeds that nobody reads cost a bounded memory, and the one that is read loses nothing', () => {
-  const { hub, accept } = rig();
+  const { hub, budget, accept } = rig();
   for (let n = 1; n < limits.feedsMax; n++) hub.open(`user${n % 20}`, filter(`a/${'*/'.repeat(n % 5)}#/${n % 200}/#`));
   for (let n = hub.size; n < limits.feedsMax - 1; n++) hub.open(`user${n % 20}`, queue(n));
   const used = hub.open('ann', filter('#'));
@@ -110,18 +112,28 @@ test('a thousand feeds that nobody reads cost a bounded memory, and the one that
     seen += page.entries.length;
     dropped += page.dropped;
     position = page.next;
-    assert.ok(hub.bytes <= limits.feedsBytesMax, `${hub.bytes} bytes`);
+    assert.ok(budget.total <= limits.feedsBytesMax, `${budget.total} bytes`);
   }
   assert.equal([seen, dropped], [400, 0]);
-  assert.ok(hub.bytes > limits.feedsBytesMax / 2, 'the limit was met');
+  assert.ok(budget.total > limits.feedsBytesMax / 2, 'the limit was met');
+});
+
+test("one user's feeds stay within the user's share, and take nothing from another user's unread feed", () => {
+  const { hub, budget, accept } = rig();
+  const neighbour = hub.open('ben', filter('b'));
+  accept('b', 1024);
+  for (let n = 0; n < 50; n++) hub.open('ann', filter(`a/${n}`));
+  for (let n = 0; n < 150; n++) accept(`a/${n % 50}`, 1024 * 1024);
+  assert.ok(budget.of('ann') <= limits.feedsBytesMax * 0.75);
+  assert.is(neighbour.read(0).entries.length, 1);
 });
 
 test('closing all feeds wakes waiting polls', () => {
-  const { hub } = rig();
+  const { hub, budget } = rig();
   let woken = 0;
   for (let n = 0; n < 3; n++) hub.open('ann', queue(n)).onMore(() => woken++);
   hub.closeAll();
-  assert.equal([woken, hub.size, hub.bytes], [3, 0, 0]);
+  assert.equal([woken, hub.size, budget.total], [3, 0, 0]);
 });
 
 test.run();

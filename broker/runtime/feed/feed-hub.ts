@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { Budget } from '../../core/memory/budget.ts';
 import type { EffectOf, InputOf } from '../../core/partition/partition-input.ts';
 import { formatLevels, type Levels } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
@@ -19,11 +20,11 @@ export class FeedHub {
   readonly #byGroup = new Map<number, Feed>();
   readonly #byFilter = new Map<string, Feed>();
   readonly #filters = new FilterTrie<Feed>();
-  /** The memory used by all feeds. */
-  bytes = 0;
+  readonly #budget: Budget;
 
-  constructor(clock: Pick<Clock, 'steady'>, tellPartitions: (input: InputOf<'watch'>) => void) {
+  constructor(clock: Pick<Clock, 'steady'>, budget: Budget, tellPartitions: (input: InputOf<'watch'>) => void) {
     this.#clock = clock;
+    this.#budget = budget;
     this.#tellPartitions = tellPartitions;
   }
 
@@ -93,21 +94,21 @@ export class FeedHub {
     }
   }
 
-  /** Adds a message to a feed. Over the total memory limit, the least recently polled feeds are emptied. */
+  /** Adds a message to a feed. Users who are over their share of memory lose their least recently polled feeds' messages. */
   #add(feed: Feed | undefined, shown: FeedEntry): void {
     if (feed === undefined) return;
     const before = feed.bytes;
     feed.add(shown);
-    this.bytes += feed.bytes - before;
-    if (this.bytes <= limits.feedsBytesMax) return;
+    this.#budget.add(feed.user, feed.bytes - before);
+    if (this.#budget.hasRoom(feed.user)) return;
     for (const oldest of this.#feeds.values()) {
-      this.#empty(oldest);
-      if (this.bytes <= limits.feedsBytesMax) return;
+      if (!this.#budget.hasRoom(oldest.user)) this.#empty(oldest);
+      if (this.#budget.hasRoom(feed.user)) return;
     }
   }
 
   #empty(feed: Feed): void {
-    this.bytes -= feed.bytes;
+    this.#budget.add(feed.user, -feed.bytes);
     feed.dropAll();
   }
 

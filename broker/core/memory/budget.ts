@@ -1,0 +1,100 @@
+import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import { BrokerError } from '../broker-error.ts';
+
+/** The part of a budget that one user may take, of the bytes that the other users leave. So no user can fill it. */
+const userShare = 0.75;
+
+/** A sum of bytes, in total and for each user. */
+export class Tally {
+  total = 0;
+  readonly #byUser = new Map<string, number>();
+  readonly #items = new Map<number, readonly [user: string, bytes: number]>();
+
+  of(user: string): number {
+    return this.#byUser.get(user) ?? 0;
+  }
+
+  add(user: string, bytes: number): void {
+    const own = this.of(user) + bytes;
+    this.total += bytes;
+    if (own === 0) this.#byUser.delete(user);
+    else this.#byUser.set(user, own);
+  }
+
+  /** Counts the bytes of an item, in place of its earlier bytes. */
+  set(item: number, user: string, bytes: number): void {
+    const [earlierUser, earlierBytes] = this.#items.get(item) ?? [user, 0];
+    this.add(earlierUser, -earlierBytes);
+    this.add(user, bytes);
+    if (bytes === 0) this.#items.delete(item);
+    else this.#items.set(item, [user, bytes]);
+  }
+}
+
+/** The memory that a node gives to one kind of thing. docs/memory.md lists the budgets. */
+export class Budget extends Tally {
+  readonly name: string;
+  readonly bytesMax: number;
+  readonly #stored: (() => Tally) | undefined;
+
+  /** `stored` returns bytes that count too, and that are summed elsewhere. */
+  constructor(name: string, bytesMax: number, stored?: () => Tally) {
+    super();
+    this.name = name;
+    this.bytesMax = bytesMax;
+    this.#stored = stored;
+  }
+
+  hasRoom(user: string, bytes = 0): boolean {
+    const stored = this.#stored?.();
+    const own = this.of(user) + (stored?.of(user) ?? 0);
+    const others = this.total + (stored?.total ?? 0) - own;
+    return own + bytes <= (this.bytesMax - others) * userShare;
+  }
+
+  /** Takes bytes until the result is disposed. @throws BrokerError with this `code` if the user has no room. */
+  hold(user: string, bytes: number, code?: ErrorCode): Holding {
+    const holding = new Holding(this, user);
+    holding.take(bytes, code);
+    return holding;
+  }
+}
+
+/** The bytes that one request or connection has in a budget. Disposing gives them all back, and ends the counting. */
+export class Holding implements Disposable {
+  readonly #budget: Budget;
+  readonly #user: string;
+  #bytes: number | undefined = 0;
+
+  constructor(budget: Budget, user: string) {
+    this.#budget = budget;
+    this.#user = user;
+  }
+
+  hasRoom(bytes = 0): boolean {
+    return this.#budget.hasRoom(this.#user, bytes);
+  }
+
+  /** Takes more bytes. @throws BrokerError with this `code` if the user has no room. */
+  take(bytes: number, code: ErrorCode = 'limit_reached'): void {
+    if (bytes > 0 && !this.hasRoom(bytes)) {
+      const { name, bytesMax } = this.#budget;
+      const budget = `the node's memory budget "${name}" (${Math.round(bytesMax / 2 ** 20)} MiB)`;
+      const detail = `The user's share of ${budget} is used up. Use less of it, or give the node a larger heap.`;
+      throw new BrokerError(code, { detail, retryAfterMs: code === 'limit_reached' ? undefined : 250 });
+    }
+    this.add(bytes);
+  }
+
+  /** Counts bytes without a check. A negative number gives bytes back. */
+  add(bytes: number): void {
+    if (this.#bytes === undefined) return;
+    this.#bytes += bytes;
+    this.#budget.add(this.#user, bytes);
+  }
+
+  [Symbol.dispose](): void {
+    this.add(-(this.#bytes ?? 0));
+    this.#bytes = undefined;
+  }
+}

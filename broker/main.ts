@@ -74,6 +74,10 @@ export interface NodeSettings {
   readonly mqttAnonymousOrigins?: readonly string[];
   /** Whether the first MQTT publish or subscribe creates a missing topic. Default: on. */
   readonly mqttAutoTopics?: 'on' | 'off' | undefined;
+  /** The most unacknowledged messages to an MQTT client. */
+  readonly mqttInFlightMax?: number | undefined;
+  /** The longest time for which the session of an absent MQTT client is kept, in ms. Default: no limit. */
+  readonly mqttSessionExpiryMax?: number | undefined;
   readonly logLevel: string;
   readonly insecure: boolean;
   /** Certificate and key for addresses with TLS, and the CA certificate that local clients should trust. */
@@ -311,7 +315,8 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   const time = { now: () => clock.now(), steady: () => clock.steady() };
   const context = { router, auth, log, ...time, version, metrics, insecure, tls, trustedProxies, allowedOrigins };
   const { mqttAnonymousUser: anonymousUser, mqttAnonymousOrigins: anonymousOrigins = [] } = settings;
-  const mqttContext = { ...context, counts: metrics.mqtt, anonymousUser, anonymousOrigins };
+  const mqttContext = { ...context, counts: metrics.mqtt, anonymousUser, anonymousOrigins, settings };
+  router.sessions.log.expiryMsMax = settings.mqttSessionExpiryMax ?? Number.POSITIVE_INFINITY;
   router.mqttTopics.createsTopics = settings.mqttAutoTopics !== 'off';
   // The file must exist before a listener can report that the node is ready.
   if (settings.localAdmin) await keepAdminToken(auth, runtime, data, log);

@@ -99,6 +99,16 @@ export function isNestedDeeper(json: Uint8Array, depthMax: number): boolean {
   return json.length > depthMax && endOfValue(json, afterSpace(json, 0), depthMax) < 0;
 }
 
+/** The number of lists, objects and fields in JSON text. */
+export function countParts(json: Uint8Array): number {
+  let count = 0;
+  for (let at = 0; at < json.length; at++) {
+    if (json[at] === quote) at = endOfString(json, at + 1);
+    else if (json[at] === colon || (json[at]! & 0xdf) === openList) count += 1;
+  }
+  return count;
+}
+
 /** Scans JSON text for the byte ranges of all values at one field path. */
 class ValueFinder {
   readonly found: (Span | undefined)[] = [];

@@ -150,9 +150,11 @@ export const limits = {
   streamStallMs: 60_000,
   /** How long a stream with `ack=true` delays its automatic ack, so a reconnecting consumer can get a message again. */
   streamAckMs: 1_000,
-  /** MQTT sessions that are persistent or have a will. The next limit is for the memory of their filters and wills. */
+  /** Bytes of a node's MQTT messages that wait for slow clients, and that wait for their commit. */
+  mqttQueuedBytesMax: 256 * 1024 * 1024,
+  mqttUncommittedBytesMax: 64 * 1024 * 1024,
+  /** MQTT sessions that are persistent or have a will. */
   clientSessionsMax: 100_000,
-  clientSessionBytesMax: 256 * 1024 * 1024,
   sessionFiltersMax: 1_000,
   /** Persistent MQTT sessions with a QoS 1 or 2 filter that begins with a wildcard. Each costs every publish work. */
   wildcardSessionsMax: 1_000,

@@ -7,6 +7,7 @@ import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { QueueRecord, SubscriptionRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Action, Actor } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
+import { growthOf } from '../core/memory/catalog-bytes.ts';
 import type { ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { AddressGuard } from '../webhooks/address-guard.ts';
@@ -152,8 +153,9 @@ export class Directory {
   }
 
   /** Appends an entry to the catalog. Resolves with its offset when it is committed and this node has it. */
-  append(entry: IEntry): Promise<number> {
-    return this.runtime.sharedCatalog.append(entry);
+  async append(entry: IEntry): Promise<number> {
+    using _growth = this.runtime.memory.definitions.hold(...growthOf(this.catalog, entry));
+    return await this.runtime.sharedCatalog.append(entry);
   }
 
   /**

@@ -62,10 +62,12 @@ export class NodeRouter implements Router {
   readonly topics: TopicCalls;
   readonly schedules: Router['schedules'];
   readonly overview: OverviewCalls;
+  readonly memory: Router['memory'];
 
   /** Creates the node's request router. `storageKind` is the store's URL scheme, shown in the cluster status. */
   constructor(runtime: NodeRuntime, storageKind: string, webhookGuard?: AddressGuard) {
     this.#runtime = runtime;
+    this.memory = runtime.memory;
     this.#directory = new Directory(runtime);
     if (webhookGuard) this.#directory.webhookGuard = webhookGuard;
     this.#storageKind = storageKind;

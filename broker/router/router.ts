@@ -1,6 +1,7 @@
 import type { ExplainQuery, RouteExplanation } from '../../proto/http/explain.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
+import type { NodeMemory } from '../runtime/node-memory.ts';
 import type { ClientCalls } from './client-types.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { EventsView } from './gather-events.ts';
@@ -24,6 +25,7 @@ export interface Router {
   readonly schedules: ScheduleCalls;
   readonly clients: ClientCalls;
   readonly overview: OverviewCalls;
+  readonly memory: NodeMemory;
 
   createQueue(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<QueueView>;
   getQueue(actor: Actor, name: string): Promise<QueueView>;

@@ -23,6 +23,7 @@ import type { NodeBasics } from './membership/enter-cluster.ts';
 import { Membership } from './membership/membership.ts';
 import { describeNode, type NodeAbout, type NodeDescription } from './membership/node-description.ts';
 import type { NodeHooks } from './node-hooks.ts';
+import { NodeMemory } from './node-memory.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
 import { type CatalogRunner, type QueueRunner, ReplicaTrouble } from './partition/partition-runner.ts';
 import { handOverLeases, stepDownEverywhere } from './partition/stepping-down.ts';
@@ -67,6 +68,7 @@ export class NodeRuntime {
   readonly sharedCatalog: SharedCatalog = new SharedCatalog(this);
   readonly lostRights = new LostRights(this);
   readonly unusedTopics: UnusedTopics = new UnusedTopics(this);
+  readonly memory: NodeMemory = new NodeMemory(() => this.catalog.log.fold);
   readonly feeds: FeedHub;
   readonly hooks: Readonly<NodeHooks> = {};
   readonly membership: Membership;
@@ -102,7 +104,7 @@ export class NodeRuntime {
     this.events = options.events ?? new EventLog(name, clock);
     this.#eventWatch = new EventWatch(name, this.events);
     this.#activityWatch = new ActivityWatch(this.events);
-    this.feeds = new FeedHub(clock, (input) => {
+    this.feeds = new FeedHub(clock, this.memory.feeds, (input) => {
       for (const runner of this.#hosted.data) runner.tell(input);
     });
     this.#maintenance = new Maintenance(storage, clock, options.maintenance);
@@ -395,6 +397,7 @@ export class NodeRuntime {
       if (this.#state === 'serving') this.#fail(error);
     });
     this.definitions.tick(steadyNow);
+    this.memory.tick(this.#hosted.data, steadyNow);
     this.featureLevel.tick(steadyNow).catch((error) => this.#fail(error));
     this.#oldSeals.tick(steadyNow, this.now);
     this.unusedTopics.tick(steadyNow);

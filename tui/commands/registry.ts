@@ -64,7 +64,7 @@ const registry: Readonly<Loaders> = {
   ...groupCommands('sub', async () => (await subs()).subscriptionKind),
   ...from('schedule', schedules, 'create', 'ls', 'info', 'update', 'pause', 'resume', 'run', 'rm'),
   'route explain': async () => (await import('./route/explain.ts')).explain,
-  ...from('client', () => import('./client/client-commands.ts'), 'ls', 'info', 'disconnect', 'rm'),
+  ...from('client', () => import('./client/client-commands.ts'), 'ls', 'info', 'disconnect', 'rm', 'prune'),
   'message status': async () => (await import('./message/status.ts')).status,
   'message wait': async () => (await import('./message/wait.ts')).wait,
   stats: async () => (await import('./stats/stats.ts')).stats,

@@ -3,6 +3,8 @@ import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
+import { Tally } from '../memory/budget.ts';
+import { chargeOf } from '../memory/catalog-bytes.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import { type ScheduleRecord, scheduleOf } from '../schedule/schedule-record.ts';
 import {
@@ -92,6 +94,8 @@ export class CatalogFold implements Fold {
   readonly #records = new Map<number, CatalogRecord>();
   readonly #signingKeys = new Map<string, SigningKeyRecord>();
   readonly #dirty = new Set<number>();
+  /** The estimated memory of the records, by user. Not stored. */
+  bytes = new Tally();
   readonly #recent: RecentChanges;
   /** An object that is replaced whenever a permission may have been revoked. Compare it to detect that. Not stored. */
   rightsMark: object = {};
@@ -424,6 +428,7 @@ export class CatalogFold implements Fold {
   }
 
   #index(record: CatalogRecord): void {
+    this.bytes.set(partOf(record), ...chargeOf(this, record));
     this.#records.set(partOf(record), record);
     if (record.kind === 'feature-level') {
       assert(record.level <= supportedFeatureLevel, levelTooNewText(record.level));
@@ -436,6 +441,7 @@ export class CatalogFold implements Fold {
   #remove(record: Exclude<CatalogRecord, FeatureLevelRecord | SettingsRecord> | undefined): void {
     if (record === undefined) return;
     this.#dirty.add(partOf(record));
+    this.bytes.set(partOf(record), '', 0);
     this.#records.delete(partOf(record));
     if (record.kind === 'signing-key') this.#signingKeys.delete(record.id);
     else this.#byKind[record.kind].delete(record as never);
@@ -444,6 +450,7 @@ export class CatalogFold implements Fold {
   #clear(): void {
     for (const index of [...Object.values(this.#byKind), this.#records, this.#signingKeys]) index.clear();
     this.#dirty.clear();
+    this.bytes = new Tally();
     this.#forgetChanges();
     this.rightsMark = {};
     this.cluster = undefined;

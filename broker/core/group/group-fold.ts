@@ -188,6 +188,7 @@ export class GroupFold implements Fold {
       oneShots: this.oneShots.encode(),
       dedup: this.dedup.encode(),
       orderBlocks: this.orderIndexes.created || null,
+      qos0Rule: this.inboxes.qos0Rule || null,
     }).finish();
   }
 
@@ -201,6 +202,7 @@ export class GroupFold implements Fold {
     this.oneShots.restore(state.oneShots);
     this.dedup.restore(state.dedup);
     this.orderIndexes.created = state.orderBlocks;
+    this.inboxes.qos0Rule = state.qos0Rule;
     for (const part of parts) this.#restorePart(part.group, part.state);
     this.orderIndexes.attach(this.groups);
   }

@@ -29,7 +29,7 @@ const tooManyUncommitted: Refused = {
 const tooManyRetained: Refused = {
   refused: 'limit_reached',
   detail:
-    'The topic cannot retain more addresses (retainedMax, retainedIndexBytesMax). Clear some with an empty retained message.',
+    'The topic cannot retain more addresses (retainedMax, retainedIndexBytesMax, or the memory budget "retained"). Clear some with an empty retained message.',
 };
 
 /**

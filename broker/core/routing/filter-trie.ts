@@ -1,5 +1,8 @@
 import { anyLevels, type Levels, oneLevel, withoutMark } from './filter.ts';
 
+/** The heap that a filter takes in a trie, roughly: its text, and a node for each level. */
+export const filterBytes = (filter: string): number => 200 + 4 * filter.length + 80 * filter.split('/').length;
+
 /** One level of a filter. Most nodes have one child or one value, so the map and the set are created on demand. */
 class TrieNode<Value> {
   readonly level: string;

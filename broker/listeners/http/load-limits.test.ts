@@ -4,6 +4,7 @@ import Fastify from 'fastify';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
+import { Budget } from '../../core/memory/budget.ts';
 import type { Router } from '../../router/router.ts';
 import { accessToken, alice, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 import { limitUploads } from './request-body.ts';
@@ -12,7 +13,7 @@ import { WaitingCalls } from './waiting-calls.ts';
 /** Runs `body` with an app that allows one megabyte of concurrent uploads. */
 async function withRoom(body: (url: string) => Promise<void>): Promise<void> {
   const app = Fastify();
-  limitUploads(app, 1_000_000);
+  limitUploads(app, new Budget('uploads', 1_333_333));
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, _bytes, done) => done(null));
   app.post('/', async () => 'taken');
   try {
@@ -45,7 +46,8 @@ test('a large body is refused while other uploads fill the limit, and accepted a
   }));
 
 test('the number of waiting calls is limited per user', () => {
-  const waiting = new WaitingCalls({ auth: { onSessionEnd: () => () => {} } as never, now: () => 0 });
+  const budget = new Budget('connections', 1e9);
+  const waiting = new WaitingCalls({ budget, auth: { onSessionEnd: () => () => {} } as never, now: () => 0 });
   const reply = { raw: { once: () => {}, off: () => {} } } as never;
   const begin = (user: string) => waiting.begin(reply, { ...alice, user }, 1_000);
   const calls = Array.from({ length: limits.waitingPerUserMax }, () => begin('alice'));

@@ -1,10 +1,12 @@
 import { isUtf8 } from 'node:buffer';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { getHeapStatistics } from 'node:v8';
 import AjvCompiler, { type BuildCompilerFromPool } from '@fastify/ajv-compiler';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { findValues, isNestedDeeper, type Span } from '../../../proto/json-text.ts';
+import { countParts, findValues, isNestedDeeper, type Span } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { Budget } from '../../core/memory/budget.ts';
 import { invalidField } from '../../router/input-checks.ts';
 import { withResultText } from './result-json.ts';
 
@@ -15,21 +17,15 @@ import { withResultText } from './result-json.ts';
 const countedFrom = 64 * 1024;
 
 /** Limits the total size of the request bodies that are being uploaded at the same time. */
-export function limitUploads(app: FastifyInstance, maxBytes: number = limits.bodiesBytesMax): void {
-  let taken = 0;
+export function limitUploads(app: FastifyInstance, budget: Budget): void {
   const free = new WeakMap<FastifyRequest, () => void>();
 
   app.addHook('preParsing', (request, reply, _payload, done) => {
     const bytes = announcedBytes(request);
     // The parser refuses an oversized body unread, with an error that is not worth a retry.
     if (bytes <= countedFrom || bytes > limits.bodyBytesMax) return done();
-    if (taken + bytes > maxBytes) {
-      throw new BrokerError('too_many_requests', { detail: 'Too many large uploads at once.', retryAfterMs: 250 });
-    }
-    taken += bytes;
-    const giveBack = () => {
-      if (free.delete(request)) taken -= bytes;
-    };
+    const upload = budget.hold(request.identity?.user ?? '', bytes, 'too_many_requests');
+    const giveBack = () => upload[Symbol.dispose]();
     free.set(request, giveBack);
     reply.raw.once('close', giveBack); // Covers aborted and refused uploads.
     done();
@@ -52,6 +48,9 @@ type ReadJson = (json: Buffer) => unknown;
 /** A request body above this size is parsed in several steps, so that it does not hold up other requests. */
 const wholeBytesMax = 512 * 1024;
 
+/** The most lists, objects and fields of a body. Each takes about 64 bytes when parsed, so they fit a tenth of the heap. */
+const partsMax = Math.floor(getHeapStatistics().heap_size_limit / 640);
+
 /** Checks the encoding of a JSON body and parses it with `read`. Returns undefined for an empty body. */
 export function readBody(request: FastifyRequest, body: Buffer, read: ReadJson): unknown {
   const encoding = request.headers['content-encoding'];
@@ -60,6 +59,10 @@ export function readBody(request: FastifyRequest, body: Buffer, read: ReadJson):
   }
   if (body.length === 0) return undefined;
   if (!isUtf8(body)) throw new BrokerError('invalid_json', { detail: 'The body is not UTF-8.' });
+  if (body.length > 2 * partsMax && countParts(body) > partsMax) {
+    const detail = `This node has memory for ${partsMax} lists, objects and fields in a body. Send less at a time.`;
+    throw new BrokerError('payload_too_large', { detail });
+  }
   // Windows editors start a file with a byte order mark, which JSON parsers may ignore.
   const hasMark = body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf;
   return read(hasMark ? body.subarray(3) : body);

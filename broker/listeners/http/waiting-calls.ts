@@ -3,12 +3,15 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { Budget } from '../../core/memory/budget.ts';
 
 /** The reason why a long-poll ended early: an error code, or that the client disconnected. */
 export type EndReason = ErrorCode | typeof clientGone;
 export const clientGone = 'client_gone';
 /** The longest delay of `setTimeout`. Node fires a longer timer at once. */
 const longestTimerMs = 2 ** 31 - 1;
+/** The heap that a waiting call takes with its connection, roughly. */
+const callBytes = 16_000;
 
 /** One long-poll request, from its start until its answer is ready. */
 interface WaitingCall extends Disposable {
@@ -18,6 +21,7 @@ interface WaitingCall extends Disposable {
 
 interface WaitingCallsOptions {
   readonly auth: Auth;
+  readonly budget: Budget;
   /** The current date in ms since 1970, by which tokens expire. */
   readonly now: () => number;
 }
@@ -77,8 +81,10 @@ export class WaitingCalls {
       const detail = `Too many calls are waiting: the limit is ${waitingPerUserMax} per user, and ${waitingMax} in total.`;
       throw new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
     }
+    const memory = this.#options.budget.hold(user, callBytes, 'too_many_requests');
     this.#counts.set(user, own + 1);
     return () => {
+      memory[Symbol.dispose]();
       const left = this.#counts.get(user)! - 1;
       if (left > 0) this.#counts.set(user, left);
       else this.#counts.delete(user);

@@ -1,5 +1,6 @@
 import type { Identity } from '../../auth/auth.ts';
 import type { Connection as Login } from '../../auth/create-auth.ts';
+import type { Holding } from '../../core/memory/budget.ts';
 import type { ClientSession } from '../../router/sessions/client-session.ts';
 import type { ClientCounts } from './client-counts.ts';
 import type { Connection } from './connection.ts';
@@ -16,6 +17,9 @@ export interface ClientState {
   readonly actor: Identity;
   readonly session: ClientSession;
   readonly outbox: Outbox;
+  /** The client's parts of the budgets `connections` and `queued`. They are given back when the connection has ended. */
+  readonly memory: Holding;
+  readonly queued: Holding;
   readonly counts: ClientCounts;
   /** Aborts when the node begins to shut down. */
   readonly stopping: AbortSignal;

@@ -10,7 +10,7 @@ import type { Connection, ConnectionHandler } from './connection.ts';
 import { Incoming } from './incoming.ts';
 import type { LiveDelivery } from './live-delivery.ts';
 import type { MqttContext } from './mqtt-context.ts';
-import { mqttLimits } from './mqtt-limits.ts';
+import { heapBytes, mqttLimits } from './mqtt-limits.ts';
 import { Outbox } from './outbox.ts';
 import { decodePacket } from './packets/decode.ts';
 import { pingResponse } from './packets/encode.ts';
@@ -55,6 +55,8 @@ export class Client implements ClientState, ConnectionHandler {
   readonly login: ClientState['login'];
   readonly actor: ClientState['actor'];
   readonly outbox: Outbox;
+  readonly memory: ClientState['memory'];
+  readonly queued: ClientState['queued'];
   readonly counts: ClientCounts;
   readonly stopping: AbortSignal;
   readonly wantsReasons: boolean;
@@ -83,13 +85,16 @@ export class Client implements ClientState, ConnectionHandler {
     this.login = login;
     this.actor = Object.assign(login.identify(), { client: this.id });
     this.counts = new ClientCounts(this.context, (problem) => host.logProblem(connection, problem, this));
-    this.outbox = new Outbox(connection, this.context, this.counts, properties.receiveMaximum);
+    this.memory = this.context.router.memory.connections.hold(this.actor.user, 0);
+    this.queued = this.context.router.memory.queued.hold(this.actor.user, 0);
+    this.outbox = new Outbox(connection, this.context, this.counts, this.queued, properties.receiveMaximum);
     this.wantsReasons = properties.requestProblemInformation !== 0;
     this.connectedAt = this.context.now();
     this.#keepAliveSeconds = connect.keepAliveSeconds;
     this.#isBridge = connect.isBridge;
     this.#willTopic = connect.will?.topic;
     this.#expirySeconds = properties.sessionExpiry ?? (version === 5 || cleanStart ? 0 : never);
+    this.#expirySeconds = Math.min(this.#expirySeconds, Math.ceil(this.context.router.sessions.log.expiryMsMax / 1000));
     if (connect.will) this.#checkWill(connect.will);
     login.signal.addEventListener('abort', () => {
       if (!connection.isClosed) connection.close(new MqttError('notAuthorized', login.signal.reason.message));
@@ -97,8 +102,9 @@ export class Client implements ClientState, ConnectionHandler {
   }
 
   /** Attaches the session and sends CONNACK. */
-  async open({ clientId, cleanStart, will }: Connect): Promise<void> {
+  async open({ clientId, cleanStart, will, properties }: Connect): Promise<void> {
     const { id, connection } = this;
+    this.memory.take(heapBytes.connection);
     this.#attaching = this.context.router.sessions.attach(this.actor, {
       client: id,
       from: connection.from,
@@ -112,6 +118,7 @@ export class Client implements ClientState, ConnectionHandler {
     if (connection.isClosed) return;
     if (this.session.isPersistent) await this.#restore();
     connection.accept(this.#keepAliveSeconds, this.session.isPresent, {
+      sessionExpiry: (properties.sessionExpiry ?? 0) > this.#expirySeconds ? this.#expirySeconds : undefined,
       topicAliasMaximum: mqttLimits.topicAliasMax,
       receiveMaximum: mqttLimits.receiveMaximum,
       maximumPacketSize: mqttLimits.packetBytesMax,
@@ -255,6 +262,7 @@ export class Client implements ClientState, ConnectionHandler {
     const lastWrites = Promise.all([this.#subscriptions?.stop(), sendWill && incoming?.answered]);
     await withinTime(systemAfter, lastWritesMs, lastWrites);
     if (sendWill) incoming?.giveUp();
+    for (const holding of [this.memory, this.queued]) holding[Symbol.dispose]();
     await session?.detach({ sendWill, expiryMs: this.#expirySeconds * 1000 });
   }
 }

@@ -4,7 +4,7 @@ import type { SendResult } from '../../router/messages/message-types.ts';
 import type { MqttMessage } from '../../router/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
-import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
+import { heapBytes, messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeAck, encodeRefusal } from './packets/encode.ts';
 import { MqttError, type Publish, protocolError } from './packets/packet.ts';
 import { toStored } from './publication.ts';
@@ -32,6 +32,8 @@ export class Incoming {
   /** The packet ids of QoS 2 messages that wait for PUBREL, each with the partition that stored the message. */
   readonly #unreleased = new Map<number, number | 'storing' | 'dropped'>();
   readonly #retries = new AbortController();
+  /** The number of entries of `#unreleased` for which the client has memory. */
+  #unreleasedPeak = 16;
   #batch: Received[] = [];
   #batchBytes = 0;
   #uncommittedBytes = 0;
@@ -84,6 +86,7 @@ export class Incoming {
       throw new MqttError('topicAliasInvalid', `A topic alias must be 1 to ${mqttLimits.topicAliasMax}, not ${alias}.`);
     const topic = packet.topic || this.#aliases[alias];
     if (topic === undefined) throw protocolError(`The topic alias ${alias} has no topic yet.`);
+    this.#client.memory.take(2 * (topic.length - (this.#aliases[alias]?.length ?? 0)));
     this.#aliases[alias] = topic;
     return { ...packet, topic };
   }
@@ -98,6 +101,10 @@ export class Incoming {
           'receiveMaximumExceeded',
           `More than ${mqttLimits.receiveMaximum} QoS 2 messages wait for PUBREL.`,
         );
+      }
+      if (this.#unreleased.size === this.#unreleasedPeak) {
+        this.#client.memory.take(heapBytes.inFlight);
+        this.#unreleasedPeak += 1;
       }
       this.#unreleased.set(packetId, 'storing');
     }
@@ -115,15 +122,16 @@ export class Incoming {
 
   /** Counts bytes that wait for `commit`. Stops reading from the client if too many bytes are waiting. */
   #waitFor(commit: Promise<unknown>, bytes: number): void {
-    const { context, connection } = this.#client;
+    const { context, connection, actor } = this.#client;
     this.#count(bytes);
-    const isNodeFull = context.counts.waitingBytes.in > mqttLimits.nodeUncommittedBytesMax;
-    if (isNodeFull || this.#uncommittedBytes > mqttLimits.uncommittedBytesMax) connection.holdUntil(commit);
+    const isUserFull = !context.router.memory.uncommitted.hasRoom(actor.user);
+    if (isUserFull || this.#uncommittedBytes > mqttLimits.uncommittedBytesMax) connection.holdUntil(commit);
   }
 
   #count(bytes: number): void {
     this.#uncommittedBytes += bytes;
     this.#client.context.counts.waitingBytes.in += bytes;
+    this.#client.context.router.memory.uncommitted.add(this.#client.actor.user, bytes);
   }
 
   /** Stores the packets of one read from the socket. Answers them once the `earlier` batches are answered. */

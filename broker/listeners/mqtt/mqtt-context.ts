@@ -11,6 +11,7 @@ export interface MqttContext extends Required<Pick<ListenerContext, 'log' | 'now
   readonly router: NodeRouter;
   readonly auth: NodeAuth;
   readonly counts: MqttCounts;
+  readonly settings: { readonly mqttInFlightMax?: number | undefined };
   /** The user that clients without a password act as. Undefined: they are refused. */
   readonly anonymousUser: string | undefined;
   /** The origins of the web pages that may connect without a password. */

@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MqttCounts } from '../../metrics/mqtt-counts.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
+import { NodeMemory } from '../../runtime/node-memory.ts';
 import { ClientCounts } from './client-counts.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import type { MqttError, Qos } from './packets/packet.ts';
@@ -17,7 +18,11 @@ const log = ['home/a', 'home/a', 'home/b'].map(
 async function catchUp(qos: Qos, topicWithGap: string) {
   const events: string[] = [];
   let hasRoom = false;
-  const context = { now: () => 0, counts: new MqttCounts(), router: { mqttTopics: { mayRead: () => true } } };
+  const context = {
+    now: () => 0,
+    counts: new MqttCounts(),
+    router: { memory: new NodeMemory(), mqttTopics: { mayRead: () => true } },
+  };
   const counts = new ClientCounts(context as never, () => {});
   const connection = { close: ({ reason, message }: MqttError) => events.push(`${reason}: ${message}`) };
   const outbox = {
@@ -34,7 +39,17 @@ async function catchUp(qos: Qos, topicWithGap: string) {
       missed: { topics: [topicWithGap], atMost: 7 },
     }),
   };
-  const subscriber = new Subscriber({ context, counts, connection, outbox } as never, reader as LiveReader);
+  const subscriber = new Subscriber(
+    {
+      actor: { user: 'ana' },
+      queued: context.router.memory.queued.hold('ana', 0),
+      context,
+      counts,
+      connection,
+      outbox,
+    } as never,
+    reader as LiveReader,
+  );
   const options = { qos, noLocal: false, retainAsPublished: false, subscriptionIds: [], isDurable: false };
   subscriber.add({ ...options, filter: 'home/a' });
   for (const message of log.slice(0, 2)) subscriber.offer(new Publication(message), options, message);

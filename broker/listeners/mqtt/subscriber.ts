@@ -1,7 +1,7 @@
 import { matchesMqttFilter, topicOfMqttFilter, topicOfName } from '../../../proto/mqtt-names.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
-import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
+import { heapBytes, messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import type { AckStep, Source } from './outbox.ts';
 import { isTopicName } from './packets/decode.ts';
 import { MqttError, type Qos } from './packets/packet.ts';
@@ -149,9 +149,7 @@ export class Subscriber implements Source {
   /** Takes a new message from live delivery. `position` is undefined for a message that is not in the log. */
   offer(publication: Publication, match: Match, position: LiveMessage | undefined): void {
     const isFull =
-      this.#first !== undefined &&
-      (this.#queuedBytes > mqttLimits.queuedBytesMax ||
-        this.#client.context.counts.waitingBytes.out > mqttLimits.nodeQueuedBytesMax);
+      this.#first !== undefined && (this.#queuedBytes > mqttLimits.queuedBytesMax || !this.#client.queued.hasRoom());
     const readsFrom = position && this.#behind?.get(position.partition);
     if (readsFrom !== undefined && readsFrom <= position!.offset) return;
     if (!isFull) this.send(publication, sendingOf(publication, match));
@@ -178,6 +176,13 @@ export class Subscriber implements Source {
     if (this.#first === undefined) return;
     this.#emptied ??= Promise.withResolvers();
     await this.#emptied.promise;
+  }
+
+  /** Waits until a page of the log has left the queue. Rejects if the user has no memory for it. */
+  async sendPage(length: number): Promise<void> {
+    const { context, actor } = this.#client;
+    using _page = context.router.memory.connections.hold(actor.user, Math.min(length, this.waiting) * heapBytes.queued);
+    await this.emptied();
   }
 
   /** Reports that these topics dropped messages before they were sent. A QoS 1 or 2 client learns of it by a disconnect. */
@@ -225,6 +230,7 @@ export class Subscriber implements Source {
     this.waiting += messages;
     this.#queuedBytes += bytes;
     this.#client.context.counts.waitingBytes.out += bytes;
+    this.#client.queued.add(bytes);
   }
 
   #subscriptionsOf(publication: Publication): Subscription[] {
@@ -254,6 +260,7 @@ export class Subscriber implements Source {
       for (const message of messages) this.#sendFromLog(message);
       behind.delete(partition);
       if (next < this.#reader.position(partition)) behind.set(partition, next);
+      await this.sendPage(messages.length);
     }
     this.#behind = undefined;
   }

@@ -8,6 +8,7 @@ import type { PartitionEffect } from '../../core/partition/partition-input.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import { FeedHub } from '../feed/feed-hub.ts';
+import { NodeMemory } from '../node-memory.ts';
 import { FollowerReads } from '../partition/follower-reads.ts';
 import { PartitionRunner } from '../partition/partition-runner.ts';
 import type { CommonInput, LeaderMachine, RunnerTools } from '../partition/runner-types.ts';
@@ -175,7 +176,7 @@ export class RunnerRig {
       cache: new RowCache(0),
       readAhead: new ReadAhead(storage, 0),
       followerReads: new FollowerReads(clock),
-      feeds: new FeedHub(clock, () => {}),
+      feeds: new FeedHub(clock, new NodeMemory().feeds, () => {}),
       coordinator: () => ({ propose: () => {}, read: () => {}, checkVersion: () => {} }),
       send: (to, _, message) => this.sent.push({ to, message }),
       install: () => new Promise((resolve) => this.installing.push(resolve)),

@@ -56,6 +56,7 @@ export async function withRuntime<T>(
     maintenance?: Partial<MaintenanceSettings>;
     clock?: TestClock;
     rowCacheBytes?: number;
+    maxFeatureLevel?: number;
     /** Collects the failures, for tests in which the node does not start. */
     failures?: Error[];
   } = {},
@@ -64,6 +65,7 @@ export async function withRuntime<T>(
   const runtime = new NodeRuntime({
     name: 'n1',
     coordinator: options.coordinator ?? coordinateAlone,
+    maxFeatureLevel: options.maxFeatureLevel,
     storage,
     clock,
     about: () => ({ address: '', version: '0', startedAt: 0 }),

@@ -4,6 +4,7 @@ import { buildApp } from '../../listeners/http/app.ts';
 import type { ListenerContext } from '../../listeners/listener.ts';
 import type { GroupCalls } from '../../router/group-types.ts';
 import type { Router } from '../../router/router.ts';
+import { NodeMemory } from '../../runtime/node-memory.ts';
 import { type Call, callerOf } from './call-app.ts';
 import { unheardMetrics } from './unheard-metrics.ts';
 
@@ -47,7 +48,7 @@ function scripted<T extends object>(methods: Partial<T>): T {
 
 /** Returns a router that throws on any method that the script lacks. */
 export function scriptedRouter(script: RouterScript = {}): Router {
-  const sound = { notReadyReason: () => undefined, warning: () => undefined };
+  const sound = { notReadyReason: () => undefined, warning: () => undefined, memory: new NodeMemory() };
   return scripted<Router>({ ...sound, queues: scripted<GroupCalls>(script), ...script });
 }
 

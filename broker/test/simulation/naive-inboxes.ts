@@ -17,7 +17,8 @@ interface NaiveInbox {
 export class NaiveInboxes extends Map<number, NaiveInbox> {
   /** Returns whether the entry is about sessions. */
   apply({ inboxDefined, inboxesChanged }: IEntry): boolean {
-    if (inboxDefined) this.#define(inboxDefined);
+    // The rule for QoS 0 changes nothing here, because no simulated client publishes with it.
+    if (inboxDefined?.session) this.#define(inboxDefined);
     for (const change of inboxesChanged?.changes ?? []) this.#change(change);
     return Boolean(inboxDefined ?? inboxesChanged);
   }

@@ -5,7 +5,17 @@ import type { NodeSettings } from '../../../broker/main.ts';
 import { limits } from '../../../proto/limits.ts';
 import { type CommandError, usageError } from '../command-error.ts';
 import { defaultUrl } from '../connection/context-of.ts';
-import { choice, flag, integer, type Option, type OptionSet, repeated, text, type ValuesOf } from '../option.ts';
+import {
+  choice,
+  duration,
+  flag,
+  integer,
+  type Option,
+  type OptionSet,
+  repeated,
+  text,
+  type ValuesOf,
+} from '../option.ts';
 import { defined } from '../parse/defined.ts';
 import { parseOrigin } from './allowed-origin.ts';
 import { clusterOptions, clusterSettings, secretVariable } from './cluster-options.ts';
@@ -57,6 +67,8 @@ export const nodeOptions = {
   mqttAnonymousUser: text('user', 'The user that MQTT clients without a password act as; default: they are refused'),
   mqttAnonymousOrigin: repeated('origin', 'A web site whose pages may use MQTT without a password, repeatable'),
   mqttAutoTopics: choice('state', ['on', 'off'] as const, 'Whether MQTT clients create missing topics; default on'),
+  mqttInFlightMax: integer('Most unacknowledged messages to an MQTT client; default 256 to 1024', 1, 10_000),
+  mqttSessionExpiryMax: duration('Ends MQTT sessions after this long an absence; default never', { min: 1_000 }),
   rateLimit: integer('Calls per second that one user may make; default no limit'),
   queueMetrics: integer(
     `How many of the busiest queues and subscriptions have metrics of their own; default ${limits.queueMetricsDefault}, 0: no queue has any`,
@@ -136,6 +148,7 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
     insecure: given.insecure,
     ...tlsOf(given),
     ...mqttOf(given),
+    ...defined({ mqttInFlightMax: given.mqttInFlightMax, mqttSessionExpiryMax: given.mqttSessionExpiryMax }),
     cluster: clusterSettings(given, env),
   };
 }

@@ -19,10 +19,12 @@ test("the MQTT settings reach the node's process", () => {
     mqttAnonymousUser: 'guest',
     mqttAnonymousOrigin: ['https://A.test/page'],
     mqttAutoTopics: 'off',
+    mqttInFlightMax: 500,
+    mqttSessionExpiryMax: 60_000,
   });
   assert.match(
     serveArguments(settings).join(' '),
-    '--mqtt-anonymous-user=guest --mqtt-anonymous-origin=https://a.test --mqtt-auto-topics=off',
+    '--mqtt-anonymous-user=guest --mqtt-anonymous-origin=https://a.test --mqtt-auto-topics=off --mqtt-in-flight-max=500 --mqtt-session-expiry-max=60000ms',
   );
   assert.throws(() => settingsOf({ mqttAnonymousOrigin: ['a.test'] }), /is not a web site/);
 });

@@ -21,6 +21,8 @@ export function serveOptions({ cluster, tls, ...settings }: ServeSettings): Read
       'mqtt-anonymous-user': settings.mqttAnonymousUser,
       'mqtt-anonymous-origin': settings.mqttAnonymousOrigins,
       'mqtt-auto-topics': settings.mqttAutoTopics,
+      'mqtt-in-flight-max': settings.mqttInFlightMax,
+      'mqtt-session-expiry-max': settings.mqttSessionExpiryMax && `${settings.mqttSessionExpiryMax}ms`,
       'rate-limit': rateLimit,
       'max-feature-level': settings.maxFeatureLevel,
       'queue-metrics': queueMetrics,

@@ -75,6 +75,7 @@ export class DeviceConnection {
       this.#pump = new SessionPump(this.session, {
         outbox: this,
         subscriptions: { match },
+        memory: { add() {}, hasRoom: () => true },
         mayRead: () => true,
         close,
       });

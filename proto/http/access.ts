@@ -56,7 +56,7 @@ export type ListGrantsQuery = Static<typeof ListGrantsQuery>;
 
 export const AccessQuery = exact({
   username: Username,
-  action: oneOf(explainedActions),
+  action: { ...oneOf(explainedActions), examples: ['publish'] },
   name: Type.String({
     minLength: 1,
     maxLength: limits.addressBytesMax,

@@ -60,7 +60,7 @@ function mustStillReadTopic(catalog: Catalog, actor: Actor, action: Action, subs
   const topic = privateTopicOf(catalog, filter);
   if (topic === undefined || may(actor, action, topic, filter) || ownerMayRead(catalog, subscription, topic)) return;
   throw new BrokerError('forbidden', {
-    detail: `Its owner may not read ${filter} in the topic ${topic.name} any more.`,
+    detail: `Its owner may not read the topic ${topic.name} any more, or not all of ${filter}.`,
   });
 }
 

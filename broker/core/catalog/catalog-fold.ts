@@ -10,18 +10,13 @@ import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
+import { Tally } from '../memory/budget.ts';
+import { chargeOf } from '../memory/catalog-bytes.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import { type ScheduleRecord, scheduleOf } from '../schedule/schedule-record.ts';
-import {
-  attached,
-  type ClientRecord,
-  changedFilters,
-  clientName,
-  detached,
-  filterOf,
-} from '../session/client-record.ts';
-import { ClientRecords, collectsFrom, placed } from '../session/client-records.ts';
-import { isAsExpected, mayTakeRights } from './catalog-entries.ts';
+import type { ClientRecord } from '../session/client-record.ts';
+import { ClientRecords } from '../session/client-records.ts';
+import { isAsExpected, isClientEntry, mayTakeRights } from './catalog-entries.ts';
 import {
   type CatalogRecord,
   type DefinitionRecord,
@@ -47,6 +42,7 @@ import {
   type UserRecord,
   userOf,
 } from './catalog-record.ts';
+import { clientChangeOf, placementsFor } from './client-changes.ts';
 import { GrantRecords, IndexedRecords, NamedRecords, SessionRecords, UserRecords } from './named-records.ts';
 import { type RecentChange, RecentChanges } from './recent-changes.ts';
 
@@ -104,6 +100,8 @@ export class CatalogFold implements Fold {
   readonly #records = new Map<number, CatalogRecord>();
   readonly #signingKeys = new Map<string, SigningKeyRecord>();
   readonly #dirty = new Set<number>();
+  /** The estimated memory of the records, by user. Not stored. */
+  bytes = new Tally();
   readonly #recent: RecentChanges;
   /** An object that is replaced whenever a permission may have been revoked. Compare it to detect that. Not stored. */
   rightsMark: object = {};
@@ -223,10 +221,7 @@ export class CatalogFold implements Fold {
   }
 
   #applyOther(offset: number, entry: IEntry): void {
-    const now = entry.timestamp ?? 0;
-    if (entry.clientAttached) this.#attach(offset, entry.clientAttached, now);
-    else if (entry.clientDetached) this.#detach(offset, entry.clientDetached, now);
-    else if (entry.clientSubscribed) this.#subscribe(offset, entry.clientSubscribed);
+    if (isClientEntry(entry)) this.#replaceClient(offset, clientChangeOf(this, offset, entry));
     else if (entry.scheduleDefined) this.#applySchedule(offset, entry.scheduleDefined);
     else if (entry.scheduleRemoved) this.#removeSchedule(offset, entry.scheduleRemoved.id ?? 0);
     else if (entry.settingsDefined)
@@ -350,38 +345,7 @@ export class CatalogFold implements Fold {
     this.#define({ ...record, owner, ...asFirstUser, catalogOffset: offset });
   }
 
-  #attach(offset: number, entry: NonNullable<IEntry['clientAttached']>, now: number): void {
-    const known = this.clients.get(clientName(entry.user ?? '', entry.client ?? ''));
-    this.#replaceClient(offset, known, attached(known, entry, offset, now));
-  }
-
-  #detach(offset: number, entry: NonNullable<IEntry['clientDetached']>, now: number): void {
-    const known = this.clientById(entry.session ?? 0);
-    if (known && known.epoch === entry.epoch) this.#replaceClient(offset, known, detached(known, entry, now));
-  }
-
-  #subscribe(offset: number, entry: NonNullable<IEntry['clientSubscribed']>): void {
-    const known = this.clientById(entry.session ?? 0);
-    if (known === undefined || known.epoch !== entry.epoch || known.version !== (entry.ifVersion ?? 0)) return;
-    const added = (entry.added ?? []).map(filterOf);
-    const filters = changedFilters(known.filters, added, entry.removed ?? []);
-    if (this.clients.exceedsWildcards(known.filters, filters)) return;
-    this.#replaceClient(offset, known, placed(this, { ...known, filters }, added, offset));
-  }
-
-  /**
-   * Assigns the MQTT sessions that already subscribe to a new topic to all of the topic's partitions. Until now, only
-   * its first partition collected messages for them.
-   */
-  #placeClients({ name, partitions, catalogOffset }: TopicRecord): void {
-    if (partitions === 1) return;
-    for (const known of this.clients.values()) {
-      if (!collectsFrom(known.filters, name)) continue;
-      this.#replaceClient(catalogOffset, known, placed(this, known, known.filters, catalogOffset));
-    }
-  }
-
-  #replaceClient(offset: number, before: ClientRecord | undefined, after: ClientRecord | undefined): void {
+  #replaceClient(offset: number, [before, after]: ReturnType<typeof clientChangeOf> = [undefined, undefined]): void {
     if (before !== undefined && before.id !== after?.id) {
       this.#remove(before);
       this.clientChanges.add({ offset, id: before.id, removedBy: '' });
@@ -458,7 +422,8 @@ export class CatalogFold implements Fold {
   #define(record: DefinitionRecord): void {
     this.#put(record);
     this.#recent.add({ offset: record.catalogOffset, id: record.id, removedBy: undefined });
-    if (record.kind === 'topic') this.#placeClients(record);
+    if (record.kind !== 'topic') return;
+    for (const change of placementsFor(this, record)) this.#replaceClient(record.catalogOffset, change);
   }
 
   #put(record: CatalogRecord): void {
@@ -467,6 +432,7 @@ export class CatalogFold implements Fold {
   }
 
   #index(record: CatalogRecord): void {
+    this.bytes.set(partOf(record), ...chargeOf(this, record));
     this.#records.set(partOf(record), record);
     if (record.kind === 'feature-level') {
       assert(record.level <= supportedFeatureLevel, levelTooNewText(record.level));
@@ -479,6 +445,7 @@ export class CatalogFold implements Fold {
   #remove(record: Exclude<CatalogRecord, FeatureLevelRecord | SettingsRecord> | undefined): void {
     if (record === undefined) return;
     this.#dirty.add(partOf(record));
+    this.bytes.set(partOf(record), '', 0);
     this.#records.delete(partOf(record));
     if (record.kind === 'signing-key') this.#signingKeys.delete(record.id);
     else this.#byKind[record.kind].delete(record as never);
@@ -487,6 +454,7 @@ export class CatalogFold implements Fold {
   #clear(): void {
     for (const index of [...Object.values(this.#byKind), this.#records, this.#signingKeys]) index.clear();
     this.#dirty.clear();
+    this.bytes = new Tally();
     this.#forgetChanges();
     this.rightsMark = {};
     this.cluster = undefined;

@@ -42,6 +42,10 @@ export interface TopicRecord extends Identity {
   readonly awaitsPublisher?: true;
 }
 
+/** The user for whose quotas and memory budgets a definition counts: its owner, or an automatic topic's first user. */
+export const payerOf = (record: { readonly owner: string; readonly firstUser?: string } | undefined): string =>
+  record?.owner || record?.firstUser || '';
+
 /** The name of a deleted private topic. */
 export interface DeletedTopicRecord {
   readonly kind: 'deleted-topic';

@@ -4,7 +4,7 @@ import type { MqttMessage } from '../../router/mqtt-topics.ts';
 import { type BridgeStates, bridgeStateName } from './bridge-states.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
-import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
+import { heapBytes, messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeAck, encodeRefusal } from './packets/encode.ts';
 import { MqttError, type Publish, protocolError } from './packets/packet.ts';
 import { toStored } from './publication.ts';
@@ -33,6 +33,8 @@ export class Incoming {
   /** The packet ids of QoS 2 messages that wait for PUBREL, each with the partition that stored the message. */
   readonly #unreleased = new Map<number, number | 'storing' | 'dropped'>();
   readonly #retries = new AbortController();
+  /** The number of entries of `#unreleased` for which the client has memory. */
+  #unreleasedPeak = 16;
   #batch: Received[] = [];
   #batchBytes = 0;
   #uncommittedBytes = 0;
@@ -86,23 +88,16 @@ export class Incoming {
       throw new MqttError('topicAliasInvalid', `A topic alias must be 1 to ${mqttLimits.topicAliasMax}, not ${alias}.`);
     const topic = packet.topic || this.#aliases[alias];
     if (topic === undefined) throw protocolError(`The topic alias ${alias} has no topic yet.`);
+    this.#client.memory.take(2 * (topic.length - (this.#aliases[alias]?.length ?? 0)));
     this.#aliases[alias] = topic;
     return { ...packet, topic };
   }
 
   #receive(packet: Publish): Received {
-    const { id, actor, session, connection, context } = this.#client;
+    const { id, actor, session, context } = this.#client;
     const { qos, packetId } = packet;
-    if (qos === 2) {
-      if (this.#unreleased.has(packetId)) return { packet };
-      if (connection.version === 5 && this.#unreleased.size >= mqttLimits.receiveMaximum) {
-        throw new MqttError(
-          'receiveMaximumExceeded',
-          `More than ${mqttLimits.receiveMaximum} QoS 2 messages wait for PUBREL.`,
-        );
-      }
-      this.#unreleased.set(packetId, 'storing');
-    }
+    if (qos === 2 && this.#unreleased.has(packetId)) return { packet };
+    if (qos === 2) this.#awaitRelease(packetId);
     try {
       if (packet.isCut) throw new BrokerError('payload_too_large');
       if (packet.topic[0] === '$' && packet.topic === bridgeStateName(id)) {
@@ -120,17 +115,33 @@ export class Incoming {
     }
   }
 
+  /** Remembers the packet id of a new QoS 2 message until its PUBREL. */
+  #awaitRelease(packetId: number): void {
+    if (this.#client.connection.version === 5 && this.#unreleased.size >= mqttLimits.receiveMaximum) {
+      throw new MqttError(
+        'receiveMaximumExceeded',
+        `More than ${mqttLimits.receiveMaximum} QoS 2 messages wait for PUBREL.`,
+      );
+    }
+    if (this.#unreleased.size === this.#unreleasedPeak) {
+      this.#client.memory.take(heapBytes.inFlight);
+      this.#unreleasedPeak += 1;
+    }
+    this.#unreleased.set(packetId, 'storing');
+  }
+
   /** Counts bytes that wait for `commit`. Stops reading from the client if too many bytes are waiting. */
   #waitFor(commit: Promise<unknown>, bytes: number): void {
-    const { context, connection } = this.#client;
+    const { context, connection, actor } = this.#client;
     this.#count(bytes);
-    const isNodeFull = context.counts.waitingBytes.in > mqttLimits.nodeUncommittedBytesMax;
-    if (isNodeFull || this.#uncommittedBytes > mqttLimits.uncommittedBytesMax) connection.holdUntil(commit);
+    const isUserFull = !context.router.memory.uncommitted.hasRoom(actor.user);
+    if (isUserFull || this.#uncommittedBytes > mqttLimits.uncommittedBytesMax) connection.holdUntil(commit);
   }
 
   #count(bytes: number): void {
     this.#uncommittedBytes += bytes;
     this.#client.context.counts.waitingBytes.in += bytes;
+    this.#client.context.router.memory.uncommitted.add(this.#client.actor.user, bytes);
   }
 
   /** Stores the packets of one read from the socket. Answers them once the `earlier` batches are answered. */

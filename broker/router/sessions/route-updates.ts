@@ -53,7 +53,7 @@ export class RouteUpdates {
         ? []
         : filterOf({ ...stored, routes });
     });
-    if (added.length === 0) return filters.length;
+    if (added.length === 0 || !this.#log.runtime.memory.definitions.hasRoom(user)) return filters.length;
     this.#log.append({ clientSubscribed: { session, epoch, ifVersion, added } }).catch(() => {
       this.#compared.delete(record);
       this.#passFrom = -1;

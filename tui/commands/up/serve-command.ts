@@ -23,6 +23,8 @@ export function serveOptions({ cluster, tls, ...settings }: ServeSettings): Read
       'mqtt-unknown-users': settings.mqttUnknownUsers,
       'mqtt-client-ca': settings.mqttClientCa,
       'mqtt-auto-topics': settings.mqttAutoTopics,
+      'mqtt-in-flight-max': settings.mqttInFlightMax,
+      'mqtt-session-expiry-max': settings.mqttSessionExpiryMax && `${settings.mqttSessionExpiryMax}ms`,
       'rate-limit': rateLimit,
       'max-feature-level': settings.maxFeatureLevel,
       'queue-metrics': queueMetrics,

@@ -136,8 +136,10 @@ export class Device implements Participant, Receiver {
   async #toggleFilter(connection: DeviceConnection): Promise<void> {
     const filter = this.#random.pick(filters);
     this.#checkCollected();
-    const removed = this.#filters.delete(filter) ? [filter] : [];
-    const added = removed.length > 0 ? [] : [{ filter, qos: 2, flags: 0, subscriptionId: 0, routes: [filter] }];
+    const written = filter.replaceAll('*', '+');
+    const removed = this.#filters.delete(filter) ? [written] : [];
+    const added =
+      removed.length > 0 ? [] : [{ filter: written, qos: 2, flags: 0, subscriptionId: 0, routes: [filter] }];
     const isDone = await connection.call(() => connection.session!.subscribe(added, removed).then(() => true));
     await this.#world.time.wait(0);
     if (!isDone) void connection.close(true);

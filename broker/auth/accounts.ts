@@ -1,4 +1,5 @@
 import { limits } from '../../proto/limits.ts';
+import { type Quotas, quotaNames } from '../../proto/quotas.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
@@ -33,8 +34,8 @@ interface AccountDependencies {
   readonly perUser: InOrder;
 }
 
-/** Changes to a user. Fields that are left out stay as they are. */
-export interface UserChange {
+/** Changes to a user. Fields that are left out stay as they are. A quota of 0 removes the quota. */
+export interface UserChange extends Quotas {
   readonly admin?: boolean | undefined;
   readonly disabled?: boolean | undefined;
   readonly password?: string | undefined;
@@ -141,21 +142,24 @@ export class Accounts {
   }
 
   /**
-   * Changes a user's password or flags. The callback `before` runs first, under the same lock, to end sessions or to
+   * Changes a user's password, flags or quotas. The callback `before` runs first, under the same lock, to end sessions or to
    * throw. So a change that fails halfway logs out too many sessions, never too few.
    */
   async alter(
-    { name }: UserRecord,
-    { password, ...rights }: UserChange,
+    { id, name }: UserRecord,
+    { password, admin, disabled, ...quotas }: UserChange,
     before?: () => Promise<void> | undefined,
   ): Promise<UserRecord> {
     const { env, hasher, perUser } = this.#deps;
     if (password !== undefined) assertStrong(password);
     const passwordHash = password === undefined ? undefined : await hasher.hash(password);
     return perUser.run(name, async () => {
-      const { id, ...user } = env.catalog.fold.user(name)!;
-      const { admin = user.admin, disabled = user.disabled } = rights;
-      const changed = { id, name, passwordHash: passwordHash ?? user.passwordHash, admin, disabled };
+      // Quotas have an entry of their own, so that they neither undo nor lose against a change at another node.
+      if (quotaNames.some((quota) => quota in quotas)) await env.catalog.append({ userDefined: { id, name, quotas } });
+      const user = env.catalog.fold.user(name)!;
+      if ((passwordHash ?? admin ?? disabled) === undefined) return user;
+      const flags = { admin: admin ?? user.admin, disabled: disabled ?? user.disabled };
+      const changed = { id, name, passwordHash: passwordHash ?? user.passwordHash, ...flags };
       await Promise.all([before?.(), env.catalog.append({ userDefined: { ...changed, createdAt: user.createdAt } })]);
       return env.catalog.fold.user(name)!;
     });

@@ -1,6 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { accessTable } from '../access-table.ts';
 import { limits } from '../limits.ts';
+import { quotaOptions } from '../quotas.ts';
 import {
   component,
   exact,
@@ -10,6 +11,7 @@ import {
   oneOf,
   optionalBoolean,
   optionalString,
+  optionInputs,
   QueueName,
 } from './shared.ts';
 
@@ -21,13 +23,16 @@ export const Credentials = component('Credentials', {
 });
 export type Credentials = Static<typeof Credentials>;
 
+const quotas = optionInputs(quotaOptions);
 const user = {
   username: Type.String(),
   admin: Type.Boolean(),
   disabled: Type.Boolean({ description: 'The user cannot log in or use tokens' }),
   createdAt: Instant,
+  ...quotas,
 };
-export const User = component('User', user);
+const used = exact(quotas, { description: 'The use of each quota. `maxBytes` is absent while it is unknown' });
+export const User = component('User', { ...user, used: Type.Optional(used) });
 export type User = Static<typeof User>;
 
 export const AlteredUser = component('AlteredUser', {
@@ -54,7 +59,11 @@ export type PasswordChange = Static<typeof PasswordChange>;
 export const UserPage = component('UserPage', { users: Type.Array(Type.Ref('User')), ...ListPlace });
 export type UserPage = { users: User[] } & ListPlace;
 
-export const ListUsersQuery = exact({ prefix: optionalString({ maxLength: 64 }), ...ListQuery });
+export const ListUsersQuery = exact({
+  prefix: optionalString({ maxLength: 64 }),
+  used: optionalBoolean({ description: 'Adds the use of each quota' }),
+  ...ListQuery,
+});
 export type ListUsersQuery = Static<typeof ListUsersQuery>;
 
 export const UserParams = exact({ name: Username });
@@ -64,6 +73,7 @@ export const UserPatch = exact(
     admin: optionalBoolean(),
     disabled: optionalBoolean(),
     password: optionalString({ maxLength: limits.passwordBytesMax }),
+    ...quotas,
   },
   { $id: 'UserPatch', description: 'Only the given fields change' },
 );

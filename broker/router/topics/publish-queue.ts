@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IMessage } from '../../../proto/log-messages.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
+import { payerKey } from '../../core/partition/over-quota.ts';
 import type { Producer, PublishOutcome, Refused } from '../../core/partition/partition-input.ts';
 import { Batched } from '../../runtime/batched.ts';
 import type { Directory } from '../directory.ts';
@@ -29,6 +30,9 @@ const placeholder: IMessage = { stream: 0, address: '-' };
 /** The error codes after which a message was not stored and must be sent again with a new sequence number. */
 const numberingCodes: readonly ErrorCode[] = ['sequence_stale', 'unknown_producer'];
 
+/** How often waiting messages look whether their owner's quota has room again. */
+const quotaCheckMs = 200;
+
 const newProducer = (): Producer => ({ id: randomBytes(12).toString('base64url'), oneShot: false, fingerprint: 0 });
 
 /**
@@ -40,6 +44,8 @@ export class PublishQueue {
   readonly #directory: Directory;
   readonly #port: PartitionPort;
   readonly #batches = new Batched<QueuedMessage, never>((batch) => this.#publish(batch), batchRules);
+  /** The messages that wait for room in a quota, in order, by topic id. Other topics do not wait for them. */
+  readonly #overQuota = new Map<number, QueuedMessage[]>();
   #producer = newProducer();
   #sequence = 0;
 
@@ -49,7 +55,9 @@ export class PublishQueue {
   }
 
   add(queued: QueuedMessage): void {
-    this.#batches.push(queued, messageSize(queued.message));
+    const waiting = this.#overQuota.get(queued.message.stream!);
+    if (waiting === undefined) this.#batches.push(queued, messageSize(queued.message));
+    else waiting.push(queued);
   }
 
   /** Publishes a batch. Messages whose sequence numbers are refused are sent again by a new producer. */
@@ -80,13 +88,38 @@ export class PublishQueue {
 
   #finishAll(batch: readonly QueuedMessage[], outcomes: readonly PublishOutcome[], copies: number): boolean {
     let isDecided = true;
+    const overQuota: QueuedMessage[] = [];
     for (const [index, outcome] of outcomes.entries()) {
       if ('refused' in outcome && isTemporary(outcome.refused)) isDecided = false;
-      else if (!('refused' in outcome && numberingCodes.includes(outcome.refused))) {
+      else if ('refused' in outcome && outcome.refused === 'quota_exceeded') {
+        overQuota.push({ ...batch[index]! });
+        forget(batch[index]!);
+      } else if (!('refused' in outcome && numberingCodes.includes(outcome.refused))) {
         finish(batch[index]!, resultOf(this.#port.partition, outcome, copies));
       }
     }
+    for (const [topic, refused] of Map.groupBy(overQuota, ({ message }) => message.stream!)) {
+      const later = this.#batches.remove(({ message }) => message.stream === topic);
+      if (!this.#overQuota.has(topic)) this.#resumeLater(topic);
+      this.#overQuota.set(topic, [...refused, ...later, ...(this.#overQuota.get(topic) ?? [])]);
+    }
     return isDecided;
+  }
+
+  /** Queues the waiting messages of a topic again when its quota has room. Drops them if their publisher has gone. */
+  #resumeLater(id: number): void {
+    const { runtime } = this.#directory;
+    runtime.after(quotaCheckMs, () => {
+      const topic = this.#directory.catalog.topicById(id);
+      const byState = ({ signal }: QueuedMessage) => (signal?.aborted ? 'abandoned' : 'wanted');
+      const { abandoned = [], wanted = [] } = Object.groupBy(this.#overQuota.get(id)!, byState);
+      this.#overQuota.delete(id);
+      if (wanted.length > 0 && topic && this.#directory.overQuota.has(payerKey(topic)) && !runtime.notServing) {
+        this.#overQuota.set(id, wanted);
+        this.#resumeLater(id);
+      } else for (const queued of wanted) this.add(queued);
+      refuseAll(abandoned, { refused: 'outcome_unknown' });
+    });
   }
 
   /** Prepares the retry of a failed publish: backs off, and drops messages whose topic or publisher has gone. */
@@ -110,6 +143,11 @@ export class PublishQueue {
 
 function finish(queued: QueuedMessage, result: SendResult): void {
   queued.finish?.(result);
+  forget(queued);
+}
+
+/** Takes a message out of its batch. A retry of the batch sends a placeholder instead. */
+function forget(queued: QueuedMessage): void {
   queued.finish = undefined;
   queued.message = placeholder;
 }

@@ -4,9 +4,9 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import { pause } from '../../runtime/time/clock.ts';
 
-/** Whether an error ends without anybody's help, such as a missing leader. A reached limit may last for ever. */
+/** Whether an error ends without anybody's help, such as a missing leader. A reached limit or quota may last for ever. */
 export function isTemporary(code: ErrorCode): boolean {
-  return errorCatalogue[code].retryable && code !== 'limit_reached';
+  return errorCatalogue[code].retryable && code !== 'limit_reached' && code !== 'quota_exceeded';
 }
 
 export const asBrokerError = (error: unknown): BrokerError =>

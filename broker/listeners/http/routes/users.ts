@@ -82,8 +82,20 @@ export const userRoutes = [
     querystring: schemas.ListUsersQuery,
     answers: { 200: { description: 'A page', schema: schemas.UserPage } },
     errors: ['invalid_cursor'],
-    handle: ({ auth }, { identity, query }) =>
-      toListJson('users', auth.listUsers(identity, toListQuery(query, identity))),
+    handle: async ({ auth, router }, { identity, query: { used, ...query } }) => {
+      const page = auth.listUsers(identity, toListQuery(query, identity));
+      return toListJson('users', used ? { ...page, items: await router.quotas.withUse(page.items) } : page);
+    },
+  }),
+
+  route('GET /v1/users/:name', 'getUser', {
+    summary: 'Get a user with quotas and their use',
+    description: 'The name `me` stands for the caller.',
+    permission: 'the user or an admin, not with a token',
+    params: schemas.UserParams,
+    answers: { 200: { description: 'The user', schema: schemas.User } },
+    errors: ['user_not_found'],
+    handle: async ({ router }, { identity, params }) => withInstants(await router.quotas.user(identity, params.name)),
   }),
 
   route('POST /v1/users/:name/handover', 'handOver', {
@@ -99,7 +111,7 @@ export const userRoutes = [
   }),
 
   route('PATCH /v1/users/:name', 'updateUser', {
-    summary: 'Disable a user, change admin rights or reset a password',
+    summary: 'Disable a user, change admin rights or quotas, or reset a password',
     description:
       'Disabling another user or resetting their password ends all their sessions and service tokens. `endedTokens` counts the tokens.',
     permission: 'an admin; admins cannot demote or disable themselves',
@@ -108,7 +120,10 @@ export const userRoutes = [
     answers: { 200: { description: 'The updated user', schema: schemas.AlteredUser } },
     errors: ['user_not_found', 'weak_password'],
     options: smallBody,
-    handle: async ({ auth }, { identity, params, body }) =>
-      withInstants(await auth.alterUser(identity, params.name, body)),
+    handle: async ({ auth, router }, { identity, params, body }) => {
+      const user = await auth.alterUser(identity, params.name, body);
+      if (body.maxBytes !== undefined) await router.quotas.countBytes();
+      return withInstants(user);
+    },
   }),
 ];

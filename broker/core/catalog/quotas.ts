@@ -1,0 +1,128 @@
+// The rules of quotas that need only the catalog. broker/router/quotas/ counts stored bytes and connections.
+import type { IEntry } from '../../../proto/log-messages.ts';
+import { type QuotaName, quotaNames } from '../../../proto/quotas.ts';
+import { concurrencyOf } from '../group/group-options.ts';
+import type { Refused } from '../partition/partition-input.ts';
+import { scheduleOf } from '../schedule/schedule-record.ts';
+import {
+  type CatalogRecord,
+  type DefinitionRecord,
+  groupOf,
+  topicOf,
+  type UserRecord,
+  userOf,
+} from './catalog-record.ts';
+
+const waysOut: Record<QuotaName, string> = {
+  maxBytes: 'Ack, purge or delete messages',
+  maxQueues: 'Delete a queue, topic or subscription',
+  maxSchedules: 'Delete a schedule',
+  maxWebhookRequests: 'Lower the concurrency of a webhook',
+  maxConnections: 'Close a connection',
+};
+
+/** Builds the refusal of a request that a user's quota does not allow. */
+export function quotaRefusal(user: string, quota: QuotaName, limit: number): Required<Refused> {
+  const detail = `The quota ${quota} of ${user} allows ${limit}. ${waysOut[quota]}, or ask an admin to raise it with: chasqui user quota ${user}`;
+  return { refused: 'quota_exceeded', detail };
+}
+
+/** The user for whose quotas a definition counts. An automatic topic has no owner, and counts for its first user. */
+export const payerOf = (record: { readonly owner: string; readonly firstUser?: string } | undefined): string =>
+  record?.owner || (record?.firstUser ?? '');
+
+/** Applies a logged change to a user. It changes either some quotas or the rest, so racing changes keep each other. */
+export function changedUser(user: UserRecord, change: NonNullable<IEntry['userDefined']>): UserRecord {
+  if (!change.quotas) return { ...user, ...userOf(change, user.id), createdAt: user.createdAt };
+  const quotas = Object.fromEntries(quotaNames.map((name) => [name, change.quotas![name] ?? user.quotas?.[name]]));
+  return userOf({ ...user, quotas }, user.id);
+}
+
+/** A user as clients see it. */
+export const userView = ({ name, admin, disabled, createdAt, quotas }: UserRecord) => ({
+  ...{ username: name, admin, disabled, createdAt, ...quotas },
+});
+export type UserView = ReturnType<typeof userView>;
+
+const countedQuotas = ['maxQueues', 'maxSchedules', 'maxWebhookRequests'] as const;
+type Counts = Record<(typeof countedQuotas)[number], number>;
+
+function addTo(counts: Counts, record: DefinitionRecord, sign: number): void {
+  counts[record.kind === 'schedule' ? 'maxSchedules' : 'maxQueues'] += sign;
+  if ('filter' in record) counts.maxWebhookRequests += sign * concurrencyOf(record.options.webhook);
+}
+
+/** An index of the catalog: how much each user owns, and which users have a quota of bytes. It is not stored. */
+export class QuotaIndex {
+  readonly byteLimits = new Map<string, number>();
+  readonly #owned = new Map<string, Counts>();
+
+  /** Returns a copy of the user's use of the quotas that count definitions. */
+  ownedBy(user: string): Counts {
+    return { maxQueues: 0, maxSchedules: 0, maxWebhookRequests: 0, ...this.#owned.get(user) };
+  }
+
+  /** Notes that a record of the catalog was created, changed or removed. */
+  replace(before: CatalogRecord | undefined, after: CatalogRecord | undefined): void {
+    if (before && 'owner' in before) this.#count(before, -1);
+    if (after && 'owner' in after) this.#count(after, 1);
+    if (after?.kind !== 'user') return;
+    if (after.quotas?.maxBytes) this.byteLimits.set(after.name, after.quotas.maxBytes);
+    else this.byteLimits.delete(after.name);
+  }
+
+  clear(): void {
+    this.byteLimits.clear();
+    this.#owned.clear();
+  }
+
+  #count(record: DefinitionRecord, sign: number): void {
+    const counts = this.ownedBy(payerOf(record));
+    addTo(counts, record, sign);
+    this.#owned.set(payerOf(record), counts);
+  }
+}
+
+interface QuotaCatalog extends Record<`${DefinitionRecord['kind']}s`, Pick<Map<string, DefinitionRecord>, 'get'>> {
+  readonly quotaIndex: QuotaIndex;
+  user(name: string): UserRecord | undefined;
+}
+
+/** The definition that an entry creates or changes, as it is before and after the entry. */
+function changeOf(catalog: QuotaCatalog, { groupDefined: group, topicDefined: topic, scheduleDefined: plan }: IEntry) {
+  const after = group ? groupOf(group, 0, 0) : topic ? topicOf(topic, 0, 0) : plan && scheduleOf(plan);
+  if (!after) return undefined;
+  const before = catalog[`${after.kind}s`].get(after.name);
+  // The fold ignores a creation whose name is taken, and a change of a deleted definition.
+  if ((before?.id ?? 0) !== ((group ?? topic ?? plan)!.id ?? 0)) return undefined;
+  const user = before?.owner || payerOf(after);
+  return { key: `${after.kind} ${after.name}`, user, after, before: before && payerOf(before) === user && before };
+}
+
+/**
+ * Refuses a definition that would take its owner beyond a quota. The catalog's leader calls it and also counts its
+ * `uncommitted` entries, so racing requests cannot exceed a quota. A change that adds nothing is always allowed.
+ */
+export function refuseBeyondQuota(
+  catalog: QuotaCatalog,
+  entry: IEntry,
+  uncommitted: () => readonly { readonly entry: IEntry }[],
+): Refused | undefined {
+  const change = changeOf(catalog, entry);
+  const quotas = change && catalog.user(change.user)?.quotas;
+  if (!change || !countedQuotas.some((name) => quotas?.[name])) return undefined;
+  const countsAfter = (changes: readonly (typeof change | undefined)[]) => {
+    const counts = catalog.quotaIndex.ownedBy(change.user);
+    // Two entries for the same name count once.
+    for (const one of new Map(changes.map((each) => [each?.key, each])).values()) {
+      if (one?.user !== change.user) continue;
+      addTo(counts, one.after, 1);
+      if (one.before) addTo(counts, one.before, -1);
+    }
+    return counts;
+  };
+  const earlier = uncommitted().map((one) => changeOf(catalog, one.entry));
+  const [before, after] = [countsAfter(earlier), countsAfter([...earlier, change])];
+  const full = countedQuotas.find((name) => after[name] > Math.max(before[name], quotas![name] ?? after[name]));
+  return full && quotaRefusal(change.user, full, quotas![full]!);
+}

@@ -1,0 +1,19 @@
+// The quotas of a user. REST schemas, command-line flags, forms and definitions files are derived from this table.
+// A quota also needs a field of its name in `Quotas` of log.proto.
+import type { OptionPatch, OptionTable } from './options.ts';
+
+const count = { type: 'integer', min: 0, max: 1_000_000_000, zero: 'no limit' } as const;
+
+export const quotaOptions = {
+  maxBytes: { ...count, type: 'size', max: 2 ** 50, label: 'bytes', summary: 'Bytes of stored messages' },
+  maxQueues: { ...count, label: 'queues', summary: 'Queues, topics and subscriptions together' },
+  maxSchedules: { ...count, label: 'schedules', summary: 'Schedules' },
+  maxWebhookRequests: { ...count, label: 'webhook requests', summary: 'Total concurrency of webhooks' },
+  maxConnections: { ...count, label: 'connections', summary: 'MQTT connections on each node' },
+} as const satisfies OptionTable;
+
+export type QuotaName = keyof typeof quotaOptions;
+/** An amount for some of the quotas: a user's limits, or a user's use. */
+export type Quotas = OptionPatch<typeof quotaOptions>;
+
+export const quotaNames = Object.keys(quotaOptions) as QuotaName[];

@@ -154,7 +154,10 @@ function conflictOf(change: Change, item: Item, state: BrokerState, find: Lookup
       isHandedOver && find('user', owner)?.disabled && existingItem(state, 'user', owner)?.disabled,
       `The new owner ${owner} is disabled.`,
     ],
-    [kind === 'user' && isSameUser(name, state.user), 'You cannot demote or disable yourself.'],
+    [
+      kind === 'user' && isSameUser(name, state.user) && (changed('admin') ?? changed('disabled')),
+      'You cannot demote or disable yourself.',
+    ],
     [
       kind === 'user' && action === 'create' && /^(?:admin|me)$/i.test(name),
       `The name ${name} is reserved. Use another one.`,

@@ -10,6 +10,7 @@ import {
   type OptionPatch,
   type OptionSpec,
 } from '../../../proto/options.ts';
+import { type Quotas, quotaOptions } from '../../../proto/quotas.ts';
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 
 interface Owned {
@@ -18,7 +19,7 @@ interface Owned {
   readonly owner?: string;
 }
 
-export interface UserDefinition {
+export interface UserDefinition extends Quotas {
   readonly name: string;
   readonly admin?: boolean;
   readonly disabled?: boolean;
@@ -106,7 +107,7 @@ export const messageFields: Fields = {
 
 /** The fields of each kind, in the order in which the kinds are created. */
 export const fieldsOf: Readonly<Record<Kind, Fields>> = {
-  user: { name: { ...userName, ...inName }, admin: flag, disabled: flag },
+  user: { name: { ...userName, ...inName }, admin: flag, disabled: flag, ...quotaOptions },
   topic: {
     ...owned,
     ...mapOptions(

@@ -31,6 +31,11 @@ export class Users extends RestCalls {
     return this.calls.ask({ ...options, method: 'GET', path: userPaths.me, repeatable: true });
   }
 
+  /** Returns a user with quotas and their use; by default yourself. Only admins may ask about others. */
+  info(username = 'me', options: CallOptions = {}): Promise<User> {
+    return this.calls.ask({ ...options, method: 'GET', path: userPaths.user(username), repeatable: true });
+  }
+
   /** Lists the actions that you may do to a queue, subscription or topic or, without one, to the cluster. */
   rights(query: RightsQuery = {}, options: CallOptions = {}): Promise<Rights> {
     return this.calls.ask({ ...options, method: 'GET', path: userPaths.rights, query, repeatable: true });
@@ -58,7 +63,7 @@ export class Users extends RestCalls {
   }
 
   /**
-   * Changes a user; for admins. A new password ends the user's sessions and tokens.
+   * Changes a user; for admins. A new password ends the user's sessions and tokens. A quota of 0 removes the quota.
    * @throws ChasquiError `user_not_found`, `weak_password`, `forbidden`
    */
   update(username: string, patch: UserPatch, options: CallOptions = {}): Promise<AlteredUser> {

@@ -1,17 +1,23 @@
 import type { HandoverCounts } from '../../../proto/http/users.ts';
+import { quotaNames, quotaOptions } from '../../../proto/quotas.ts';
 import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
 import { type AnyCommand, defineCommand } from '../command.ts';
+import { usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
 import { flag, integer, one, optional } from '../option.ts';
+import { flagsOf, forUpdate, optionSummary, readFlags, typedValues } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
 import { countText } from '../print/units.ts';
-import { type TableView, table, text } from '../print/view.ts';
+import { details, type TableView, table, text } from '../print/view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
+import { isFull, useText } from './quota-text.ts';
+
+const rightsText = ({ admin, disabled }: User) => (disabled ? 'disabled' : admin ? 'admin' : '');
 
 const userTable: TableView<User> = table('There are no users.', [
   { title: 'NAME', cell: ({ username }) => username },
-  { title: 'RIGHTS', cell: ({ admin, disabled }) => (disabled ? 'disabled' : admin ? 'admin' : '') },
+  { title: 'RIGHTS', cell: rightsText },
   { title: 'CREATED', cell: ({ createdAt }) => createdAt },
 ]);
 
@@ -26,6 +32,51 @@ export const ls = defineCommand({
   async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
     const { users } = await client();
     yield* pageByPage(count, 'users', (page) => users.list({ ...defined(query), ...page }, call));
+  },
+});
+
+export const info = defineCommand({
+  name: 'user info',
+  summary: 'Show a user with quotas and their use',
+  details: 'Only admins see other users.',
+  arguments: { username: optional('Name of the user; default your own', 'user') },
+  options: {},
+  examples: ['chasqui user info', 'chasqui user info ana'],
+  client: true,
+  view: () =>
+    text((user: User) =>
+      details([
+        ['user', user.username],
+        ['rights', rightsText(user) || undefined],
+        ['created', user.createdAt],
+        ...quotaNames.map((name) => {
+          const state = isFull(user, name) ? ' (full)' : user[name] ? '' : ' (no limit)';
+          return [quotaOptions[name].label, useText(user, name) + state] as const;
+        }),
+      ]),
+    ),
+  run: async ({ args, context: { client, call } }) => (await client()).users.info(args.username, call),
+});
+
+/** The flags for quotas. A form shows them all at once. */
+const quotaFlags = Object.entries(flagsOf(quotaOptions)).map(([name, one]) => [name, { ...one, rare: false }]);
+
+export const quota = defineCommand({
+  name: 'user quota',
+  summary: 'Set or remove quotas of a user; for admins',
+  details: 'Only the given quotas change. 0 removes a quota.',
+  arguments: { username: one('Name of the user', 'user') },
+  options: forUpdate(quotaOptions, Object.fromEntries(quotaFlags)),
+  examples: ['chasqui user quota ana --max-bytes 1GiB --max-queues 50', 'chasqui user quota ana --max-bytes 0'],
+  client: true,
+  needs: () => ({ action: 'manageUsers' }),
+  current: async ({ username }, { client, call }) =>
+    typedValues(quotaOptions, await (await client()).users.info(username, call)),
+  view: () => text((user: User) => `Quotas of ${user.username}: ${optionSummary(quotaOptions, user) || 'none'}.`),
+  async run({ args, options, context: { client, call } }) {
+    const patch = readFlags(quotaOptions, options);
+    if (Object.keys(patch).length === 0) throw usageError('Name a quota to change, such as --max-bytes 1GiB.');
+    return (await client()).users.update(args.username, patch, call);
   },
 });
 

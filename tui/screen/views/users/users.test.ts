@@ -17,6 +17,12 @@ test('an admin creates a user, promotes her and changes her grants', () =>
     assert.not.match(JSON.stringify(ui.screen.activity.log), 'long pass');
   }));
 
+test('an admin sets a quota, and the list shows its use and limit', () =>
+  withScreen({ view: 'users' }, async (ui, client) => {
+    await client.queues.create({ name: 'jobs' });
+    assert.match(await ui.press(':user quota<enter><tab>5<enter>'), /▸ admin .* 1 of 5 /);
+  }));
+
 test('the secret of a token is shown once, can be copied or piped, and is not logged', () =>
   withScreen({ view: 'users' }, async (ui) => {
     assert.match(await ui.press(':tokens<enter>cshop<tab><tab>y<enter>y'), 'shown only once');

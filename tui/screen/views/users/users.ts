@@ -1,7 +1,9 @@
 import type { User } from '../../../../proto/http/users.ts';
+import { quotaNames, quotaOptions } from '../../../../proto/quotas.ts';
+import { isFull, useText } from '../../../commands/user/quota-text.ts';
 import type { VerbName } from '../../../commands/verbs.ts';
 import { allPages } from '../../lists/all-pages.ts';
-import { nameColumn } from '../../lists/columns.ts';
+import { type Column, nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { type Action, listPage } from '../../page.ts';
 import type { Fetch } from '../../polls.ts';
@@ -27,12 +29,26 @@ export const usersView: View = {
 
 const roleOf = ({ admin, disabled }: User): string => (disabled ? '✖ disabled' : admin ? '★ admin' : '● user');
 
+const quotaColumns = quotaNames.map(
+  (name, index): Column<User> => ({
+    title: quotaOptions[name].label.replace(' requests', 's'),
+    align: 'right',
+    drop: index + 1,
+    text: (user) => useText(user, name),
+    sort: ({ used }) => used?.[name] ?? 0,
+    token: (user) => (isFull(user, name) ? 'danger' : undefined),
+  }),
+);
+
 function userList(screen: Screen): List<User> {
   const { users } = screen.client;
   let me: User | undefined;
   const fetchUsers: Fetch<User[]> = async (call) => {
     me = await users.me(call);
-    return me.admin ? allPages('users', (page) => users.list(page, call)) : [me];
+    // A token may not read the use.
+    return me.admin
+      ? allPages('users', (page) => users.list({ ...page, used: true }, call))
+      : [await users.info('me', call).catch(() => me!)];
   };
   return new List<User>(screen, {
     title: () => [
@@ -52,8 +68,10 @@ function userList(screen: Screen): List<User> {
         sort: roleOf,
         token: ({ admin, disabled }) => (disabled ? 'danger' : admin ? 'accent' : undefined),
       },
+      ...quotaColumns,
       {
         title: 'created',
+        drop: 9,
         text: ({ createdAt }) =>
           `${createdAt.slice(0, 10)}, ${formatAge(screen.connection.now() - Date.parse(createdAt))} ago`,
         sort: ({ createdAt }) => Date.parse(createdAt),
@@ -90,6 +108,7 @@ function userActions(screen: Screen, { username, admin, disabled }: User, me: Us
     change('user demote', 'remove admin rights', !admin && `${username} is not an admin.`),
     change('user disable', 'disable', !!disabled && `${username} is already disabled.`),
     change('user enable', 'enable', !disabled && `${username} is not disabled.`),
+    change('user quota', 'set quotas', false, { form: { title: `Quotas of ${username}` } }),
     change('user handover', 'hand over', false, { form: {} }),
   ];
 }

@@ -1,0 +1,14 @@
+import { type QuotaName, quotaOptions } from '../../../proto/quotas.ts';
+import type { User } from '../../client/client.ts';
+import { bytesText } from '../print/units.ts';
+
+/** Whether a user has used all of a quota. */
+export const isFull = (user: User, name: QuotaName): boolean =>
+  (user.used?.[name] ?? 0) >= (user[name] ?? Number.POSITIVE_INFINITY);
+
+/** Formats the use of a quota and its limit, if there is one: `3 of 10`. */
+export function useText(user: User, name: QuotaName): string {
+  const format = quotaOptions[name].type === 'size' ? bytesText : String;
+  const [used, limit] = [user.used?.[name], user[name]];
+  return `${used === undefined ? '?' : format(used)}${limit ? ` of ${format(limit)}` : ''}`;
+}

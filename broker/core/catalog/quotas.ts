@@ -2,7 +2,6 @@
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { type QuotaName, quotaNames } from '../../../proto/quotas.ts';
 import { concurrencyOf } from '../group/group-options.ts';
-import type { Refused } from '../partition/partition-input.ts';
 import { scheduleOf } from '../schedule/schedule-record.ts';
 import {
   type CatalogRecord,
@@ -22,9 +21,9 @@ const waysOut: Record<QuotaName, string> = {
 };
 
 /** Builds the refusal of a request that a user's quota does not allow. */
-export function quotaRefusal(user: string, quota: QuotaName, limit: number): Required<Refused> {
+export function quotaRefusal(user: string, quota: QuotaName, limit: number) {
   const detail = `The quota ${quota} of ${user} allows ${limit}. ${waysOut[quota]}, or ask an admin to raise it with: chasqui user quota ${user}`;
-  return { refused: 'quota_exceeded', detail };
+  return { refused: 'quota_exceeded', detail } as const;
 }
 
 /** The user for whose quotas a definition counts. An automatic topic has no owner, and counts for its first user. */
@@ -107,7 +106,7 @@ export function refuseBeyondQuota(
   catalog: QuotaCatalog,
   entry: IEntry,
   uncommitted: () => readonly { readonly entry: IEntry }[],
-): Refused | undefined {
+) {
   const change = changeOf(catalog, entry);
   const quotas = change && catalog.user(change.user)?.quotas;
   if (!change || !countedQuotas.some((name) => quotas?.[name])) return undefined;

@@ -91,7 +91,7 @@ export const userRoutes = [
   route('GET /v1/users/:name', 'getUser', {
     summary: 'Get a user with quotas and their use',
     description: 'The name `me` stands for the caller.',
-    permission: 'the user or an admin, not with a token',
+    permission: 'an admin, or the user; not with a service token',
     params: schemas.UserParams,
     answers: { 200: { description: 'The user', schema: schemas.User } },
     errors: ['user_not_found'],

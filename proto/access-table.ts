@@ -31,6 +31,7 @@ export const accessTable = {
   share: { title: 'see, give and take rights to exactly its name', who: 'owner' },
   manageTokens: { title: 'make, list and delete your own tokens', who: 'everyone' },
   changePassword: { title: 'change your own password', who: 'everyone' },
+  seeOwnQuotas: { title: 'see your own quotas and their use', who: 'everyone' },
   manageOwnClients: { title: 'list, disconnect and delete your own MQTT clients', who: 'everyone' },
   manageClients: { title: 'do that with the MQTT clients of others', who: 'admin' },
   manageGrants: { title: 'see, give and take all other rights', who: 'admin' },

@@ -119,6 +119,7 @@ export const errorCatalogue = {
     'The queue has reached its maxLength or maxBytes; receive from it, or raise the limit.',
     true,
   ),
+  quota_exceeded: kind(429, 9, "A user's quota is full.", true),
   limit_reached: kind(429, 9, 'A limit is reached; `detail` names it.', true),
   internal: kind(500, 1, 'The broker failed; its log has the reason under this request id.'),
   partition_unavailable: kind(503, 9, 'The partition has no leader at the moment; try again.', true),

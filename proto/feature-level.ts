@@ -30,6 +30,7 @@ export const firstFeatureLevel = 1;
 export function levelNeededBy(entry: IEntry): number {
   if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
   if (entry.settingsDefined) return teamsFeatureLevel;
+  if (entry.userDefined?.quotas) return teamsFeatureLevel;
   if (entry.scheduleDefined || entry.scheduleRemoved) return 4;
   if (entry.topicDefined?.automatic) return mqttFeatureLevel;
   if ((entry.grantDefined?.grant ?? entry.sessionDefined?.scope)?.rights?.includes('watch')) return 4;

@@ -1,5 +1,6 @@
 import type { KeyReplacement } from '../../proto/http/cluster.ts';
 import type { Handover, HandoverCounts } from '../../proto/http/users.ts';
+import type { Quotas } from '../../proto/quotas.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import type { UserChange } from './accounts.ts';
@@ -11,7 +12,7 @@ import type { IssuedTokens } from './sessions.ts';
 
 export type { Identity, IssuedTokens, UserChange };
 
-export interface UserView {
+export interface UserView extends Quotas {
   readonly username: string;
   readonly admin: boolean;
   /** A disabled user cannot log in. */

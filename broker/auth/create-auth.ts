@@ -6,6 +6,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { isNamedBy, may, mustBeAllowed } from '../core/catalog/may.ts';
+import { userView as viewOf } from '../core/catalog/quotas.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/lists/page-of-names.ts';
 import type { Clock } from '../runtime/time/clock.ts';
@@ -330,7 +331,3 @@ const callsPerSecond = (calls: number): Allowance => ({
 });
 
 const silent: AuthLog = { warn: () => {} };
-
-const viewOf = ({ name, admin, disabled, createdAt }: UserRecord): UserView => ({
-  ...{ username: name, admin, disabled, createdAt },
-});

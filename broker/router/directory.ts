@@ -7,7 +7,7 @@ import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { QueueRecord, SubscriptionRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Action, Actor } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
-import type { ReplyValue } from '../core/partition/partition-input.ts';
+import type { OverQuota, ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { AddressGuard } from '../webhooks/address-guard.ts';
 import { checkName } from './input-checks.ts';
@@ -40,6 +40,8 @@ export class Directory {
   readonly ports: PartitionPorts;
   /** Decides which addresses the URL of a new webhook may have. */
   webhookGuard = new AddressGuard();
+  /** The result of this node's last count of the stored bytes. */
+  overQuota: OverQuota = new Map();
 
   constructor(runtime: NodeRuntime) {
     this.runtime = runtime;

@@ -36,6 +36,7 @@ import type { Ends, EndsQuery } from './messages/result-types.ts';
 import { sendMessages } from './messages/send-messages.ts';
 import { MqttTopics } from './mqtt-topics.ts';
 import { expectReply, plainActor } from './partition-ports.ts';
+import { UserQuotas } from './quotas/user-quotas.ts';
 import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
 import { RoutedSubscriptions } from './routed-subscriptions.ts';
 import { RoutedTopics } from './routed-topics.ts';
@@ -62,6 +63,7 @@ export class NodeRouter implements Router {
   readonly topics: TopicCalls;
   readonly schedules: Router['schedules'];
   readonly overview: OverviewCalls;
+  readonly quotas: UserQuotas;
 
   /** Creates the node's request router. `storageKind` is the store's URL scheme, shown in the cluster status. */
   constructor(runtime: NodeRuntime, storageKind: string, webhookGuard?: AddressGuard) {
@@ -79,11 +81,13 @@ export class NodeRouter implements Router {
     this.topics = new RoutedTopics(this.#directory);
     this.schedules = new RoutedSchedules(this.#directory);
     this.overview = new Overview(this.#directory);
+    this.quotas = new UserQuotas(this.#directory, this.clients);
     runtime.addHooks({
       answerFeed: ({ actor, query }, signal) => pollFeed(this.#directory, actor, query, signal),
       answerClients: (question) => this.clients.answer(question),
       takeOver: (connections) => this.sessions.takenOver(connections),
       tickSessions: () => this.sessions.tick(),
+      tickQuotas: () => this.quotas.tick(),
     });
   }
 

@@ -10,6 +10,7 @@ import type { QueueView } from './lists/view-types.ts';
 import type { FeedQuery, FeedView } from './messages/feed-types.ts';
 import type { MessageStatus, OutgoingMessage, SendIdentity, SendResult } from './messages/message-types.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
+import type { QuotaCalls } from './quotas/user-quotas.ts';
 import type { ScheduleCalls } from './schedules/schedule-types.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
 
@@ -24,6 +25,7 @@ export interface Router {
   readonly schedules: ScheduleCalls;
   readonly clients: ClientCalls;
   readonly overview: OverviewCalls;
+  readonly quotas: QuotaCalls;
 
   createQueue(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<QueueView>;
   getQueue(actor: Actor, name: string): Promise<QueueView>;

@@ -14,6 +14,8 @@ export interface NodeHooks {
   takeOver?(connections: readonly NewConnection[]): Promise<undefined>;
   /** Runs the timers of MQTT sessions. It is called at each tick while the node serves. */
   tickSessions?(): void;
+  /** Counts the stored bytes for quotas. It is called at each tick while the node serves. */
+  tickQuotas?(): void;
   /** Returns the problems of a group's webhook, if this node pushes it. */
   webhookSymptoms?(group: number): Symptoms | undefined;
 }

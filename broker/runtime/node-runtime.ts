@@ -402,6 +402,7 @@ export class NodeRuntime {
     this.#scheduler.tick();
     this.feeds.tick();
     this.hooks.tickSessions?.();
+    this.hooks.tickQuotas?.();
   }
 
   /** Writes a new cluster's id and settings to the catalog, if this node leads that log. */

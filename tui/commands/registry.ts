@@ -84,6 +84,7 @@ const registry: Readonly<Loaders> = {
   'storage renew': async () => (await import('./storage/renew.ts')).renew,
   'cert dev': async () => (await import('./cert/dev.ts')).dev,
   ...from('user', users, 'ls', 'create', 'disable', 'enable', 'handover', 'promote', 'demote', 'passwd'),
+  ...from('user', users, 'info', 'quota'),
   ...from('grant', () => import('./grant/grant-commands.ts'), 'ls', 'add', 'rm'),
   ...from('token', () => import('./token/token-commands.ts'), 'ls', 'create', 'rm'),
   ...from('defs', () => import('./defs/defs-commands.ts'), 'export', 'diff', 'apply'),

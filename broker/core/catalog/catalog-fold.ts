@@ -39,6 +39,7 @@ import {
   userOf,
 } from './catalog-record.ts';
 import { GrantRecords, IndexedRecords, NamedRecords, SessionRecords, UserRecords } from './named-records.ts';
+import { changedUser, QuotaIndex } from './quotas.ts';
 import { type RecentChange, RecentChanges } from './recent-changes.ts';
 
 /** How many recent changes of queues, topics and subscriptions are cached, so that partitions catch up cheaply. */
@@ -76,6 +77,7 @@ export class CatalogFold implements Fold {
   readonly sessions = new SessionRecords();
   readonly grants = new GrantRecords();
   readonly clients = new ClientRecords();
+  readonly quotaIndex = new QuotaIndex();
   /** A cache of which MQTT sessions changed recently, so that partitions can catch up without comparing all. */
   readonly clientChanges: RecentChanges;
   readonly #byKind = {
@@ -367,7 +369,7 @@ export class CatalogFold implements Fold {
     if (id === offset) {
       if (existing === undefined) this.#put(userOf(definition, id));
     } else if (existing?.id === id) {
-      this.#put({ ...userOf(definition, id), createdAt: existing.createdAt });
+      this.#put(changedUser(existing, definition));
     }
   }
 
@@ -424,6 +426,7 @@ export class CatalogFold implements Fold {
   }
 
   #index(record: CatalogRecord): void {
+    this.quotaIndex.replace(this.#records.get(partOf(record)), record);
     this.#records.set(partOf(record), record);
     if (record.kind === 'feature-level') {
       assert(record.level <= supportedFeatureLevel, levelTooNewText(record.level));
@@ -436,6 +439,7 @@ export class CatalogFold implements Fold {
   #remove(record: Exclude<CatalogRecord, FeatureLevelRecord | SettingsRecord> | undefined): void {
     if (record === undefined) return;
     this.#dirty.add(partOf(record));
+    this.quotaIndex.replace(record, undefined);
     this.#records.delete(partOf(record));
     if (record.kind === 'signing-key') this.#signingKeys.delete(record.id);
     else this.#byKind[record.kind].delete(record as never);
@@ -443,6 +447,7 @@ export class CatalogFold implements Fold {
 
   #clear(): void {
     for (const index of [...Object.values(this.#byKind), this.#records, this.#signingKeys]) index.clear();
+    this.quotaIndex.clear();
     this.#dirty.clear();
     this.#forgetChanges();
     this.rightsMark = {};

@@ -5,6 +5,7 @@ import { PendingOperations } from '../partition/pending-operations.ts';
 import { isClientEntry, isKnownEntry } from './catalog-entries.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import { completeEntry } from './complete-entry.ts';
+import { refuseBeyondQuota } from './quotas.ts';
 
 export type CatalogInput =
   | { readonly type: 'append'; readonly id: number; readonly entry: IEntry }
@@ -82,7 +83,7 @@ export class CatalogPartition {
 
   #refusalOf(entry: IEntry): Refused | undefined {
     if (!this.#hasEnoughReplicas) return { refused: 'not_enough_replicas' };
-    if (isKnownEntry(entry)) return undefined;
+    if (isKnownEntry(entry)) return refuseBeyondQuota(this.log.fold, entry, () => this.log.suffix());
     return { refused: 'catalog_unavailable', detail: 'The node that leads the catalog is of an older version.' };
   }
 

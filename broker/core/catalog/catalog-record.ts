@@ -1,5 +1,6 @@
 import { Entry, type IEntry, type IGrant } from '../../../proto/log-messages.ts';
 import { decodeOptions, type TopicOptions, topicOptions } from '../../../proto/options.ts';
+import { type Quotas, quotaOptions } from '../../../proto/quotas.ts';
 import { assert } from '../assert.ts';
 import { type Identity, identityOf } from '../group/group-definition.ts';
 import { decodeGroupOptions, type GroupOptions } from '../group/group-options.ts';
@@ -36,6 +37,8 @@ export interface TopicRecord extends Identity {
   readonly partitions: number;
   /** The topic was created by its first use. It has no owner until somebody adopts it. */
   readonly automatic?: true;
+  /** The user who may adopt an automatic topic, besides admins. */
+  readonly firstUser?: string;
 }
 
 export interface UserRecord {
@@ -47,6 +50,7 @@ export interface UserRecord {
   readonly admin: boolean;
   readonly disabled: boolean;
   readonly createdAt: number;
+  readonly quotas?: Quotas;
 }
 
 export interface SessionRecord {
@@ -176,6 +180,7 @@ export function userOf(definition: Definition<'userDefined'>, id: number): UserR
     admin: definition.admin ?? false,
     disabled: definition.disabled ?? false,
     createdAt: definition.createdAt ?? 0,
+    ...(definition.quotas && { quotas: decodeOptions(quotaOptions, definition.quotas) }),
   };
 }
 

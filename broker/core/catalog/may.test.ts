@@ -42,6 +42,7 @@ const expected: Readonly<Record<Action, readonly string[]>> = {
   ...{ deleteMessage: change, delete: change },
   ...{ changePrivate: owned, share: owned },
   ...{ manageTokens: own, changePassword: own, manageOwnClients: own, manageClients: ['A', ''] },
+  seeOwnQuotas: own,
   ...{ manageGrants: ['A', ''], manageUsers: ['A', ''], manageNodes: ['A', ''] },
 };
 
@@ -49,7 +50,7 @@ for (const [action, [toOpen, toPrivate]] of Object.entries(expected) as [Action,
   test(`${action} is permitted to those who are in the table of rights, and to nobody else`, () => {
     const permitted = (thing?: typeof open) =>
       Object.keys(callers).filter((letter) => may(callers[letter]!, action, thing));
-    if (/^(manage|changePassword)/.test(action)) assert.is(permitted().join(''), toOpen);
+    if (/^(manage|changePassword|seeOwn)/.test(action)) assert.is(permitted().join(''), toOpen);
     else assert.equal([permitted(open).join(''), permitted(hidden).join('')], [toOpen, toPrivate]);
   });
 }

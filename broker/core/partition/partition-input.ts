@@ -8,6 +8,9 @@ import type { AppendedEntries } from '../log/partition-log.ts';
 import type { RunPlan } from '../schedule/plan-run.ts';
 import type { SentMessage } from '../session/inbox.ts';
 
+/** The users and automatic topics whose quota of bytes is full, each with the refusal for a new message. */
+export type OverQuota = ReadonlyMap<string | number, Refused>;
+
 export interface Producer {
   readonly id: string;
   /**
@@ -136,6 +139,8 @@ interface Notices {
   watch: { what: number | 'addresses'; on: boolean };
   /** Reports the free disk space. */
   room: { freeBytes: number };
+  /** Reports whose quota of bytes is full. */
+  overQuota: { overQuota: OverQuota };
   tick: unknown;
 }
 

@@ -10,8 +10,9 @@ import { ProducerTable, type SequenceVerdict } from '../group/producer-table.ts'
 import { topicRefusal } from '../routing/filter.ts';
 import type { InboxOperations } from './inbox-operations.ts';
 import type { LeaderState } from './leader-state.ts';
+import { refuseOverQuota } from './over-quota.ts';
 import { limitRefusal, type Overflow } from './overflow.ts';
-import type { InputOf, Producer, PublishMessage, PublishOutcome, Refused } from './partition-input.ts';
+import type { InputOf, OverQuota, Producer, PublishMessage, PublishOutcome, Refused } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 import { RequestOrder } from './request-order.ts';
 
@@ -61,6 +62,7 @@ export class Publishing extends PartitionPart {
   readonly #dedup = new DedupTable(Number.POSITIVE_INFINITY);
   readonly order: RequestOrder;
   isDiskFull = false;
+  overQuota: OverQuota = new Map();
   lacksReplicas = false;
   #storageRefusal: { readonly code: ErrorCode; until: number } | undefined;
 
@@ -277,6 +279,8 @@ export class Publishing extends PartitionPart {
     if (this.isDiskFull) return { refused: 'storage_full' };
     const storage = this.#storageRefusal;
     if (storage !== undefined && this.leader.now < storage.until) return { refused: storage.code };
+    const overQuota = refuseOverQuota(this.overQuota, this.leader.fold, message);
+    if (overQuota !== undefined) return overQuota;
     if (message.retain && !this.leader.fold.retained.hasRoomFor(message)) return tooManyRetained;
     return message.address ? this.#topicRefusal(message, message.address, ttlMs) : this.#queueRefusal(message, ttlMs);
   }

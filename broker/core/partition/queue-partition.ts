@@ -191,6 +191,9 @@ export class QueuePartition {
       if (this.#parts.publishing.isDiskFull) this.activity.diskFullSince ??= this.#leader.now;
       else this.activity.diskFullSince = undefined;
     },
+    overQuota: ({ overQuota }) => {
+      this.#parts.publishing.overQuota = overQuota;
+    },
     replicas: ({ areEnough }) => {
       this.#parts.publishing.lacksReplicas = !areEnough;
       if (areEnough) this.activity.lacksCopiesSince = undefined;

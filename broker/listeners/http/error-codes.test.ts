@@ -57,6 +57,10 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
     const { body } = await send(alice, { messages: [{ payload: 1 }, { payload: 2 }] });
     return asAnswer(body.results[1]);
   },
+  quota_exceeded: async ({ edge, alice }) => {
+    await (await edge.as('admin'))('PATCH', '/v1/users/alice', { json: { maxQueues: 1 } });
+    return alice('POST', '/v1/queues', { json: { name: 'second' } });
+  },
   invalid_cursor: get('/v1/queues?cursor=nonsense'),
   invalid_message_id: get('/v1/messages/7'),
   weak_password: post('/v1/users', { username: 'bob', password: 'short' }),

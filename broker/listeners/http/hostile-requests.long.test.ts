@@ -116,6 +116,7 @@ const easyRouter: EdgeScript['router'] = {
     delete: async () => {},
     run: async () => ({ id: '1-0', partition: 1, offset: 0, copies: 1 }),
   },
+  quotas: { user: async () => user, withUse: async () => [], countBytes: async () => new Map() },
   clients: {
     list: async () => ({ items: [], cursor: undefined, downNodes: [] }),
     get: async (_actor, user, client) => ({

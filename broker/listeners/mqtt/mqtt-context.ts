@@ -29,6 +29,7 @@ const reasonsByError: { readonly [Code in ErrorCode]?: Reason } = {
   subscription_exists: 'implementationSpecificError',
   payload_too_large: 'quotaExceeded',
   limit_reached: 'quotaExceeded',
+  quota_exceeded: 'quotaExceeded',
   too_many_requests: 'connectionRateExceeded',
   stale_lease: 'sessionTakenOver',
 };

@@ -94,6 +94,7 @@ export class MqttService implements ClientHost, LocalConnections {
 
   onClientClosed(client: Client, error: MqttError | undefined): void {
     this.context.counts.connections -= 1;
+    this.context.router.quotas.removeConnection(client.actor.user);
     this.#forget(client.connection, error, client);
     void client.ended!.then(() => this.#clients.delete(keyOf(client.actor.user, client.id)));
   }
@@ -146,6 +147,7 @@ export class MqttService implements ClientHost, LocalConnections {
         await old.ended;
       }
       if (connection.isAbandoned) return;
+      this.context.router.quotas.addConnection(login.user);
       this.#clients.set(key, client);
       this.context.counts.connections += 1;
       connection.handler = client;

@@ -89,6 +89,11 @@ export class RoutedClients implements ClientCalls {
     await (record === undefined ? this.disconnect(actor, user, client) : this.#sessions.remove(record));
   }
 
+  /** Lists the names of the connected clients of one user or of all, for each node that answers. */
+  async connectedByNode(user: string | undefined): Promise<string[][]> {
+    return [...(await this.#askNodes<string>({ what: 'names', user })).answers.values()];
+  }
+
   /** Lists, describes or closes this node's MQTT connections for a cluster-wide call. The caller checks the rights. */
   answer(question: ClientsQuestion): readonly (string | ConnectionFacts)[] {
     const { local } = this;

@@ -49,9 +49,11 @@ export async function explainRoute(
     return { kind: 'subscription', name: record.name, filter: record.filter, ...state };
   });
   const forbidden = { code: 'forbidden', sentence: `You lack the publish right to ${name}.` } as const;
+  const overQuota = topic && directory.overQuota.get(topic.owner || topic.id);
+  const quota = overQuota && { code: overQuota.refused, sentence: overQuota.detail! };
   const refusal =
     (topic === undefined ? missingTopic(directory, actor, name) : undefined) ??
-    (may(actor, 'send', thing) ? partitionRefusal(partition, topicParts) : forbidden);
+    (may(actor, 'send', thing) ? (quota ?? partitionRefusal(partition, topicParts)) : forbidden);
   const listed = shortList([...receivers, ...clients.receivers]);
   const hidden = may(actor, 'manageClients')
     ? []

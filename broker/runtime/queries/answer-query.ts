@@ -9,6 +9,7 @@ import type { QuerySource } from './query-source.ts';
 import { answerRanking, measureQueue } from './rank-queues.ts';
 import { inboxCounts, readInboxes } from './read-inboxes.ts';
 import { readRetained } from './retained-pages.ts';
+import { storedBytes } from './stored-bytes.ts';
 import { readNewest, readTopicPage } from './topic-pages.ts';
 
 type Answering<Q extends PartitionQuery> = (source: QuerySource, query: Q) => AnswerOf<Q> | Promise<AnswerOf<Q>>;
@@ -22,6 +23,7 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   ranking: answerRanking,
   measure: measureQueue,
   totals: partitionTotals,
+  storedBytes,
   consumers: consumersOf,
   oldest: oldestMessages,
   browse: browseGroup,

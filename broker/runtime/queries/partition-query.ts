@@ -101,6 +101,7 @@ export type PartitionQuery =
   | { readonly type: 'measure'; readonly group: number; readonly by: QueueMeasure }
   /** Gets sums over the partition, without the `hidden` queues, subscriptions and topics. */
   | { readonly type: 'totals'; readonly hidden?: readonly number[]; readonly span?: TrafficSpan | undefined }
+  | { readonly type: 'storedBytes' }
   | { readonly type: 'inboxes'; readonly reads: readonly InboxRead[] }
   | { readonly type: 'inboxCounts'; readonly ids: readonly number[] }
   | { readonly type: 'schedules'; readonly ids: readonly number[] }
@@ -355,6 +356,8 @@ export interface Answers {
     readonly redeliveredPerSecond: number;
     readonly traffic?: TrafficPart;
   };
+  /** The bytes that count for quotas, by owner or by the id of an automatic topic. */
+  readonly storedBytes: ReadonlyMap<string | number, number>;
   readonly consumers: readonly ConsumerPart[];
   readonly oldest: readonly OldestMessage[];
   readonly browse: PageOf<BrowsedRow>;

@@ -117,6 +117,7 @@ const table: Readonly<Record<string, Row>> = {
   },
   myRights: { needs: 'an account' },
   listUsers: { needs: 'to be an admin' },
+  getUser: { needs: 'to be an admin', answer: 'user_not_found' },
   updateUser: { needs: 'to be an admin', json: () => ({ disabled: true }), answer: 'user_not_found' },
   handOver: { needs: 'to be an admin', json: () => ({ to: 'admin' }), answer: 'user_not_found' },
   listGrants: { needs: 'to be an admin' },

@@ -12,6 +12,7 @@ const guides = [
   'results',
   'browser',
   'access',
+  'quotas',
   'definitions',
   'node',
   'webhooks',

@@ -78,4 +78,38 @@ testCluster(
   },
 );
 
+testCluster(
+  'a quota sums all partitions, holds on every node, and stays full while a leader is frozen',
+  async (cluster) => {
+    const actor = { user: 'ana', admin: false };
+    const queueAt = new Map<string | undefined, string>();
+    for (const queue of 'abcdefgh') {
+      const { partition } = await cluster.at('n1', (router) => router.createQueue(actor, queue, {}));
+      queueAt.set(cluster.leaderOf(partition), queue);
+    }
+    const { sharedCatalog } = cluster.nodes.get('n1')!.runtime!;
+    const id = await cluster.at('n1', () => sharedCatalog.append({ userDefined: { name: 'ana' } }));
+    await cluster.at('n1', () => sharedCatalog.append({ userDefined: { id, name: 'ana', quotas: { maxBytes: 303 } } }));
+    const send = async (node: string, leader: string) => {
+      const sent = { ...message, queue: queueAt.get(leader)!, dueAt: 0, sequence: undefined };
+      const [result] = await cluster.at(node, (router) => router.send(actor, [sent]));
+      return 'error' in result! ? result.error.code : 'stored';
+    };
+    const pass = (ms: number) => {
+      const runtime = cluster.nodes.get('n1')!.runtime!;
+      return cluster.at('n1', () => new Promise<void>((resolve) => runtime.after(ms, resolve)));
+    };
+    const nodes = [...cluster.nodes.keys()];
+    for (const leader of nodes) assert.is(await send('n2', leader), 'stored');
+    await pass(1_000);
+    for (const node of nodes) for (const leader of nodes) assert.is(await send(node, leader), 'quota_exceeded');
+    cluster.nodes.get('n3')!.pause();
+    await pass(5_000);
+    assert.is(await send('n1', 'n2'), 'quota_exceeded');
+    await cluster.at('n1', ({ queues }) => queues.purge(actor, queueAt.get('n1')!, 'all'));
+    await pass(8_000);
+    assert.is(await send('n1', 'n2'), 'stored');
+  },
+);
+
 test.run();

@@ -12,7 +12,7 @@ export const queueRoutes = [
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.CreateQueue,
     answers: { 201: { description: 'Created', schema: schemas.Queue } },
-    errors: ['invalid_name', 'invalid_options', 'forbidden_address', 'queue_exists', 'limit_reached'],
+    errors: ['invalid_name', 'invalid_options', 'forbidden_address', 'queue_exists', 'limit_reached', 'quota_exceeded'],
     handle: async ({ router }, { identity, body: { name, ...options } }) =>
       withInstants(await router.createQueue(identity, name, options)),
   }),
@@ -40,7 +40,7 @@ export const queueRoutes = [
     permission: 'the owner of the queue or an admin',
     body: schemas.QueueOptionsPatch,
     answers: { 200: { description: 'The updated queue', schema: schemas.Queue } },
-    errors: ['invalid_options', 'forbidden_address', 'limit_reached'],
+    errors: ['invalid_options', 'forbidden_address', 'limit_reached', 'quota_exceeded'],
     handle: async ({ router }, { identity, params, body }) =>
       withInstants(await router.updateQueue(identity, params.name, body)),
   }),

@@ -9,6 +9,7 @@ import { toListQuery } from '../list-query.ts';
 import { type IncomingMessage, toOutgoing } from './send.ts';
 
 const route = routesOf('schedules');
+const fullErrors = ['queue_full', 'limit_reached', 'quota_exceeded'] as const;
 const ofOne = ['invalid_name', 'schedule_not_found'] as const;
 const invalid = ['invalid_cron', 'invalid_timezone', 'invalid_options', 'expires_before_due'] as const;
 const definitionErrors = [...invalid, 'payload_too_large', 'queue_not_found'] as const;
@@ -26,7 +27,7 @@ export const scheduleRoutes = [
     body: schemas.CreateSchedule,
     options,
     answers: { 201: { description: 'Created', schema: schemas.Schedule } },
-    errors: ['invalid_name', 'schedule_exists', 'limit_reached', ...definitionErrors],
+    errors: ['invalid_name', 'schedule_exists', 'limit_reached', 'quota_exceeded', ...definitionErrors],
     handle: async ({ router }, { identity, body: { name, message, ...rest } }) =>
       scheduleJson(await router.schedules.create(identity, name, { ...rest, message: toMessage(message) })),
   }),
@@ -80,7 +81,7 @@ export const scheduleRoutes = [
     description: 'This works while it is paused, and does not change its next time. Each call sends a message.',
     permission: `${operators}; the caller must be allowed to send to the queue`,
     answers: { 201: { description: 'The receipt of the message', schema: Receipt } },
-    errors: [...ofOne, 'queue_not_found', 'queue_full', 'limit_reached', 'payload_too_large', 'expires_before_due'],
+    errors: [...ofOne, 'queue_not_found', ...fullErrors, 'payload_too_large', 'expires_before_due'],
     async handle({ router }, { identity, params }) {
       const { duplicate: _, ...receipt } = await router.schedules.run(identity, params.name);
       return receipt;

@@ -53,7 +53,7 @@ const description = [
 ].join('\n\n');
 
 const destinationErrors = ['invalid_name', 'queue_not_found', 'topic_not_found', 'invalid_address'] as const;
-const limitErrors = ['payload_too_large', 'batch_too_large', 'limit_reached', 'queue_full'] as const;
+const limitErrors = ['payload_too_large', 'batch_too_large', 'limit_reached', 'queue_full', 'quota_exceeded'] as const;
 const retryErrors = [
   'idempotency_key_reused',
   'sequence_early',

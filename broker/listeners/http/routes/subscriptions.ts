@@ -20,7 +20,7 @@ export const subscriptionRoutes = [
       200: { description: 'The subscription existed, and its options were updated', schema: schemas.Subscription },
       201: { description: 'Created', schema: schemas.Subscription },
     },
-    errors: [...inputErrors, 'topic_not_found', 'subscription_exists', 'limit_reached'],
+    errors: [...inputErrors, 'topic_not_found', 'subscription_exists', 'limit_reached', 'quota_exceeded'],
     handle: async ({ router }, { identity, params, body: { filter, start, ...options } }, reply) => {
       const reading = { filter, ...(start && { start: fromStartJson(start) }) };
       const { isNew, view } = await router.subscriptions.put(identity, params.name, reading, options);
@@ -49,7 +49,7 @@ export const subscriptionRoutes = [
     permission: owner,
     body: schemas.SubscriptionOptionsPatch,
     answers: { 200: { description: 'The updated subscription', schema: schemas.Subscription } },
-    errors: ['invalid_options', 'forbidden_address', 'limit_reached'],
+    errors: ['invalid_options', 'forbidden_address', 'limit_reached', 'quota_exceeded'],
     handle: async ({ router }, { identity, params, body }) =>
       toJson(await router.subscriptions.update(identity, params.name, body)),
   }),

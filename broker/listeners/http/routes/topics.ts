@@ -21,7 +21,7 @@ export const topicRoutes = [
     permission: 'any signed-in user, who becomes its owner',
     body: schemas.CreateTopic,
     answers: { 201: { description: 'Created', schema: schemas.Topic } },
-    errors: ['invalid_name', 'topic_exists', 'limit_reached'],
+    errors: ['invalid_name', 'topic_exists', 'limit_reached', 'quota_exceeded'],
     handle: async ({ router }, { identity, body: { name, ...options } }) =>
       withInstants(await router.topics.create(identity, name, options)),
   }),

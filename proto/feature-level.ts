@@ -43,7 +43,7 @@ export function levelNeededBy(entry: IEntry): number {
 function hasTeamsField(entry: IEntry): boolean {
   const { grantDefined, sessionDefined, topicDefined, scheduleDefined } = entry;
   return [
-    entry.settingsDefined,
+    entry.settingsDefined || entry.userDefined?.quotas,
     isAddressPattern((grantDefined?.grant ?? sessionDefined?.scope)?.pattern ?? ''),
     grantDefined?.owner || grantDefined?.user === everyUser,
     topicDefined?.firstUser || entry.topicRemoved?.keepsPrivate,

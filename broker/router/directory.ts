@@ -10,7 +10,7 @@ import { mustTakeName } from '../core/catalog/creation.ts';
 import type { Action, Actor } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
 import { growthOf } from '../core/memory/catalog-bytes.ts';
-import type { ReplyValue } from '../core/partition/partition-input.ts';
+import type { OverQuota, ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { AddressGuard } from '../webhooks/address-guard.ts';
 import { checkName } from './input-checks.ts';
@@ -48,6 +48,8 @@ export class Directory {
   readonly ports: PartitionPorts;
   /** Decides which addresses the URL of a new webhook may have. */
   webhookGuard = new AddressGuard();
+  /** The result of this node's last count of the stored bytes. */
+  overQuota: OverQuota = new Map();
 
   constructor(runtime: NodeRuntime) {
     this.runtime = runtime;

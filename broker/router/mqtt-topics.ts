@@ -75,10 +75,12 @@ export class MqttTopics {
 
   /**
    * Publishes MQTT messages, in order per topic name, and retries temporary failures without duplicates. A refusal is
-   * therefore permanent, except `shutting_down`, and `outcome_unknown` after `signal` aborts.
+   * therefore permanent, except `shutting_down`, and `outcome_unknown` after `signal` aborts. Rejects with
+   * `too_many_requests` while the user has no memory left.
    */
   publish(actor: Actor, messages: readonly MqttMessage[], signal?: AbortSignal): Promise<SendResult[]> {
     return new Promise((resolve) => {
+      this.#directory.runtime.memory.mustHaveRoom(actor.user, 'send');
       const results = new Array<SendResult>(messages.length);
       let left = messages.length;
       if (left === 0) resolve(results);

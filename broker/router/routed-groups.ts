@@ -58,7 +58,8 @@ export class RoutedGroups implements GroupCalls {
   async receive(actor: Actor, name: string, request: ReceiveRequest, signal: AbortSignal) {
     const consumer = { ...checkReceive(request, actor.user), user: actor.user, token: actor.token?.id };
     const turn = ++this.#turn;
-    const { after } = this.#directory.runtime;
+    const { after, memory } = this.#directory.runtime;
+    memory.mustHaveRoom(actor.user, 'receive');
     return this.#use(actor, 'receive', name, async (target): Promise<readonly Delivery[]> => {
       const giveBack = (granted: readonly Granted[]) => this.#release(actor, target, granted);
       const granted = await receiveMessages(target, consumer, { signal, turn, after, giveBack });

@@ -1,12 +1,31 @@
 import { getHeapStatistics } from 'node:v8';
 import { limits } from '../../proto/limits.ts';
+import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { payerOf } from '../core/catalog/catalog-record.ts';
 import type { GroupFold } from '../core/group/group-fold.ts';
 import { Budget, Tally } from '../core/memory/budget.ts';
+import type { QueuePartition } from '../core/partition/queue-partition.ts';
 
 /** How often the indexes of retained messages are measured. */
 const measureMs = 250;
+/**
+ * The budget `messages` applies while more than `full` of the heap is in use, to a user who has more than `share` of it.
+ * A fixed size would not do: only new keys replace old ones, so a user who reached it could never send again.
+ */
+const pressure = { full: 0.6, share: 0.1 };
+/** The heap of a message that waits in an MQTT session, roughly. */
+const waitingBytes = 30;
+
+interface Partition {
+  readonly log: { readonly fold: GroupFold };
+  readonly machine?: Pick<QueuePartition, 'addLeaseBytesTo'> | undefined;
+}
+
+const waysOut = {
+  send: 'Idempotency keys, producers and the waiting messages of MQTT sessions count. Give the node a larger heap.',
+  receive: 'Ack or release messages before you receive more.',
+};
 
 /** Creates a budget that is a part of this process's heap limit, but has at most `bytesMax`. */
 function partOfHeap(name: string, part: number, bytesMax = Number.POSITIVE_INFINITY, stored?: () => Tally): Budget {
@@ -25,13 +44,23 @@ export class NodeMemory {
   readonly #catalog: (() => CatalogFold) | undefined;
   #retained = new Tally();
   #measureAt = 0;
+  #weighAt = 0;
+  /** The users who may not send, or not receive, because they hold too much of a nearly full heap. */
+  #overdrawn: Partial<Record<keyof typeof waysOut, string | undefined>> = {};
 
   constructor(catalog?: () => CatalogFold) {
     this.#catalog = catalog;
   }
 
+  /** Throws `too_many_requests` if the user may not send or receive, having used up the budget `messages`. */
+  mustHaveRoom(user: string, use: keyof typeof waysOut): void {
+    if (this.#overdrawn[use] !== user) return;
+    const detail = `The user's share of the node's memory budget "messages" is used up. ${waysOut[use]}`;
+    throw new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
+  }
+
   /** Sums the indexes of retained messages by the topics' owners, and tells each index which topics may grow. */
-  tick(partitions: readonly { readonly log: { readonly fold: GroupFold } }[], now: number): void {
+  tick(partitions: readonly Partition[], now: number): void {
     if (now < this.#measureAt) return;
     this.#measureAt = now + measureMs;
     const ownerOf = (topic: number) => payerOf(this.#catalog?.().topicById(topic));
@@ -40,5 +69,23 @@ export class NodeMemory {
       for (const [topic, bytes] of retained.sizes()) this.#retained.add(ownerOf(topic), bytes);
       retained.mayGrow = (topic) => this.retained.hasRoom(ownerOf(topic));
     }
+    if (now >= this.#weighAt) this.#weigh(partitions, now);
+  }
+
+  /** Finds the users who hold the most of the state that grows with messages. It costs nothing while the heap has room. */
+  #weigh(partitions: readonly Partition[], now: number): void {
+    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+    this.#overdrawn = {};
+    if (used < limit * pressure.full) return;
+    this.#weighAt = now + 4 * measureMs;
+    const [sent, leased] = [new Tally(), new Tally()];
+    for (const { log, machine } of partitions) {
+      const { producers, oneShots, inboxes } = log.fold;
+      for (const table of [producers, oneShots]) table.addBytesTo(sent);
+      for (const { session, waiting } of inboxes.bySession.values())
+        sent.add(this.#catalog?.().clientById(session)?.user ?? '', waitingBytes * waiting.count);
+      machine?.addLeaseBytesTo(leased);
+    }
+    this.#overdrawn = { send: sent.largest(limit * pressure.share), receive: leased.largest(limit * pressure.share) };
   }
 }

@@ -1,5 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IProducerState } from '../../../proto/log-messages.ts';
+import type { Tally } from '../memory/budget.ts';
 
 /** A range of one producer's consecutive sequence numbers, stored at consecutive log offsets. */
 interface Run {
@@ -10,6 +11,8 @@ interface Run {
 
 interface Producer {
   readonly fingerprint: number;
+  /** The user who sent last. It is not stored, so it is empty after a restore. */
+  user: string;
   /** The producer's recent ranges of sequence numbers with their offsets, oldest first. Never empty. */
   readonly runs: Run[];
   /** The producer may still repeat the sequence numbers from here on, so they are not forgotten. */
@@ -67,14 +70,15 @@ export class ProducerTable {
   }
 
   /** Remembers the offset of a stored message that has a producer. */
-  record(offset: number, { producer: id, sequence, fingerprint, decidedBelow }: IMessage): void {
+  record(offset: number, { producer: id, sequence, fingerprint, decidedBelow, publishedBy }: IMessage): void {
     let known = id === this.#newestId ? this.#newest : this.#producers.get(id!);
-    known ??= { fingerprint: fingerprint ?? 0, runs: [], decidedBelow: allDecided };
+    known ??= { fingerprint: fingerprint ?? 0, user: '', runs: [], decidedBelow: allDecided };
     if (known !== this.#newest) {
       this.#producers.delete(id!); // Moves it to the end of the map.
       this.#producers.set(id!, known);
       this.#newest = known;
       this.#newestId = id!;
+      known.user = publishedBy ?? '';
     }
     if (decidedBelow) known.decidedBelow = decidedBelow - 1;
     const last = known.runs.at(-1);
@@ -95,6 +99,11 @@ export class ProducerTable {
       this.#producers.delete(id);
       this.#runs -= oldest.runs.length;
     }
+  }
+
+  /** Adds each user's share of this table's heap to a tally. It counts twice, because a leader has a second table. */
+  addBytesTo(tally: Pick<Tally, 'add'>): void {
+    for (const [id, { user, runs }] of this.#producers) tally.add(user, id.length + 2 * (200 + 50 * runs.length));
   }
 
   encode(): IProducerState[] {
@@ -119,7 +128,7 @@ export class ProducerTable {
         runs.push({ firstSequence: flat[i]!, lastSequence: flat[i + 1]!, firstOffset: flat[i + 2]! });
       }
       const decidedBelow = state.decidedBelow ? state.decidedBelow - 1 : allDecided;
-      this.#producers.set(state.producer ?? '', { fingerprint: state.fingerprint ?? 0, runs, decidedBelow });
+      this.#producers.set(state.producer ?? '', { fingerprint: state.fingerprint ?? 0, user: '', runs, decidedBelow });
       this.#runs += runs.length;
     }
   }

@@ -21,6 +21,15 @@ export class Tally {
     else this.#byUser.set(user, own);
   }
 
+  /** The user who has the most bytes, if that is more than `least`. */
+  largest(least: number): string | undefined {
+    const [user, bytes] = [...this.#byUser].reduce(
+      (most, one) => (one[0] && one[1] > most[1] ? one : most),
+      ['', least],
+    );
+    return bytes > least ? user : undefined;
+  }
+
   /** Counts the bytes of an item, in place of its earlier bytes. */
   set(item: number, user: string, bytes: number): void {
     const [earlierUser, earlierBytes] = this.#items.get(item) ?? [user, 0];

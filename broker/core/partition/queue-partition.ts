@@ -12,6 +12,7 @@ import type { GroupDispatcher, LeaseHolder } from '../dispatch/group-dispatcher.
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
+import type { Tally } from '../memory/budget.ts';
 import { ScheduleRuns } from '../schedule/schedule-runs.ts';
 import { Activity } from './activity.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './definitions.ts';
@@ -96,6 +97,13 @@ export class QueuePartition {
     let count = 0;
     for (const { leases } of this.#leader.dispatchers.values()) count += leases.size;
     return count;
+  }
+
+  /** Adds the heap of each user's leases to a tally. */
+  addLeaseBytesTo(tally: Pick<Tally, 'add'>): void {
+    for (const { leases } of this.#leader.dispatchers.values()) {
+      for (const { user, consumer } of leases.values()) tally.add(user, 250 + consumer.length);
+    }
   }
 
   /** The distinct users and service tokens that hold leases, for each group. */
@@ -190,6 +198,9 @@ export class QueuePartition {
       this.#parts.publishing.isDiskFull = lacksDiskSpace(freeBytes);
       if (this.#parts.publishing.isDiskFull) this.activity.diskFullSince ??= this.#leader.now;
       else this.activity.diskFullSince = undefined;
+    },
+    overQuota: ({ overQuota }) => {
+      this.#parts.publishing.overQuota = overQuota;
     },
     replicas: ({ areEnough }) => {
       this.#parts.publishing.lacksReplicas = !areEnough;

@@ -47,6 +47,8 @@ const never = 0xffff_ffff;
 const lastWritesMs = 2_000;
 /** The time for a client's last packets when another node takes it over. That node waits a second in all. */
 const handOverMs = 500;
+/** An unfinished packet up to this size counts for no budget. */
+const freeInputBytes = 8 * 1024;
 /** The reason codes that a client may send in DISCONNECT (§3.14.2.1). */
 const disconnectCodes = [0x00, 0x04, 0x80, 0x81, 0x82, 0x83, 0x90, 0x93, 0x94, 0x95, 0x96, 0x97, 0x98, 0x99];
 
@@ -76,6 +78,9 @@ export class Client implements ClientState, ConnectionHandler {
   readonly #isBridge: boolean;
   /** A bridge's will about its own state. This node shows it under `$SYS`, and does not store it. */
   readonly #stateWill: Message | undefined;
+  /** The client's part of the budget `uploads`, for a large packet that is still arriving. */
+  readonly #input: ClientState['memory'];
+  #inputBytes = 0;
   #willTopic: string | undefined;
   #expirySeconds: number;
   #attaching: Promise<ClientState['session']> | undefined;
@@ -96,6 +101,7 @@ export class Client implements ClientState, ConnectionHandler {
     this.counts = new ClientCounts(this.context, (problem) => host.logProblem(connection, problem));
     this.memory = this.context.router.memory.connections.hold(this.actor.user, 0);
     this.queued = this.context.router.memory.queued.hold(this.actor.user, 0);
+    this.#input = this.context.router.memory.uploads.hold(this.actor.user, 0);
     this.outbox = new Outbox(connection, this.context, this.counts, this.queued, properties.receiveMaximum);
     this.wantsReasons = properties.requestProblemInformation !== 0;
     this.connectedAt = this.context.now();
@@ -165,6 +171,13 @@ export class Client implements ClientState, ConnectionHandler {
 
   onPacket(reader: PacketReader): void {
     this.#handle(decodePacket(reader, this.connection.version!));
+  }
+
+  onBuffered(bytes: number): void {
+    const counted = bytes > freeInputBytes ? bytes : 0;
+    if (counted === this.#inputBytes) return;
+    this.#input.take(counted - this.#inputBytes);
+    this.#inputBytes = counted;
   }
 
   onDrain(): void {
@@ -278,7 +291,7 @@ export class Client implements ClientState, ConnectionHandler {
     const lastWrites = Promise.all([this.#subscriptions?.stop(), sendWill && incoming?.answered]);
     await withinTime(systemAfter, lastWritesMs, lastWrites);
     if (sendWill) incoming?.giveUp();
-    for (const holding of [this.memory, this.queued]) holding[Symbol.dispose]();
+    for (const holding of [this.memory, this.queued, this.#input]) holding[Symbol.dispose]();
     await session?.detach({ sendWill, expiryMs: this.#expirySeconds * 1000 });
   }
 }

@@ -29,6 +29,8 @@ export interface Peer {
 export interface ConnectionHandler {
   /** Handles one packet. An error closes the connection. */
   onPacket(packet: PacketReader): void;
+  /** Called with the bytes that have arrived and are not handled yet. An error closes the connection. */
+  onBuffered?(bytes: number): void;
   /** Called when a congested socket has room for messages again. */
   onDrain?(): void;
   /** Called once, when the connection closes. `error` is undefined if the client ended the connection. */
@@ -264,6 +266,7 @@ export class Connection {
         if (this.#deferring === undefined) this.handler.onPacket(packet);
         else this.#handleOrDefer(packet, this.#deferring);
       }
+      if (this.#holds === 0) this.handler.onBuffered?.(this.#splitter.bufferedBytes);
     } catch (error) {
       this.close(error);
     }

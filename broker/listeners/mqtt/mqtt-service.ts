@@ -99,6 +99,7 @@ export class MqttService implements ClientHost, LocalConnections {
 
   onClientClosed(client: Client, error: MqttError | undefined): void {
     this.context.counts.connections -= 1;
+    this.context.router.quotas.removeConnection(client.actor.user);
     this.#forget(client.connection, error);
     void client.ended.then(() => this.#clients.delete(keyOf(client.actor.user, client.id)));
   }
@@ -152,6 +153,7 @@ export class MqttService implements ClientHost, LocalConnections {
         await old.ended;
       }
       if (connection.isAbandoned) return;
+      this.context.router.quotas.addConnection(login.user);
       this.#clients.set(key, client);
       this.context.counts.connections += 1;
       connection.handler = client;

@@ -35,6 +35,7 @@ export async function sendMessages(
   identity: SendIdentity,
 ): Promise<readonly SendResult[]> {
   requireJournalCapacity(directory.runtime);
+  directory.runtime.memory.mustHaveRoom(actor.user, 'send');
   const results = new Array<SendResult>(messages.length);
   const producer = producerOf(directory, actor, messages, identity);
   let hasPublished = false;

@@ -27,8 +27,12 @@ class User {
   }
 
   /** Makes a REST call. Returns its status and body as one text. */
-  async call(method: string, path: string, body?: object | string): Promise<string> {
-    const headers = { authorization: `Bearer ${this.#token}`, ...(body && { 'content-type': 'application/json' }) };
+  async call(method: string, path: string, body?: object | string, more = {}): Promise<string> {
+    const headers = {
+      ...more,
+      authorization: `Bearer ${this.#token}`,
+      ...(body && { 'content-type': 'application/json' }),
+    };
     const text = typeof body === 'object' ? JSON.stringify(body) : (body ?? null);
     const response = await fetch(`${this.#node.address}/v1${path}`, { method, headers, body: text });
     return `${response.status} ${await response.text()}`;
@@ -97,6 +101,49 @@ async function fillBuffers(ana: User): Promise<void> {
   for (const n of numbers(40)) assert.is(await sender.publish(`large/${Number(n) % 20}`, megabyte), 0);
 }
 
+/** Begins large MQTT packets, and finishes none. */
+async function fillInput(ana: User): Promise<void> {
+  const clients = await Promise.all(numbers(100).map(() => ana.connect()));
+  for (const client of clients)
+    client.socket.write(Buffer.concat([Buffer.from('30c0843d', 'hex'), megabyte.subarray(10)]));
+  const isRefused = ({ packets }: PacketClient) => JSON.stringify(packets).includes('uploads');
+  await waitUntil('a packet is refused', () => clients.some(isRefused), slowly);
+  for (const { socket } of clients) socket.destroy();
+}
+
+const keyedTopics = numbers(500).map((n) => `keyed${n}`);
+
+/** Sends with long idempotency keys. Each topic of a request takes a key of its own in its partition. */
+function fillKeys(ana: User): Promise<void> {
+  const messages = keyedTopics.map((topic) => ({ topic, payload: 0 }));
+  const send = (key: string) =>
+    ana.call('POST', '/messages', { messages }, { 'idempotency-key': key.padEnd(128, 'k') });
+  return fill('messages', (round) => Promise.all(numbers(8).map((n) => send(`${round}-${n}`))));
+}
+
+/** Holds leases in several queues, because each has a limit of its own. */
+function fillLeases(ana: User): Promise<void> {
+  const messages = numbers(500).map(() => ({ payload: 0 }));
+  const lease = async (queue: string) => {
+    await ana.call('POST', `/queues/${queue}/messages`, { messages });
+    const request = { max: 500, waitMs: 0, leaseMs: limits.leaseMsMax, consumer: 'c'.repeat(128) };
+    return (await ana.call('POST', `/queues/${queue}/receive`, request)).slice(0, 500);
+  };
+  return fill('messages', () => Promise.all(numbers(10).map((n) => lease(`leased${n}`))));
+}
+
+test('on 256 MB of heap, leases do not end the node, and their holder can still send', () =>
+  withNodeProcess({ listen }, async (node) => {
+    await node.kill('SIGTERM');
+    node.environment = { NODE_OPTIONS: '--max-old-space-size=256' };
+    await node.restart({ listen: [node.address, listen[1]!] });
+    const [ana, neighbour] = [new User(node, node.token), new User(node, node.adminToken)];
+    for (const name of [...numbers(10).map((n) => `leased${n}`), 'other']) await ana.call('POST', '/queues', { name });
+    await fillLeases(ana);
+    assert.match(await ana.call('POST', '/queues/other/messages', { messages: [{ payload: 'hello' }] }), /^201/);
+    assert.match(await neighbour.call('POST', '/queues/other/receive', {}), /^200.*hello/);
+  }));
+
 test('on 512 MB of heap, one user fills every budget, and the node and a neighbour go on', () =>
   withNodeProcess({ listen, partitions: 32 }, async (node) => {
     await node.kill('SIGTERM');
@@ -118,8 +165,10 @@ test('on 512 MB of heap, one user fills every budget, and the node and a neighbo
       assert.equal(await device.payloads(1), ['on']);
     };
     try {
+      for (const name of keyedTopics) await ana.call('POST', '/topics', { name });
       await fillRetained(ana);
       await fillBuffers(ana);
+      await fillInput(ana);
       await neighbourWorks('first');
       await fill('definitions', async (round) => {
         const client = await ana.connect({ clientId: `stored${round}`, properties: { sessionExpiryInterval: 3_600 } });
@@ -131,6 +180,7 @@ test('on 512 MB of heap, one user fills every budget, and the node and a neighbo
       );
       await fill('connections', async () => (await ana.connect()).connack.properties?.reasonString);
       await fill('connections', () => ana.call('POST', '/queues/first/receive', { waitMs: 0 }));
+      await fillKeys(ana);
       const objects = (count: number) => `[${'{},'.repeat(count)}0]`;
       assert.match(await ana.call('POST', '/queues', objects(5_000_000)), /^413.*has memory for/);
       assert.match(await ana.call('POST', '/queues', objects(900_000)), /^400/);

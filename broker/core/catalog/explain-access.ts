@@ -57,7 +57,7 @@ function addressOf(text: string): string | undefined {
   if (text === reservedTopic) return undefined;
   const name = nameOfAddress(text);
   if (coreFilters(name) !== undefined && !/^[+#]/.test(name)) return addressOfName(name);
-  throw new BrokerError('invalid_filter', {
+  throw new BrokerError('invalid_request', {
     detail: 'Give a name, or an address or filter that begins with its topic.',
   });
 }
@@ -78,7 +78,8 @@ function denial(actor: Actor, action: Action, thing: Thing, address: string | un
   const { who, right }: AccessRule = accessTable[action];
   const reason = who === 'everyone' ? 'It is private' : 'That is for its owner and admins';
   if (right === undefined) return no('none', `${reason}. No grant allows it.`);
-  const sentences = [`${reason}, and no grant gives ${actor.user} ${right === 'any' ? 'any right' : right}.`];
+  const place = address ? ` for ${nameOfAddress(address)}` : '';
+  const sentences = [`${reason}, and no grant gives ${actor.user} ${right === 'any' ? 'any right' : right}${place}.`];
   if (thing.kind === 'topic' && (right === 'consume' || right === 'watch')) {
     const filter = nameOfAddress(address ?? `${thing.name}/#`);
     const parts = readableParts(actor, right === 'watch' ? right : 'browse', thing, filter).slice(0, 5);

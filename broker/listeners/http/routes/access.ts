@@ -23,7 +23,7 @@ export const accessRoutes = [
     permission: 'an admin, a user for their own `username`, or an owner for a `name` that they own',
     querystring: schemas.AccessQuery,
     answers: { 200: { description: 'The decisions', schema: schemas.AccessExplanation } },
-    errors: ['user_not_found', 'invalid_filter'],
+    errors: ['user_not_found'],
     handle: ({ auth }, { identity, query }) => auth.grants.explain(identity, query),
   }),
 

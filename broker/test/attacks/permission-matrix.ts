@@ -120,6 +120,11 @@ const table: Readonly<Record<string, Row>> = {
   getUser: { needs: 'to be an admin', answer: 'user_not_found' },
   updateUser: { needs: 'to be an admin', json: () => ({ disabled: true }), answer: 'user_not_found' },
   handOver: { needs: 'to be an admin', json: () => ({ to: 'admin' }), answer: 'user_not_found' },
+  explainAccess: {
+    needs: 'to be an admin',
+    query: () => '?username=nobody&action=send&name=x',
+    answer: 'user_not_found',
+  },
   listGrants: { needs: 'to be an admin' },
   grant: { needs: 'to be an admin', json: () => ({ rights: ['admin'] }), answer: 'user_not_found' },
   revoke: { needs: 'to be an admin' },

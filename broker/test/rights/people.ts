@@ -38,7 +38,13 @@ export class Person {
   /** Publishes a text over REST. Returns the code of a refusal. */
   async publish(address: string, payload: string, options = {}): Promise<string | undefined> {
     const [topic, ...levels] = address.split('/');
-    const message = { topic, path: levels.join('/'), payloadBase64: btoa(payload), contentType: 'text/plain', ...options };
+    const message = {
+      topic,
+      path: levels.join('/'),
+      payloadBase64: btoa(payload),
+      contentType: 'text/plain',
+      ...options,
+    };
     const { body } = await this.call('POST', '/messages', { messages: [message] });
     return body.code ?? body.results[0].error?.code;
   }

@@ -32,6 +32,12 @@ export const scheduleOptions = {
     summary: 'After an outage: send once, or skip',
     details: `A time is missed if it is more than ${limits.scheduleLateMsMax / 1000} s ago`,
   },
+  overlap: {
+    type: 'choice',
+    choices: ['allow', 'skip'],
+    summary: 'With skip: no run while the last one is open',
+    details: 'A run is open until its message is acked, dead, expired or deleted. If absent, allow',
+  },
 } as const satisfies OptionTable;
 
 const { dedupId: _, ...repeatable } = messageOptions;
@@ -46,6 +52,7 @@ export const runHeaders = (name: string, dueAt: number) => [
 
 const skipTexts: Readonly<Record<string, string>> = {
   missed: 'the broker could not send in time',
+  overlap: 'the message of the last run has not ended',
   forbidden: 'its owner may not send to the queue',
   token_ended: 'the token that made it was deleted or has expired',
   queue_not_found: 'its queue was deleted',

@@ -46,6 +46,10 @@ export const SchedulePatch = component('SchedulePatch', {
 });
 export type SchedulePatch = Static<typeof SchedulePatch>;
 
+export const ScheduleTiming = exact(Type.Pick(SchedulePatch, ['cron', 'timezone', 'everyMs']).properties);
+const nextTimes = Type.Array(Instant, { description: 'The next three times. Lists of schedules leave them out' });
+export const ScheduleTimes = component('ScheduleTimes', { nextTimes });
+
 export const Schedule = component('Schedule', {
   name: Type.String(),
   id: Counter,
@@ -55,15 +59,18 @@ export const Schedule = component('Schedule', {
   ...optionOutputs(scheduleOptions),
   paused: Type.Boolean(),
   stopped: optionalString({ description: 'Why it cannot send: `queue_not_found`, `token_ended` or `forbidden`' }),
+  warning: optionalString({ description: 'Why a new schedule could not have this `cron` or `timezone`' }),
+  tokenOutdated: optionalBoolean({ description: 'true: it stops with your older token. Any change takes it over' }),
   messageHidden: optionalBoolean({ description: 'true: `message` is empty, because you may not read it' }),
   message: exact({ ...ScheduleMessage.properties, contentType: Type.String() }),
   nextAt: Type.Optional({ ...Instant, description: 'When the next run is due. Absent while paused or pending' }),
+  nextTimes: Type.Optional(nextTimes),
   lastRun: Type.Optional(
     exact({
       at: Instant,
       dueAt: Type.Optional({ ...Instant, description: 'Absent if a user started the run' }),
       messageId: optionalString({ description: 'The message that it sent' }),
-      skipped: optionalString({ description: 'Why it sent nothing: `missed`, or an error code such as `queue_full`' }),
+      skipped: optionalString({ description: 'Why it sent nothing: `missed`, `overlap`, or an error code' }),
     }),
   ),
   sent: { ...Counter, description: 'Runs that sent a message' },

@@ -14,6 +14,7 @@ export interface ScheduleRecord extends Identity, Timing {
   readonly kind: 'schedule';
   readonly queue: string;
   readonly skipMissed: boolean;
+  readonly skipOverlap: boolean;
   readonly paused: boolean;
   readonly message: Uint8Array;
   readonly delayMs: number;
@@ -32,6 +33,7 @@ export function scheduleOf(defined: IScheduleDefined, id?: number, catalogOffset
     timezone: defined.timezone ?? '',
     everyMs: defined.everyMs ?? 0,
     skipMissed: defined.skipMissed ?? false,
+    skipOverlap: defined.skipOverlap ?? false,
     paused: defined.paused ?? false,
     // A copy, because decoded bytes are a view of the whole log row.
     message: new Uint8Array(defined.message ?? []),

@@ -5,6 +5,7 @@ import { decodeDefinition } from '../group/group-definition.ts';
 import { applyOne, TestLeader } from '../partition/test/test-leader.ts';
 import { planRun } from './plan-run.ts';
 import { type ScheduleRecord, scheduleOf } from './schedule-record.ts';
+import { lastSent } from './schedule-table.ts';
 
 const [queue, id] = [1, 2];
 const minute = 60_000;
@@ -136,6 +137,22 @@ test('a run waits for the oldest messages of a full drop-oldest queue, and is th
   rig.work();
   rig.runAllDue();
   assert.equal([rig.runs, rig.fold.groups.get(queue)!.live], [['0', '10'], 1]);
+});
+
+test('the last message is remembered across skips and a restart, and only a schedule that needs it stores it', () => {
+  for (const skipOverlap of [true, false]) {
+    const rig = new Rig({ skipOverlap });
+    rig.run();
+    const offset = lastSent(rig.fold.schedules.byId.get(id)!);
+    for (const _ of [1, 2]) {
+      rig.now += 10_000;
+      rig.run({ ...rig.plan(), reason: 'queue_full' });
+      rig.checkpoint();
+      rig.restart();
+    }
+    assert.is(rig.fold.groups.get(queue)!.attemptsOfLive(offset), 0);
+    assert.is(lastSent(rig.fold.schedules.byId.get(id)!), skipOverlap ? offset : 0);
+  }
 });
 
 test.run();

@@ -23,12 +23,17 @@ export interface ScheduleProgress {
 
 export interface ScheduleState extends ScheduleProgress {
   readonly definition: ScheduleRecord;
+  /** The offset of the newest message, if the last run was skipped. Recorded only with `skipOverlap`, otherwise 0. */
+  readonly sentBefore: number;
 }
+
+/** The offset of a schedule's newest message. 0 if none is known. */
+export const lastSent = ({ lastRun: run, sentBefore }: ScheduleState) => (run && !run.reason ? run.offset : sentBefore);
 
 /** The skip reason for a time that the previous definition has already run. Users do not see such a skip. */
 export const alreadyRun = 'already_run';
 
-const noRuns = { lastDueAt: 0, lastRun: undefined, sent: 0, skipped: 0 };
+const noRuns = { lastDueAt: 0, lastRun: undefined, sent: 0, skipped: 0, sentBefore: 0 };
 
 /** The schedules of one partition, as part of its fold. All times come from log entries, so replicas agree. */
 export class ScheduleTable {
@@ -73,8 +78,9 @@ export class ScheduleTable {
     const [dueAt, nextAt, reason] = [run.dueAt ?? 0, run.nextAt ?? 0, run.reason ?? ''];
     const advanced = dueAt > 0 && { nextAt, lastDueAt: dueAt };
     const count = reason ? { skipped: known.skipped + 1 } : { sent: known.sent + 1 };
+    const sentBefore = reason && known.definition.skipOverlap ? lastSent(known) : 0;
     if (reason === alreadyRun) this.#set({ ...known, nextAt });
-    else this.#set({ ...known, ...advanced, ...count, lastRun: { at, dueAt, offset, reason } });
+    else this.#set({ ...known, ...advanced, ...count, sentBefore, lastRun: { at, dueAt, offset, reason } });
   }
 
   encode(id: number): IScheduleState | undefined {
@@ -82,13 +88,13 @@ export class ScheduleTable {
     return state && { ...state, lastRun: state.lastRun ?? null };
   }
 
-  restore({ definition, nextAt, lastDueAt, lastRun: run, sent, skipped }: IScheduleState): void {
+  restore({ definition, nextAt, lastDueAt, lastRun: run, sent, skipped, sentBefore }: IScheduleState): void {
     const record = scheduleOf(definition ?? {});
     const lastRun = run
       ? { at: run.at ?? 0, dueAt: run.dueAt ?? 0, offset: run.offset ?? 0, reason: run.reason ?? '' }
       : undefined;
     const numbers = { nextAt: nextAt ?? 0, lastDueAt: lastDueAt ?? 0, sent: sent ?? 0, skipped: skipped ?? 0 };
-    this.byId.set(record.id, { definition: record, lastRun, ...numbers });
+    this.byId.set(record.id, { definition: record, lastRun, ...numbers, sentBefore: sentBefore ?? 0 });
     this.#earliest = undefined;
   }
 

@@ -233,6 +233,35 @@ test('each wrong definition is refused with its code, and creates nothing', () =
     assert.is((await alice('PATCH', path, { json: { queue: 'other' } })).body.code, 'invalid_options');
   }));
 
+test('with overlap skip, a run is skipped while the last message is ready, leased or waits for a retry', () =>
+  withQueue(async (alice, edge) => {
+    await alice('PATCH', '/v1/queues/jobs', { json: { leaseMs: 600_000 } });
+    await alice('POST', '/v1/schedules', { json: { ...poll, overlap: 'skip' } });
+    let lease = '';
+    const receive = async () => {
+      lease = (await alice('POST', '/v1/queues/jobs/receive', { json: { waitMs: 0 } })).body.messages[0].lease;
+    };
+    const settle = async (json: object) =>
+      assert.is((await alice('POST', '/v1/queues/jobs/settle', { json })).status, 200);
+    const steps: [() => unknown, string][] = [
+      [() => {}, 'sent'],
+      [() => {}, 'overlap'],
+      [receive, 'overlap'],
+      [() => settle({ nack: [{ lease, delayMs: 15_000 }] }), 'overlap'],
+      [() => {}, 'overlap'],
+      [() => receive().then(() => settle({ ack: [lease] })), 'sent'],
+      [() => receive().then(() => settle({ reject: [{ lease }] })), 'sent'],
+      [() => alice('POST', '/v1/queues/jobs/purge', { json: {} }), 'sent'],
+      [() => alice('PATCH', path, { json: { overlap: 'allow' } }), 'sent'],
+      [() => alice('PATCH', path, { json: { overlap: 'skip' } }), 'overlap'],
+    ];
+    for (const [index, [step, expected]] of steps.entries()) {
+      await step();
+      assert.is((await nextRun(edge, alice)).lastRun.skipped ?? 'sent', expected, `step ${index}`);
+    }
+    assert.is(edge.runtime.figures.scheduleRuns.skipped.overlap, 5);
+  }));
+
 const actor = { user: 'alice', admin: false };
 const message = { payload: Buffer.from('1'), contentType: 'text/plain', headers: [], key: '' };
 

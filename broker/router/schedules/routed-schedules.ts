@@ -2,13 +2,15 @@ import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { mayCreate } from '../../core/catalog/allowed.ts';
-import { mustTakeName } from '../../core/catalog/creation.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
+import { mustTakeName } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import { replacesToken } from '../../core/catalog/webhook-rights.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { messageOfRun, type ScheduleRecord, scheduleOf } from '../../core/schedule/schedule-record.ts';
 import { destinationOf, mayUseSchedule, queueOf, type ScheduleAction } from '../../core/schedule/schedule-rights.ts';
 import type { LastRun } from '../../core/schedule/schedule-table.ts';
+import { ambiguityOf, threeTimes } from '../../runtime/schedules/cron-times.ts';
 import type { SchedulePart } from '../../runtime/schedules/schedule-parts.ts';
 import type { Directory } from '../directory.ts';
 import { checkName } from '../input-checks.ts';
@@ -39,7 +41,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
     await this.#catchUp();
     const { now } = directory.runtime;
     const blank = scheduleOf({ name, queue, owner: actor.user, createdAt: now });
-    const changed = changedSchedule(blank, schedule, now);
+    const changed = changedSchedule(blank, schedule, now, directory.catalog.schedules.get(name));
     // A schedule stays after its token has ended, so the right to publish is not enough.
     mayCreate(actor, queue);
     const queueId = directory.find(actor, 'send', 'queue', queue).id;
@@ -95,6 +97,10 @@ export class RoutedSchedules implements api.ScheduleCalls {
       await this.#portOf(record).applyCatalog(offset);
       return this.#view(actor, record);
     }
+  }
+
+  firstTimes(timing: api.SchedulePatch): number[] {
+    return threeTimes(changedSchedule(scheduleOf({}), timing, this.#directory.runtime.now));
   }
 
   async delete(actor: Actor, name: string): Promise<void> {
@@ -158,7 +164,8 @@ export class RoutedSchedules implements api.ScheduleCalls {
   }
 
   async #view(actor: Actor, record: ScheduleRecord): Promise<api.ScheduleView> {
-    return (await this.#views(actor, [record]))[0]!;
+    const view = (await this.#views(actor, [record]))[0]!;
+    return view.nextAt && !view.stopped ? { ...view, nextTimes: threeTimes({ ...record, nextAt: view.nextAt }) } : view;
   }
 
   async #views(actor: Actor, records: readonly ScheduleRecord[]): Promise<api.ScheduleView[]> {
@@ -174,7 +181,9 @@ export class RoutedSchedules implements api.ScheduleCalls {
       const { reason: stopped } = destinationOf(catalog, record, runtime.now);
       const paused = record.paused || stopped === 'queue_not_found';
       const view = viewOf({ ...record, paused }, parts.get(record.id), this.#portOf(record).partition);
-      return { ...view, ...(stopped && { stopped }), ...(!mayUseSchedule(catalog, actor, 'browse', record) && hidden) };
+      const may = (action: ScheduleAction) => mayUseSchedule(catalog, actor, action, record);
+      const outdated = replacesToken(catalog, actor, record.token) && may('alter') && { tokenOutdated: true };
+      return { ...view, ...(stopped && { stopped }), ...outdated, ...(!may('browse') && hidden) };
     });
   }
 }
@@ -203,10 +212,13 @@ export async function pauseSchedulesOf(directory: Directory, { id, name }: Queue
 function viewOf(record: ScheduleRecord, part: SchedulePart | undefined, partition: number): api.ScheduleView {
   const { name, id, owner, createdAt, queue, cron, timezone, everyMs, paused } = record;
   const pending = part === undefined || part.catalogOffset < record.catalogOffset;
+  const doubt = ambiguityOf(record)?.message;
   return {
     ...{ name, id, owner, createdAt, queue },
     ...(everyMs > 0 ? { everyMs } : { cron, timezone }),
     missed: record.skipMissed ? 'skip' : 'once',
+    ...(record.skipOverlap && { overlap: 'skip' }),
+    ...(doubt && { warning: `The schedule ${name} runs as before, but perhaps not when you expect. ${doubt}` }),
     paused,
     message: messageOf(record),
     nextAt: (!pending && !paused && part.nextAt) || undefined,

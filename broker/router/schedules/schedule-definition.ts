@@ -5,13 +5,13 @@ import { retryContradiction } from '../../../proto/retry-options.ts';
 import { runHeaders } from '../../../proto/schedule-options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { isSameTiming, type ScheduleRecord, type Timing } from '../../core/schedule/schedule-record.ts';
-import { firstCronTime } from '../../runtime/schedules/cron-times.ts';
+import { ambiguityOf, firstCronTime } from '../../runtime/schedules/cron-times.ts';
 import { checkFields, contentFault, invalidField } from '../input-checks.ts';
 import { toEntry } from '../messages/send-messages.ts';
 import type { ScheduleMessage, SchedulePatch } from './schedule-types.ts';
 
-/** Validates changes of a schedule, and merges them into its definition. A new schedule starts with empty fields. */
-export function changedSchedule(before: ScheduleRecord, given: SchedulePatch, now: number): ScheduleRecord {
+/** Validates changes, and merges them into a definition. A new one starts empty. Only the `stored` timing may be ambiguous. */
+export function changedSchedule(before: ScheduleRecord, given: SchedulePatch, now: number, stored = before) {
   const { message, ...fields } = given;
   const patch = checkFields(PatchSchema, fields);
   if (patch.queue !== undefined && patch.queue !== before.queue) {
@@ -22,11 +22,14 @@ export function changedSchedule(before: ScheduleRecord, given: SchedulePatch, no
   const keepsTime = isSameTiming(before, timing) && paused === before.paused;
   // The time is computed for a paused schedule too, because that validates the cron expression.
   const nextAt = keepsTime ? before.nextAt : firstTime(timing, now);
+  const ambiguity = !isSameTiming(stored, timing) && ambiguityOf(timing);
+  if (ambiguity) throw ambiguity;
   return {
     ...before,
     ...timing,
     ...(message && storedMessage(before.name, message)),
     skipMissed: patch.missed === undefined ? before.skipMissed : patch.missed === 'skip',
+    skipOverlap: patch.overlap === undefined ? before.skipOverlap : patch.overlap === 'skip',
     paused,
     nextAt: paused ? 0 : nextAt,
   };

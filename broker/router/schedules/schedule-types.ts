@@ -27,6 +27,8 @@ export interface ScheduleView extends ResourceView, OptionValues<typeof schedule
   readonly paused: boolean;
   /** The reason why the schedule cannot send, as a skip reason. */
   readonly stopped?: string;
+  readonly warning?: string;
+  readonly nextTimes?: readonly number[];
   readonly message: ScheduleMessage;
   /** `message` is empty, because the caller may not read it. */
   readonly messageHidden?: true;
@@ -43,7 +45,7 @@ export interface LastRunView {
   /** The time for which the run was due. Undefined if a user started it. */
   readonly dueAt: number | undefined;
   readonly messageId?: string;
-  /** Why the run sent nothing: `missed`, or an error code. */
+  /** Why the run sent nothing: `missed`, `overlap`, or an error code. */
   readonly skipped?: string;
 }
 
@@ -54,6 +56,7 @@ export interface ScheduleCalls {
   get(actor: Actor, name: string): Promise<ScheduleView>;
   list(actor: Actor, query: ListSchedules): Promise<ListPage<ScheduleView>>;
   update(actor: Actor, name: string, patch: SchedulePatch): Promise<ScheduleView>;
+  firstTimes(timing: SchedulePatch): number[];
   delete(actor: Actor, name: string): Promise<void>;
   /** Sends the schedule's message now, in the caller's name if the caller may read it. The next time stays as it is. */
   run(actor: Actor, name: string): Promise<Receipt>;

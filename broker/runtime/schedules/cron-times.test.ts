@@ -2,7 +2,7 @@ import { CronExpressionParser } from 'cron-parser';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { BrokerError } from '../../core/broker-error.ts';
-import { firstCronTime, nextCronTime } from './cron-times.ts';
+import { ambiguityOf, firstCronTime, nextCronTime } from './cron-times.ts';
 
 /** Lists the next times as the scheduler finds them: each from the one before. */
 function ours(cron: string, zone: string, from: string, count: number): string[] {
@@ -105,6 +105,50 @@ test('an expression or a zone that gives no time is refused with its own code', 
   assert.match(refusalOf('0 3 * *'), 'invalid_cron Write minute, hour,');
   assert.is(refusalOf('0 0 30 2 *'), 'invalid_cron No date matches it.');
   for (const zone of ['Lima', 'America/', '\u001b[2J']) assert.is(refusalOf('0 3 * * *', zone), 'invalid_timezone');
+});
+
+const doubtOf = (cron: string, timezone = 'UTC') => ambiguityOf({ cron, timezone, everyMs: 0 })?.message;
+
+test("another scheduler's expression is refused with spellings that are valid here", () => {
+  for (const [cron, ...expected] of [
+    ['0 12 * * ? *', '0 12 * * *'],
+    ['*/5 * * * ? *', '*/5 * * * *'],
+    ['0 8 1 * ? 2030', '0 8 1 * *'],
+    ['0/15 8 ? * 2-6 *', '*/15 8 * * MON-FRI'],
+    ['0 15 10 ? * 6L', '0 15 10 * * FRIL'],
+    ['0 0 12 ? * 2#1', '0 0 12 * * MON#1'],
+    ['0 0 12 ? * 1,7 *', '0 0 12 * * SUN,SAT'],
+    ['? 12 * * *', '* 12 * * *'],
+    ['0/5 * * * *', '*/5 * * * *'],
+    ['5/15 1,2/4 * * *', '5-59/15 1,2-23/4 * * *'],
+    ['0 0 1-7 * */7', '0 0 1-7 * +*/7', '0 0 1-7 * 0-6/7'],
+    ['0 0 */2 * MON', '0 0 */2 * +MON', '0 0 1-31/2 * MON'],
+  ]) {
+    const spellings = [...(doubtOf(cron!) ?? '').matchAll(/"(.+?)"/g)].map(([, one]) => one!);
+    assert.equal(spellings, expected, cron);
+    for (const one of spellings) assert.ok(firstCronTime(one, 'UTC', 0) > 0 && !doubtOf(one), one);
+  }
+  assert.throws(() => firstCronTime('0/5 * * * *', 'UTC', 0), /"\*\/5 \* \* \* \*"/);
+});
+
+test('expressions with one meaning stay valid, also with tabs', () => {
+  const clear = [
+    '0\t3 * * *',
+    '@daily',
+    '0 0 12 * * ?',
+    '0 0 12 ? * MON#2',
+    '0 12 ? * 2',
+    '0 0 12 * * 1-5',
+    '0 8 1 * 1',
+  ];
+  for (const cron of [...clear, '0 0 */2 * *', '0 0 * * */2', '10-50/20 * * * *'])
+    assert.ok(firstCronTime(cron, 'UTC', 0) > 0 && !doubtOf(cron), cron);
+});
+
+test('a zone of three letters must be a name of IANA', () => {
+  assert.match(doubtOf('@daily', 'BST') ?? '', /Asia\/Dhaka.*Europe\/London/);
+  for (const zone of ['ist', 'AST', 'PST', 'CST']) assert.ok(doubtOf('@daily', zone), zone);
+  for (const zone of ['CET', 'utc', 'EST', 'GB', 'EST5EDT', 'Asia/Dhaka']) assert.not.ok(doubtOf('@daily', zone), zone);
 });
 
 test.run();

@@ -3,7 +3,7 @@ import { isSkipReason, skipReasons, skipText } from '../../../proto/schedule-opt
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 import { planRun, type RunPlan } from '../../core/schedule/plan-run.ts';
 import { destinationOf } from '../../core/schedule/schedule-rights.ts';
-import { alreadyRun, type ScheduleState } from '../../core/schedule/schedule-table.ts';
+import { alreadyRun, lastSent, type ScheduleState } from '../../core/schedule/schedule-table.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import { isClockOff, type PeerClock } from '../time/compare-clocks.ts';
 import { nextCronTime } from './cron-times.ts';
@@ -74,7 +74,9 @@ export class Scheduler {
     if (plan === undefined) return false;
     const append = async (reason: string) =>
       refusalIn(await runner.request({ type: 'runSchedule', plan: { ...plan, reason }, stream }));
-    const reason = plan.reason || obstacle || (await append(''));
+    const last = state.definition.skipOverlap && lastSent(state);
+    const isOpen = last && runner.log.fold.groups.get(stream)?.attemptsOfLive(last) !== undefined;
+    const reason = plan.reason || obstacle || (isOpen && 'overlap') || (await append(''));
     if (reason === '') {
       this.runs.sent++;
       return true;

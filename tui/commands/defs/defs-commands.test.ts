@@ -69,6 +69,32 @@ test('diff and a dry run change nothing, and a refusal of the node names its lin
     assert.match(partly.err, /stdin:3: topic b: .*partitions\. Other changes: 2 created/);
   }));
 
+test('a dry run shows the next three times of a schedule, and finds a bad cron expression or zone', () =>
+  asAdmin(async ({ run }) => {
+    const stdin = (timing: string) =>
+      `queues: [{name: q, rate: 100/10m}]\nschedules:\n- {name: s, queue: q, message: {payload: 1}, ${timing}}`;
+    const good = await run('defs apply - --dry-run', {
+      stdin: stdin('cron: 0 3 * * *, timezone: -05:00'),
+      ...terminal,
+    });
+    assert.match(good.out, /next runs: (\S+T08:00:00.000Z(, |\n)){3}/);
+    assert.is((await run('defs diff -', { stdin: stdin('everyMs: 1h') })).rows[1].nextTimes.length, 3);
+    for (const [timing, expected] of [
+      ['cron: 61 * * * *', 'stdin:3: The minute cannot be 61'],
+      ['cron: 0 12 * * ? *', 'Write "0 12 * * *"'],
+      ['cron: 0 3 * * *, timezone: Europe/Madird', 'time zone is not known'],
+    ] as const) {
+      for (const command of ['defs apply - --dry-run', 'defs apply -']) {
+        const { exitCode, err } = await run(command, {
+          stdin: stdin(timing),
+          terminal: { stdout: true, stderr: true },
+        });
+        assert.equal([exitCode, err.includes(expected)], [6, true], err);
+      }
+    }
+    assert.is((await run('queue info q')).exitCode, 4);
+  }));
+
 test("a webhook's secret is never exported or shown, survives an apply, and ends only with an empty URL", () =>
   asAdmin(async ({ run }) => {
     await using target = createServer((_, response) => response.end()).listen(0, '127.0.0.1');

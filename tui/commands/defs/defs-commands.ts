@@ -86,8 +86,11 @@ export const apply = defineCommand({
 
 async function planFile(name: string, prune: boolean, context: CommandContext) {
   const source = await (await import('./definitions-file.ts')).readDefinitionsFile(name, context);
-  const { definitions } = await context.client();
-  return { source, plan: await definitions.plan(source.definitions, { ...context.call, prune }) };
+  const { client, call, note } = context;
+  return {
+    source,
+    plan: await (await client()).definitions.plan(source.definitions, { ...call, prune, onWarning: note }),
+  };
 }
 
 function toRow(source: DefinitionsFile, { path, ...change }: Change): Row {

@@ -45,7 +45,8 @@ function relativeText(instant: string): string {
 
 const stateView = (done: string) =>
   text((schedule: Schedule & { created?: boolean }) => {
-    const next = schedule.paused ? 'It is paused' : `Next run: ${nextText(schedule, String)}`;
+    const times = schedule.nextTimes?.join(', then ') ?? nextText(schedule, String);
+    const next = schedule.paused ? 'It is paused' : `Next run: ${times}`;
     return `Schedule ${schedule.name} ${schedule.created === false ? 'exists already' : done}. ${next}.`;
   });
 
@@ -80,7 +81,9 @@ export const create = defineCommand({
       return { ...(await schedules.create(name, schedule, context.call)), created: true };
     } catch (error) {
       if (!options.ifNotExists || !hasCode(error, 'schedule_exists')) throw error;
-      return { ...(await schedules.get(name, context.call)), created: false };
+      const found = await schedules.get(name, context.call);
+      if (found.warning) context.note(found.warning);
+      return { ...found, created: false };
     }
   },
 });

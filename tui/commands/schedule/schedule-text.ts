@@ -29,6 +29,7 @@ export function scheduleFacts(schedule: Schedule, timeText: TimeText): Record<st
   const facts = {
     queue: schedule.queue,
     when: timingText(schedule),
+    warning: schedule.warning,
     next: nextText(schedule, timeText),
     stopped: stopped && `${skipText(stopped)}${stopped === 'forbidden' ? '' : '; its owner or an admin can resume it'}`,
     'last run': last && `${timeText(last.at)}${last.dueAt ? '' : ' by hand'}, ${outcome}`,
@@ -39,6 +40,7 @@ export function scheduleFacts(schedule: Schedule, timeText: TimeText): Record<st
     options: optionSummary(scheduleMessageOptions, options),
     headers: Object.entries(headers).map(([name, value]) => `${name}=${value}`),
     missed: schedule.missed === 'skip' ? 'skip' : 'send once',
+    overlap: schedule.overlap,
     owner: schedule.owner,
     created: timeText(schedule.createdAt),
   };

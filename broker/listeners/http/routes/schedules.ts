@@ -43,6 +43,14 @@ export const scheduleRoutes = [
     },
   }),
 
+  route('GET /v1/schedule-times', 'scheduleTimes', {
+    summary: 'Check a cron expression or an interval, and list its next three times',
+    querystring: schemas.ScheduleTiming,
+    answers: { 200: { description: 'The times', schema: schemas.ScheduleTimes } },
+    errors: ['invalid_cron', 'invalid_timezone', 'invalid_options'],
+    handle: async ({ router }, { query }) => ({ nextTimes: router.schedules.firstTimes({ ...query }).map(toInstant) }),
+  }),
+
   route('GET /v1/schedules/:name', 'getSchedule', {
     summary: 'A schedule: definition, next time, last run',
     permission: 'its owner, an admin, or a user who may read its queue',
@@ -113,9 +121,10 @@ function messageText({ payload, key, headers, ...rest }: ScheduleMessage): strin
   return JSON.stringify({ ...fields, payloadBase64: bytes.toString('base64') });
 }
 
-function scheduleText({ message, nextAt, lastRun, ...rest }: ScheduleView): string {
+function scheduleText({ message, nextAt, nextTimes, lastRun, ...rest }: ScheduleView): string {
   const times = { nextAt: nextAt && toInstant(nextAt), lastRun: lastRun && withInstants(lastRun) };
-  return withRawField({ ...withInstants(rest), ...times }, 'message', messageText(message));
+  const fields = { ...withInstants(rest), ...times, nextTimes: nextTimes?.map(toInstant) };
+  return withRawField(fields, 'message', messageText(message));
 }
 
 const scheduleJson = (view: ScheduleView): Buffer => Buffer.from(scheduleText(view));

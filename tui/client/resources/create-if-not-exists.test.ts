@@ -1,6 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { password, withBrokerEdge } from '../../../broker/test/rig/with-broker-edge.ts';
+import { withNode } from '../../../broker/test/rig/with-node.ts';
+import { type Chasqui, connect, type DefinitionSet } from '../client.ts';
 import { rejection } from '../test/rejection.ts';
+import { warningsOf } from '../test/warnings-of.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
 test('with ifNotExists a program creates its queue and its topic at each start', () =>
@@ -27,6 +31,149 @@ test('with ifNotExists and other options the error names the first difference', 
     await topics.create({ name: 'sales', partitions: 2 });
     const topic = await rejection(topics.create({ name: 'sales', partitions: 4 }, again));
     assert.equal([topic.code, topic.detail], ['topic_exists', 'It already exists with partitions 2, not 4.']);
+  }));
+
+const ifNotExists = { ifNotExists: true };
+// Nothing is sent to these queues, so the URL is never called.
+const hook = { webhook: 'http://127.0.0.1:9/geheim', webhookSecret: `whsec_${'geheimXY'.repeat(4)}` };
+const tick = { queue: 'jobs', cron: '@yearly', message: { payload: { a: 'geheim' }, headers: { b: '1', a: '2' } } };
+
+/** Runs a test with an admin's client of a node that accepts webhooks on this machine. */
+const withAdmin = (body: (admin: Chasqui, nodes: string) => Promise<void>) =>
+  withNode({ webhookAllow: ['127.0.0.1'] }, async ({ address, adminToken }) => {
+    await using admin = await connect({ nodes: address, token: adminToken });
+    await body(admin, address);
+  });
+
+async function startUp({ queues, topics, subscriptions, schedules }: Chasqui): Promise<void> {
+  const unset = { ordered: 'none', maxLeased: 0, retryJitter: 0, description: '', rate: '0' } as const;
+  await queues.create({ name: 'jobs', ...unset, ...hook, webhookConcurrency: 0 }, ifNotExists);
+  await topics.create({ name: 'sales', description: '' }, ifNotExists);
+  await subscriptions.put('eu', { filter: 'sales/+', start: 'earliest', ...unset, ...hook }, ifNotExists);
+  await schedules.create('tick', { ...tick, timezone: '', overlap: 'allow', paused: false }, ifNotExists);
+}
+
+const definitions = {
+  topics: [{ name: 'sales' }],
+  queues: [{ name: 'jobs', ...hook }],
+  subscriptions: [{ name: 'eu', filter: 'sales/+', ...hook }],
+  schedules: [{ name: 'tick', ...tick }],
+} satisfies DefinitionSet;
+
+test('replicas start at once and again, and a difference is reported without a secret', () =>
+  withAdmin(async (admin) => {
+    const { queues, subscriptions, schedules } = admin;
+    await Promise.all([1, 2, 3, 4].map(() => startUp(admin)));
+    await schedules.update('tick', { paused: true });
+    await startUp(admin);
+    assert.is((await schedules.get('tick')).paused, true);
+    const errors = await Promise.all([
+      rejection(queues.create({ name: 'jobs', ...hook, webhook: `${hook.webhook}2` }, ifNotExists)),
+      rejection(subscriptions.put('eu', { filter: 'sales/*', maxLeased: 2 }, ifNotExists)),
+      rejection(schedules.create('tick', { ...tick, cron: '@daily' }, ifNotExists)),
+      rejection(schedules.create('tick', { ...tick, message: { payload: 'geheim' } }, ifNotExists)),
+    ]);
+    assert.equal(
+      errors.map(({ code, message }) => `${code} ${message.replace('It already exists with ', '')}`),
+      [
+        'queue_exists another webhook.',
+        'subscription_exists maxLeased 0, not 2.',
+        'schedule_exists cron "@yearly", not "@daily".',
+        'schedule_exists another message.',
+      ],
+    );
+  }));
+
+test('replicas apply and prune the same definitions at once', () =>
+  withAdmin(async (admin) => {
+    const all = {
+      ...definitions,
+      users: [{ name: 'ana' }],
+      queues: [{ name: 'jobs' }, { name: 'hers', owner: 'ana' }],
+      subscriptions: [{ name: 'eu', filter: 'sales/+' }],
+      grants: [{ user: 'ana', pattern: 'jobs', rights: ['publish'] }],
+    } satisfies DefinitionSet;
+    for (const set of [all, { topics: [], queues: [], subscriptions: [], schedules: [], grants: [] }]) {
+      await Promise.all([1, 2, 3, 4].map(() => admin.definitions.apply(set, { prune: true })));
+      const left = await admin.definitions.plan(set, { prune: true });
+      assert.equal(
+        left.filter(({ kind }) => kind !== 'user'),
+        [],
+      );
+    }
+  }));
+
+for (const [how, start] of Object.entries({
+  ifNotExists: startUp,
+  apply: (one: Chasqui) => one.definitions.apply(definitions),
+})) {
+  test(`${how} moves webhooks and schedules to the next token, and not to an older or a short-lived one`, () =>
+    withAdmin(async (admin, nodes) => {
+      const ids: string[] = [];
+      const rights = ['admin', 'publish', 'consume'] as const;
+      const clientOf = async (name: string, days: number) => {
+        const { id, token } = await admin.tokens.create({ name, rights: [...rights], lifetimeMs: days * 86_400_000 });
+        ids.push(id);
+        return connect({ nodes, token });
+      };
+      const stops = async () => {
+        const groups = [await admin.queues.info('jobs'), await admin.subscriptions.info('eu')];
+        return [...groups.map((one) => one.webhookStopped), (await admin.schedules.get('tick')).stopped].map(Boolean);
+      };
+      await using first = await clientOf('shop', 30);
+      await start(first);
+      await using next = await clientOf('shop', 20);
+      await using brief = await clientOf('look', 1);
+      for (const client of [next, first, brief]) await start(client);
+      for (const id of [ids[0]!, ids[2]!]) await admin.tokens.remove(id);
+      assert.equal(await stops(), [false, false, false]);
+      await admin.tokens.remove(ids[1]!);
+      assert.equal(await stops(), [true, true, true]);
+      await using last = await clientOf('other', 1);
+      await start(last);
+      assert.equal(await stops(), [false, false, false]);
+    }));
+}
+
+test('a stored schedule with an ambiguous timing can be applied and resumed, with a warning, but not copied', () =>
+  withBrokerEdge(async ({ app, as, call, runtime }) => {
+    const alice = await as('alice');
+    await alice('POST', '/v1/queues', { json: { name: 'jobs' } });
+    await alice('POST', '/v1/schedules', { json: { name: 'tick', ...tick, paused: true } });
+    const timing = { cron: '0 12 * * ? *', timezone: 'BST' };
+    const stored = runtime.catalog.log.fold.schedules.get('tick')!;
+    await runtime.sharedCatalog.append({ scheduleDefined: { ...stored, ...timing } });
+    const token = (await call('POST', '/v1/sessions', { json: { username: 'alice', password } })).body.accessToken;
+    await using client = await connect({ nodes: await app.listen({ host: '127.0.0.1', port: 0 }), token });
+    const same = { ...tick, ...timing };
+    const warnings = await warningsOf(async () => {
+      assert.equal(await client.definitions.apply({ schedules: [{ name: 'tick', ...same }] }), []);
+      await client.schedules.create('tick', same, ifNotExists);
+    });
+    assert.equal(
+      warnings.map((text) => /tick runs as before.*"0 12 \* \* \*"/.test(text)),
+      [true, true],
+    );
+    const { nextTimes } = await client.schedules.update('tick', { ...same, paused: false });
+    assert.equal(
+      nextTimes?.map((time) => time.slice(11, 16)),
+      ['01:12', '02:12', '03:12'],
+    );
+    assert.is((await rejection(client.schedules.create('copy', same))).code, 'invalid_cron');
+    assert.is((await rejection(client.schedules.update('tick', { cron: '@daily' }))).code, 'invalid_timezone');
+  }));
+
+test('below feature level 5, overlap and the new periods of rates are refused, and the old ones work', () =>
+  withNode({ maxFeatureLevel: 4 }, async ({ address, token }) => {
+    await using client = await connect({ nodes: address, token });
+    await client.queues.create({ name: 'jobs', rate: '5/h' });
+    await client.schedules.create('tick', { ...tick, overlap: 'allow' });
+    const rates = ['5/d', '5/1h'].map((rate) => client.queues.update('jobs', { rate }));
+    const errors = await Promise.all([...rates, client.schedules.update('tick', { overlap: 'skip' })].map(rejection));
+    assert.equal(
+      errors.map(({ code }) => code),
+      Array(3).fill('upgrade_needed'),
+    );
   }));
 
 test.run();

@@ -1,37 +1,53 @@
-import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import { fieldsOf, type Item, type Kind, unsetValue } from '../definitions/sections.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 export interface CreateOptions extends CallOptions {
   /**
-   * Succeed if the resource already exists with the same options. Omitted options are not compared. If an option
-   * differs, the call fails and the error names that option.
+   * Succeed if the resource already exists with the same options. If an option differs, the error names it. Omitted
+   * options, secrets and `paused` are not compared. A webhook or schedule of your previous token is taken over.
    */
   readonly ifNotExists?: boolean;
 }
 
 interface Creation<View> {
+  readonly kind: Kind;
   readonly create: () => Promise<View>;
   readonly find: () => Promise<View>;
-  /** The error code for "already exists". */
-  readonly exists: ErrorCode;
-  readonly wanted: Readonly<Record<string, unknown>>;
-  readonly optionsOf: (found: View) => Readonly<Record<string, unknown>>;
+  readonly update?: (patch: object) => Promise<View>;
+  readonly wanted: Item;
+  readonly optionsOf: (found: View) => Item;
 }
 
-/** Creates a queue or topic, or returns the existing one if its options match. */
-export async function createIfNotExists<View>(creation: Creation<View>): Promise<View> {
-  const { create, find, exists, wanted, optionsOf } = creation;
+/** Returns a handler for a rejection, which ignores the error `code` and throws any other. */
+export const ignoring = (code: string) => (error: unknown) =>
+  error instanceof ChasquiError && error.code === code ? undefined : Promise.reject(error);
+
+/** Creates a resource, or returns the existing one if its options match. */
+export async function createIfNotExists<View extends Item>(creation: Creation<View>): Promise<View> {
+  const { kind, create, find, update, wanted, optionsOf } = creation;
   try {
     return await create();
   } catch (error) {
-    if (!(error instanceof ChasquiError) || error.code !== exists) throw error;
+    if (!(error instanceof ChasquiError) || error.code !== `${kind}_exists`) throw error;
     const found = await find();
-    const options = optionsOf(found);
-    const other = Object.keys(wanted).find((key) => wanted[key] !== undefined && wanted[key] !== options[key]);
-    if (other === undefined) return found;
-    const { about, status, requestId } = error;
-    const detail = `It already exists with ${other} ${options[other]}, not ${wanted[other]}.`;
-    throw new ChasquiError(exists, { about, status, requestId, detail, cause: error });
+    const [detail] = Object.keys(wanted).flatMap((name) => differenceOf(kind, name, optionsOf(found), wanted));
+    const { code, about, status, requestId } = error;
+    if (detail) throw new ChasquiError(code, { about, status, requestId, detail, cause: error });
+    // Giving a schedule's queue or a webhook's URL again changes nothing but the token on which it depends.
+    const { queue, webhook } = wanted;
+    const isDue = found.tokenOutdated || found.stopped === 'token_ended' || found.webhookStopped;
+    if (!isDue || !(queue || webhook)) return found;
+    return (await update?.({ queue, webhook }).catch(ignoring('forbidden'))) ?? found;
   }
+}
+
+/** Describes how an option differs, if it does. A URL or a message is not shown, because it may contain a secret. */
+function differenceOf(kind: Kind, name: string, found: Item, { [name]: given }: Item): string | [] {
+  const field = fieldsOf[kind][name];
+  if (given === undefined || !field || field.secret || field.onlyAtCreation) return [];
+  const values = [found[name] ?? unsetValue(field), name === 'rate' && given === '0' ? '' : given];
+  const [from, to] = values.map((value) => JSON.stringify(value));
+  if (from === to) return [];
+  return `It already exists with ${['webhook', 'message'].includes(name) ? `another ${name}` : `${name} ${from}, not ${to}`}.`;
 }

@@ -23,7 +23,8 @@ export class Queues extends Groups<Queue> {
     if (!ifNotExists) return create();
     const { name, ...wanted } = queue;
     const find = () => this.info(name, options);
-    return createIfNotExists({ create, find, exists: 'queue_exists', wanted, optionsOf: (found) => found.options });
+    const update = (patch: object) => this.update(name, patch, options);
+    return createIfNotExists({ kind: 'queue', create, find, update, wanted, optionsOf: (found) => found.options });
   }
 
   /** Returns one page of queues. Pass its `cursor` to get the next page. The last page has none. */

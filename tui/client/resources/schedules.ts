@@ -1,11 +1,13 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { schedulePaths } from '../../../proto/http/paths.ts';
 import type { CreateSchedule, ListSchedulesQuery, Schedule, SchedulePage } from '../../../proto/http/schedules.ts';
+import { canonicalMessage } from '../definitions/schedule-message.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { encodeMessage, type OutgoingMessage } from '../send/outgoing-message.ts';
 import { payloadField } from '../send/send-body.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { type CreateOptions, createIfNotExists } from './create-if-not-exists.ts';
 
 /** The definition of a schedule. Give `cron` or `everyMs`. docs/schedules.md explains the fields. */
 export interface NewSchedule extends Omit<CreateSchedule, 'name' | 'message'> {
@@ -19,9 +21,23 @@ export class Schedules extends RestCalls {
    * Creates a schedule and returns it.
    * @throws ChasquiError `schedule_exists`, `queue_not_found`, `invalid_cron`, `invalid_timezone`, `invalid_options`
    */
-  async create(name: string, schedule: NewSchedule, options: CallOptions = {}): Promise<Schedule> {
-    const body = await encodeSchedule({ ...schedule, name });
-    return this.calls.ask({ ...options, method: 'POST', path: schedulePaths.all, body, repeatable: false });
+  async create(name: string, schedule: NewSchedule, { ifNotExists, ...options }: CreateOptions = {}) {
+    const call = { ...options, path: schedulePaths.all, body: await encodeSchedule({ ...schedule, name }) };
+    const create = () => this.calls.ask<Schedule>({ ...call, method: 'POST', repeatable: Boolean(ifNotExists) });
+    if (!ifNotExists) return create();
+    const [find, update] = [() => this.get(name, options), (patch: object) => this.update(name, patch, options)];
+    const { paused: _, timezone, message, ...fields } = JSON.parse(call.body);
+    const wanted = { ...fields, timezone: timezone || undefined, message: message && canonicalMessage(message) };
+    const optionsOf = (found: Schedule) => ({ ...found, message: canonicalMessage(found.message) });
+    const made = await createIfNotExists({ kind: 'schedule', create, find, update, wanted, optionsOf });
+    if (made.warning) console.warn(`chasqui: ${made.warning}`);
+    return made;
+  }
+
+  /** Checks a timing and lists its next three times. @throws ChasquiError `invalid_cron`, `invalid_timezone` */
+  times(query: Pick<NewSchedule, 'cron' | 'timezone' | 'everyMs'>, options: CallOptions = {}) {
+    const call = { ...options, path: schedulePaths.times, query, repeatable: true };
+    return this.calls.ask<{ nextTimes: string[] }>({ ...call, method: 'GET' });
   }
 
   /** Returns one page of schedules, by name. Pass its `cursor` to get the next page. The last page has none. */

@@ -7,9 +7,12 @@ import type {
   SubscriptionPage,
   SubscriptionStart,
 } from '../../../proto/http/subscriptions.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import { storedFilter } from '../definitions/sections.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import { type CreateOptions, createIfNotExists, ignoring } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
 
 /** REST calls that manage subscriptions. */
@@ -20,13 +23,21 @@ export class Subscriptions extends Groups<Subscription> {
 
   /**
    * Creates a subscription. It gets the matching messages from now on, or from `start`. An existing subscription keeps
-   * its position and takes the given options.
+   * its position and takes the given options. With `ifNotExists`, they are only compared.
    * @throws ChasquiError `invalid_filter`, `invalid_start`, `topic_not_found`, `subscription_exists` when it has
    * another filter or start, `forbidden` when it is someone else's.
    */
-  put(name: string, request: PutSubscription, options: CallOptions = {}): Promise<Subscription> {
-    const body = encodeJson(request);
-    return this.calls.ask({ ...options, method: 'PUT', path: this.paths.one(name), body, repeatable: true });
+  put(name: string, request: PutSubscription, { ifNotExists, ...options }: CreateOptions = {}): Promise<Subscription> {
+    const call = { ...options, path: this.paths.one(name), body: encodeJson(request), repeatable: true };
+    if (!ifNotExists) return this.calls.ask({ ...call, method: 'PUT' });
+    const [find, update] = [() => this.info(name, options), (patch: object) => this.update(name, patch, options)];
+    const create = async () => {
+      if (await find().catch(ignoring('subscription_not_found'))) throw new ChasquiError('subscription_exists');
+      return this.put(name, request, options);
+    };
+    const wanted = { ...request, filter: storedFilter(request.filter) };
+    const optionsOf = (found: Subscription) => ({ ...found.options, filter: found.filter });
+    return createIfNotExists({ kind: 'subscription', create, find, update, wanted, optionsOf });
   }
 
   /**

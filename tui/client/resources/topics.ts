@@ -30,7 +30,7 @@ export class Topics extends RestCalls {
     const { name, ...wanted } = topic;
     const find = () => this.info(name, options);
     const optionsOf = (found: Topic) => ({ ...found.options, partitions: found.partitions.length });
-    return createIfNotExists({ create, find, exists: 'topic_exists', wanted, optionsOf });
+    return createIfNotExists({ create, find, kind: 'topic', wanted, optionsOf });
   }
 
   /** Returns one page of topics, by name. Pass its `cursor` to get the next page. The last page has none. */

@@ -1,6 +1,7 @@
 import { everyUser, isAddressPattern } from './address-pattern.ts';
 import type { IEntry } from './log-messages.ts';
 import { groupOptions, type OptionTable, topicOptions } from './options.ts';
+import { hasFreePeriod } from './typed-rate.ts';
 
 /**
  * The highest feature level that this release understands. A level is a set of entry kinds and fields in the log. Nothing of
@@ -31,6 +32,7 @@ export const firstFeatureLevel = 1;
 export function levelNeededBy(entry: IEntry): number {
   if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
   if (hasTeamsField(entry)) return teamsFeatureLevel;
+  if (entry.scheduleDefined?.skipOverlap || hasFreePeriod(entry.groupDefined?.options?.rate ?? '')) return 5;
   if (entry.scheduleDefined || entry.scheduleRemoved) return 4;
   if (entry.topicDefined?.automatic) return mqttFeatureLevel;
   if ((entry.grantDefined?.grant ?? entry.sessionDefined?.scope)?.rights?.includes('watch')) return 4;

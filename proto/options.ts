@@ -164,11 +164,11 @@ export const groupOptions = {
   },
   rate: {
     type: 'text',
-    max: 11,
+    max: 15,
     level: 3,
     placeholder: 'rate',
-    summary: 'Most deliveries, such as 10/s, 30/m or 5/h',
-    details: 'Retries count. 0 or an empty text removes the limit. Needs a single partition',
+    summary: 'Most deliveries, such as 10/s, 100/10m or 5/d',
+    details: 'The period is at most 31d. Retries count. 0 or an empty text removes the limit. Needs a single partition',
   },
   maxLeased: {
     type: 'integer',

@@ -2,7 +2,7 @@
 import { QueueOptionsPatch } from '../../proto/http/queues.ts';
 import { type GroupOptions, groupOptions, type OptionSpec } from '../../proto/options.ts';
 import { retryContradiction } from '../../proto/retry-options.ts';
-import { parseRate } from '../../proto/typed-rate.ts';
+import { parseRate, rateRule } from '../../proto/typed-rate.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import {
@@ -40,7 +40,7 @@ export function toGroupOptions(
     webhook: toWebhook({ webhook, webhookSecret, webhookConcurrency }, before?.webhook) ?? null,
   });
   if (merged.rate !== undefined && parseRate(merged.rate) === undefined) {
-    throw invalidField('rate', 'is not a rate such as 10/s, 30/m or 5/h, or 0 for no limit');
+    throw invalidField('rate', `is not ${rateRule}, or 0 for no limit`);
   }
   const detail =
     (overflow && overflowFault(kind, overflow, merged)) ??

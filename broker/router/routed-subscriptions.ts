@@ -39,8 +39,14 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     const filter = formatLevels(levels);
     const start = parseStart(reading.start ?? 'latest', directory.runtime);
     if (directory.records(kind).get(name)) await directory.catchUp();
-    const existing = directory.records(kind).get(name);
-    if (existing === undefined) return { isNew: true, view: await this.#create(actor, name, filter, start, options) };
+    try {
+      const isNew = !directory.records(kind).get(name);
+      if (isNew) return { isNew, view: await this.#create(actor, name, filter, start, options) };
+    } catch (error) {
+      // Another client may have created it at the same moment.
+      if ((error as BrokerError).code !== 'subscription_exists' || !directory.records(kind).get(name)) throw error;
+    }
+    const existing = directory.records(kind).get(name)!;
     if (existing.filter === filter && (reading.start === undefined || isDeepEqual(existing.start, start))) {
       return { isNew: false, view: await this.update(actor, name, options) };
     }

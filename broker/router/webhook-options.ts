@@ -8,7 +8,7 @@ import { allowed } from '../core/catalog/allowed.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { type GroupRecord, groupOf, type TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
-import { maySetWebhook, webhookStop } from '../core/catalog/webhook-rights.ts';
+import { maySetWebhook, replacesToken, webhookStop } from '../core/catalog/webhook-rights.ts';
 import { concurrencyOf, type Webhook } from '../core/group/group-options.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { AddressGuard } from '../webhooks/address-guard.ts';
@@ -54,13 +54,15 @@ export function seenBy<R extends GroupRecord | TopicRecord>(runtime: NodeRuntime
   const { origin, href } = new URL(webhook.url);
   const url = href === `${origin}/` || maySetWebhook(catalog, actor, record) ? webhook.url : origin + hiddenPath;
   const options = { ...record.options, webhook: { ...webhook, url } };
-  return { ...record, options, webhookStopped: webhookStop(catalog, record, runtime.now) };
+  const tokenOutdated = replacesToken(catalog, actor, webhook.token) && maySetWebhook(catalog, actor, record);
+  return { ...record, options, webhookStopped: webhookStop(catalog, record, runtime.now), tokenOutdated };
 }
 
 /** The fields about the webhook in the view of a record that `seenBy` returned. */
-export function webhookState({ options, webhookStopped }: GroupRecord & { readonly webhookStopped?: WebhookStop }) {
-  const webhookSetBy = options.webhook?.setBy;
-  return { ...(webhookSetBy && { webhookSetBy }), ...(webhookStopped && { webhookStopped }) };
+export function webhookState(record: GroupRecord & { webhookStopped?: WebhookStop; tokenOutdated?: boolean }) {
+  const { options, webhookStopped, tokenOutdated } = record;
+  const setter = options.webhook?.setBy && { webhookSetBy: options.webhook.setBy };
+  return { ...setter, ...(webhookStopped && { webhookStopped }), ...(tokenOutdated && { tokenOutdated }) };
 }
 
 /**

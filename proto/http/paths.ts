@@ -58,6 +58,7 @@ export const topicPaths = {
 
 export const schedulePaths = {
   all: '/v1/schedules',
+  times: '/v1/schedule-times',
   one: (name: string) => `/v1/schedules/${segment(name)}`,
   run: (name: string) => `/v1/schedules/${segment(name)}/run`,
 } as const;

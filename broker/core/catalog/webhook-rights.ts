@@ -19,6 +19,13 @@ export const maySetWebhook = (catalog: CatalogFold, actor: Actor | undefined, re
 export const hasTokenEnded = ({ sessions }: CatalogFold, token: string | undefined, now: number): boolean =>
   token !== undefined && (sessions.get(token)?.expiresAt ?? 0) <= now;
 
+/** Whether the actor has a newer token of the same user, with the same name or with at least as long a life. */
+export function replacesToken({ sessions }: CatalogFold, actor: Actor, id: string | undefined): boolean {
+  const [old, own] = [id && sessions.get(id), actor.token && sessions.get(actor.token.id)];
+  if (!old || !own || own.user !== old.user || own.offset <= old.offset) return false;
+  return own.token?.name === old.token?.name || own.expiresAt >= old.expiresAt;
+}
+
 /** The reason why a webhook may not push. Undefined if it may, or if the record has no webhook. */
 export function webhookStop(catalog: CatalogFold, record: GroupRecord, now: number): WebhookStop | undefined {
   const { owner, options } = record;

@@ -151,6 +151,17 @@ test('a rate holds across a planned leader change and a clock jump, and then ser
   assert.is(leader.leased.length, 6);
 });
 
+test('a rate with a period of a day holds for the whole day', () => {
+  const leader = new OneQueueLeader({ rate: '2/d' });
+  leader.settle(leader.lease(5), ack);
+  leader.pass(86_399_000);
+  const receive = { type: 'receive', group: 1, max: 9, waitMs: 9_000, leaseMs: undefined } as const;
+  leader.request({ ...receive, consumer: 'c', user: 'u' });
+  assert.is(leader.leased.length, 2);
+  leader.pass(1_005);
+  assert.is(leader.leased.length, 4);
+});
+
 test('a full order index refuses only the messages that it would hold', () => {
   const leader = new OneQueueLeader();
   leader.send({ priority: 1 });

@@ -244,6 +244,7 @@ export const apiExamples = {
   CreateSchedule: { ...nightly, message: { payload: { kind: 'daily' } } } satisfies schedules.CreateSchedule,
   SchedulePatch: { paused: true } satisfies schedules.SchedulePatch,
   Schedule: schedule,
+  ScheduleTimes: { nextTimes: ['08:00:00', '09:00:00', '10:00:00'].map(at) },
   SchedulePage: { schedules: [schedule] } satisfies schedules.SchedulePage,
   Receipt: receipt,
   MqttClient: client,

@@ -113,6 +113,7 @@ const easyRouter: EdgeScript['router'] = {
   schedules: {
     ...{ create: async () => schedule, get: async () => schedule, update: async () => schedule },
     list: async () => ({ items: [schedule], cursor: undefined }),
+    firstTimes: () => [0],
     delete: async () => {},
     run: async () => ({ id: '1-0', partition: 1, offset: 0, copies: 1 }),
   },

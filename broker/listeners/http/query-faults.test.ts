@@ -31,4 +31,15 @@ test('a refused query says what to write instead', () =>
     assert.is((await alice('GET', `/v1/queues?match=${encodeURIComponent(example!)}`)).status, 200);
   }));
 
+test('a time without a zone is refused, and an offset of whole hours is read', () =>
+  withTopic(async (alice) => {
+    assert.is((await alice('GET', '/v1/topics/orders/messages?from=1968-02-29T00:00:00')).status, 400);
+    const time = '1970-01-02 02:00:00+02';
+    const { body } = await alice('PUT', '/v1/subscriptions/s', {
+      json: { filter: 'orders', start: { time: '1970-01-01 02:00:01+02' } },
+    });
+    assert.equal(body.start, { time: '1970-01-01T00:00:01.000Z' });
+    assert.is((await publish(alice, { payload: 1, deliverAt: time })).status, 201);
+  }));
+
 test.run();

@@ -9,6 +9,7 @@ export interface ResourceView {
   readonly id: number;
   readonly owner: string;
   readonly createdAt: number;
+  readonly tokenOutdated?: boolean;
 }
 
 export interface GroupView extends ResourceView {

@@ -91,6 +91,7 @@ const scheduleOf = ({ queue }: Pick<Things, 'queue'>) => ({
 /** The rights to a schedule are those to its queue. */
 const scheduleRows: Record<string, Row> = {
   listSchedules: { needs: 'an account' },
+  scheduleTimes: { needs: 'an account', answer: 'invalid_options' },
   createSchedule: { ...withBoth(has('publish')), json: scheduleOf, answer: 'schedule_exists' },
   getSchedule: {
     needs: 'its rule',

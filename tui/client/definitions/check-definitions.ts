@@ -4,7 +4,7 @@ import { rights } from '../../../proto/access-table.ts';
 import { patternFault } from '../../../proto/address-pattern.ts';
 import { isJsonContent } from '../../../proto/json-text.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
-import { parseRate } from '../../../proto/typed-rate.ts';
+import { parseRate, rateRule } from '../../../proto/typed-rate.ts';
 import { sizeOf } from '../../../proto/typed-size.ts';
 import { durationOf } from '../../../proto/typed-time.ts';
 import type { Issue } from '../chasqui-error.ts';
@@ -100,7 +100,7 @@ function checkTogether(kind: Kind, item: Record<string, unknown>, report: Report
   if (typeof item.filter === 'string') item.filter = storedFilter(item.filter);
   if (item.rate === '0') item.rate = '';
   if (item.rate && parseRate(String(item.rate)) === undefined)
-    report('rate', `rate must be a rate such as 10/s, 30/m or 5/h, not ${quote(item.rate)}.`);
+    report('rate', `rate must be ${rateRule}, not ${quote(item.rate)}.`);
   const contradiction = retryContradiction(item);
   if (contradiction !== undefined) report('', contradiction);
   const fault = kind === 'grant' && patternFault(String(item.pattern));

@@ -1,4 +1,5 @@
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
+import { ignoring } from '../resources/create-if-not-exists.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { checkDefinitions } from './check-definitions.ts';
 import { type Api, kindCalls } from './kind-calls.ts';
@@ -9,6 +10,8 @@ import { type DefinitionSet, isSameUser, keyOf, kinds, needsAdmin, withoutDefaul
 export interface PlanOptions extends CallOptions {
   /** Deletes the empty resources that are not in the definitions. Without a `queues` list, no queue is deleted, and so on. */
   readonly prune?: boolean | undefined;
+  /** Gets a warning for each schedule that keeps an ambiguous timing. Default: `console.warn`. */
+  readonly onWarning?: ((text: string) => void) | undefined;
 }
 
 /** The maximum number of concurrent changes. */
@@ -39,19 +42,30 @@ export class Definitions {
    * Lists the differences between definitions and the broker. Changes nothing.
    * @throws ChasquiError `invalid_request`, with an issue for each mistake in the definitions.
    */
-  async plan(wanted: DefinitionSet, { prune = false, ...options }: PlanOptions = {}): Promise<Change[]> {
+  async plan(wanted: DefinitionSet, { prune = false, onWarning = console.warn, ...options }: PlanOptions = {}) {
     const { definitions, issues } = checkDefinitions(wanted);
     if (issues.length > 0) throw refusal(issues);
-    return planChanges(definitions, await this.#read(options), prune);
+    const state = await this.#read(options);
+    const plan = planChanges(definitions, state, prune);
+    for (const { name, cron = '', timezone = '', everyMs } of definitions.schedules ?? []) {
+      const change = plan.find((one) => one.name === name && one.fields.some(({ field }) => isTiming(field)));
+      const warning = state.existing.get(keyOf('schedule', { name }))?.item.warning;
+      if (change === undefined && warning) onWarning(String(warning));
+      if (change === undefined) continue;
+      // A node of an older release cannot check times.
+      const times = this.#api.schedules.times(everyMs ? { everyMs } : { cron, timezone }, options);
+      Object.assign(change, await times.catch(ignoring('route_not_found')).catch(asConflict));
+    }
+    return plan;
   }
 
   /**
-   * Makes the broker match the definitions, and returns the changes. A second call changes nothing.
+   * Makes the broker match the definitions, and returns the changes. A second call changes nothing, even at once.
    * @throws ChasquiError `invalid_request` for a mistake or a conflict. Nothing is changed then.
    */
-  async apply(wanted: DefinitionSet, { prune, ...options }: PlanOptions = {}): Promise<Change[]> {
+  async apply(wanted: DefinitionSet, { prune, onWarning, ...options }: PlanOptions = {}): Promise<Change[]> {
     const done: Change[] = [];
-    for await (const change of this.carryOut(await this.plan(wanted, { ...options, prune }), options))
+    for await (const change of this.carryOut(await this.plan(wanted, { ...options, prune, onWarning }), options))
       done.push(change);
     return done.filter(({ action }) => prune || action !== 'keep');
   }
@@ -76,7 +90,10 @@ export class Definitions {
     if (change.action === 'create' || change.action === 'update') await this.#write(change, me, options);
     if (change.action !== 'delete') return change;
     const calls = kindCalls(this.#api, options)[change.kind];
-    const reason = await calls.remove?.(change.name).catch(reasonIfInUse);
+    const reason = await calls
+      .remove?.(change.name)
+      .catch(ignoring(`${change.kind}_not_found`))
+      .catch(reasonIfInUse);
     return typeof reason === 'string' ? { ...change, action: 'keep', reason } : change;
   }
 
@@ -125,6 +142,9 @@ function batchesOf(plan: readonly Change[]): Change[][] {
   return batches;
 }
 
+const isTiming = (field: string) => ['cron', 'timezone', 'everyMs'].includes(field);
+const asConflict = (error: ChasquiError) =>
+  error.status === 400 ? { action: 'conflict', reason: error.message } : Promise.reject(error);
 const readableKinds = (isAdmin: boolean) => kinds.filter((kind) => isAdmin || !needsAdmin(kind));
 
 /** Returns a node's reason for not deleting a resource that has just come into use. Throws any other error. */

@@ -8,6 +8,7 @@ import type { Topic } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { Grants } from '../resources/access.ts';
+import { ignoring } from '../resources/create-if-not-exists.ts';
 import type { Queues } from '../resources/queues.ts';
 import type { NewSchedule, Schedules } from '../resources/schedules.ts';
 import type { Subscriptions } from '../resources/subscriptions.ts';
@@ -55,9 +56,9 @@ function topicContent({ pending, kept, retained }: Topic): string | undefined {
 }
 
 function foundGroup(group: Queue | Subscription): Found {
-  const { name, owner, options, webhookStopped } = group;
+  const { name, owner, options, webhookStopped, tokenOutdated } = group;
   const item = { name, owner, webhookStopped, ...('filter' in group && { filter: group.filter }), ...options };
-  return { item, whyNotEmpty: groupContent(group) };
+  return { item: { ...item, tokenOutdated }, whyNotEmpty: groupContent(group) };
 }
 
 function foundTopic(topic: Topic): Found {
@@ -84,13 +85,13 @@ export function kindCalls(api: Api, call: CallOptions): Record<Kind, KindCalls> 
     schedule: scheduleCalls(api, call),
     topic: {
       list: () => listAll(topics, call, (page) => page.topics.map(foundTopic)),
-      create: (name, fields) => topics.create({ name, ...fields }, call),
+      create: (name, fields) => topics.create({ name, ...fields }, { ...call, ifNotExists: true }),
       update: (name, fields) => topics.update(name, fields, call),
       remove: async (name) => topicContent(await topics.info(name, call)) ?? topics.remove(name, call),
     },
     queue: {
       list: () => listAll(queues, call, (page) => page.queues.map(foundGroup)),
-      create: (name, fields) => queues.create({ name, ...fields }, call),
+      create: (name, fields) => queues.create({ name, ...fields }, { ...call, ifNotExists: true }),
       update: (name, fields) => queues.update(name, fields, call),
       remove: async (name) =>
         groupContent(await queues.info(name, call)) ?? queues.remove(name, { ...call, ifEmpty: true }),
@@ -124,7 +125,7 @@ function scheduleCalls({ schedules }: Api, call: CallOptions): KindCalls {
         if (error instanceof ChasquiError && error.code === 'route_not_found') return [];
         throw error;
       }),
-    create: (name, fields) => schedules.create(name, toSchedule(fields), call),
+    create: (name, fields) => schedules.create(name, toSchedule(fields), { ...call, ifNotExists: true }),
     update: (name, fields) => schedules.update(name, toSchedule(fields), call),
     remove: (name) => schedules.remove(name, call),
   };
@@ -144,7 +145,7 @@ function accessCalls({ users, grants }: Api, call: CallOptions): Record<'user' |
         listAll(users, call, (page) => page.users.map((user) => ({ item: { ...user, name: user.username } }))),
       async create(username, fields) {
         // Nobody learns this password. An admin sets a real one later.
-        await users.register({ username, password: crypto.randomUUID() }, call);
+        await users.register({ username, password: crypto.randomUUID() }, call).catch(ignoring('user_exists'));
         if (Object.keys(fields).length > 0) await users.update(username, fields, call);
       },
       update: (name, fields) => users.update(name, fields, call),

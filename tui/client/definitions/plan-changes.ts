@@ -36,6 +36,8 @@ export interface Change {
   readonly fields: readonly FieldChange[];
   /** The reason for a conflict, or for a `keep` while pruning. */
   readonly reason?: string;
+  /** The next three times of a schedule that gets a new timing. */
+  readonly nextTimes?: readonly string[];
   /** The definition's place in the input, as a JSON pointer. */
   readonly path?: string;
 }

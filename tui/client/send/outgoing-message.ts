@@ -8,7 +8,7 @@ import {
   type OptionSpec,
   topicMessageOptions,
 } from '../../../proto/options.ts';
-import { hasImpossibleDay } from '../../../proto/typed-time.ts';
+import { parseTime } from '../../../proto/typed-time.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson, wrongField } from './encode-json.ts';
 
@@ -20,7 +20,7 @@ export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
    * may overtake it.
    */
   readonly payload: Payload;
-  /** Deliver the message at this time or later. Use either this or `delayMs`. */
+  /** Deliver the message at this time or later. Text is ISO 8601 with a zone. Use either this or `delayMs`. */
   readonly deliverAt?: Date | string | undefined;
   /**
    * For a topic: keep the message as the latest of its address, beyond the retention. A payload of zero bytes clears the
@@ -146,10 +146,19 @@ function integer(value: unknown, name: string, min: number, max: number): string
 
 function encodeInstant(value: unknown): string {
   const instant = value instanceof Date ? value : new Date(typeof value === 'string' ? value : Number.NaN);
-  if (Number.isNaN(instant.getTime())) throw wrongField('/deliverAt', 'is neither a Date nor RFC 3339 text');
-  if (typeof value === 'string' && hasImpossibleDay(value))
-    throw wrongField('/deliverAt', 'is a day that does not exist');
-  return JSON.stringify(instant.toISOString());
+  // The texts that a Date writes itself are not ISO 8601, but have only one meaning.
+  const isExact = value === instant || value === instant.toUTCString() || value === instant.toString();
+  const ms = isExact ? instant.getTime() : typeof value === 'string' ? parseTime(value, warnOfNoZone) : Number.NaN;
+  if (Number.isNaN(ms)) throw wrongField('/deliverAt', 'is no valid time: pass a Date, or write 2030-01-31T12:00:00Z');
+  return JSON.stringify(new Date(ms).toISOString());
+}
+
+let hasWarned = false;
+function warnOfNoZone(isDay: boolean): true {
+  const reading = isDay ? 'midnight in UTC' : 'local time';
+  if (!hasWarned) console.warn(`chasqui: deliverAt has no zone, so it means ${reading}. Write 2030-01-31T12:00:00Z.`);
+  hasWarned = true;
+  return true;
 }
 
 function unknownField(_value: unknown, name: string): never {

@@ -40,6 +40,7 @@ export function rowText(row: Row): string {
       if (from === to) return `    ${field}: ${valueText(field, to)} (set again, to take it over)`;
       return `    ${field}: ${from === undefined ? '' : `${valueText(field, from)} → `}${valueText(field, to)}`;
     }),
+    ...('nextTimes' in row ? [`    next runs: ${row.nextTimes?.join(', ')}`] : []),
   ]
     .map(safeText)
     .join('\n');

@@ -12,6 +12,7 @@ import { isJsonContent } from '../../../../proto/json-text.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { deliveryOptionsOf } from '../../../../proto/options.ts';
 import { packedBatchType, receiptRunsType } from '../../../../proto/packed-batch.ts';
+import { parseTime } from '../../../../proto/typed-time.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { checkSendIdentity, contentTypeFault, issuesMax, MessageBatch } from '../../../router/input-checks.ts';
 import type { OutgoingMessage, SendResult } from '../../../router/messages/message-types.ts';
@@ -187,7 +188,7 @@ function toMessage(json: IncomingMessage, { queue = '', topic }: NonNullable<Bat
 /** A message's earliest delivery time in ms since 1970, or 0 for "now". */
 function dueAtOf({ delayMs, deliverAt }: IncomingMessage, now: number): number {
   if (delayMs !== undefined) return delayMs === 0 ? 0 : now + delayMs;
-  const at = deliverAt === undefined ? 0 : Date.parse(deliverAt);
+  const at = deliverAt === undefined ? 0 : parseTime(deliverAt);
   return at <= now ? 0 : at;
 }
 

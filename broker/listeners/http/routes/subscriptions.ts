@@ -1,4 +1,5 @@
 import * as schemas from '../../../../proto/http/subscriptions.ts';
+import { parseTime } from '../../../../proto/typed-time.ts';
 import type { SubscriptionView } from '../../../router/lists/view-types.ts';
 import { routesOf } from '../describe-route.ts';
 import { toInstant, withInstants } from '../instant.ts';
@@ -81,4 +82,4 @@ const toStartJson = (start: SubscriptionView['start']): schemas.SubscriptionStar
   typeof start === 'object' && 'time' in start ? { time: toInstant(start.time) } : start;
 
 const fromStartJson = (start: schemas.SubscriptionStart): SubscriptionView['start'] =>
-  typeof start === 'object' && 'time' in start ? { time: Date.parse(start.time) } : start;
+  typeof start === 'object' && 'time' in start ? { time: parseTime(start.time) } : start;

@@ -2,7 +2,7 @@ import { ExplainQuery, RouteExplanation } from '../../../../proto/http/explain.t
 import { PurgeResult } from '../../../../proto/http/queues.ts';
 import * as schemas from '../../../../proto/http/topics.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { hasImpossibleDay } from '../../../../proto/typed-time.ts';
+import { parseTime } from '../../../../proto/typed-time.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import type { ReadTopic } from '../../../router/topics/topic-types.ts';
 import { routesOf } from '../describe-route.ts';
@@ -110,7 +110,7 @@ function toReadTopic({ from, order = 'oldest', filter, payloadText: _, ...rest }
 
 function toStart(from: string): ReadTopic['from'] {
   if (/^\d{1,15}$/.test(from)) return { offset: Number(from) };
-  const time = /^\d{4}-\d\d-\d\dT/.test(from) && !hasImpossibleDay(from) ? Date.parse(from) : Number.NaN;
+  const time = parseTime(from);
   if (Number.isNaN(time))
     throw invalidField('/query/from', 'is neither an offset nor a valid time: write one like 2030-01-31T12:00:00Z');
   return { time };

@@ -19,7 +19,8 @@ test('a named origin may call the API and read its errors, and no other origin m
   withNode({ allowedOrigins: [origin] }, async ({ address }) => {
     const asked = await preflight(`${address}/v1/messages`, origin);
     assert.equal([asked.status, allowedBy(asked)], [204, origin]);
-    assert.match(asked.headers.get('access-control-allow-headers')!, 'authorization');
+    for (const name of ['authorization', 'traceparent', 'tracestate', 'baggage'])
+      assert.ok(asked.headers.get('access-control-allow-headers')!.split(', ').includes(name), name);
     assert.is(asked.headers.get('access-control-allow-credentials'), null);
     for (const path of ['/v1/me', '/v1/nothing', '/readyz']) {
       const answer = await fetch(address + path, { headers: { origin } });

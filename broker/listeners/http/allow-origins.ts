@@ -2,7 +2,8 @@ import type { FastifyInstance } from 'fastify';
 
 const preflightHeaders = {
   'access-control-allow-methods': 'GET, POST, PUT, PATCH, DELETE',
-  'access-control-allow-headers': 'authorization, content-type, idempotency-key, last-event-id, x-request-id',
+  'access-control-allow-headers':
+    'authorization, content-type, idempotency-key, last-event-id, x-request-id, traceparent, tracestate, baggage',
   // Two hours, the most that Chromium accepts.
   'access-control-max-age': '7200',
 };

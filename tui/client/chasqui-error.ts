@@ -26,6 +26,10 @@ export interface Issue {
  * taken effect).
  */
 export class ChasquiError extends Error {
+  static {
+    shareAcrossCopies(ChasquiError, 'chasqui.ChasquiError');
+  }
+
   /** A stable error code. docs/errors.md lists them. */
   readonly code: ErrorCode;
   /** HTTP status of the response. Without a response, the usual status of the code. */
@@ -57,6 +61,23 @@ export class ChasquiError extends Error {
     this.issues = options.issues ?? [];
     this.results = options.results;
   }
+}
+
+/** Makes `instanceof` accept the instances of this class from another copy of the package. */
+export function shareAcrossCopies(type: { readonly prototype: object }, name: string): void {
+  const brand = Symbol.for(name);
+  Object.defineProperty(type.prototype, brand, { value: true });
+  Object.defineProperty(type, Symbol.hasInstance, {
+    value(this: object, value: unknown) {
+      // A subclass inherits this method, and must still accept only its own instances.
+      if (this !== type) return Function.prototype[Symbol.hasInstance].call(this, value);
+      try {
+        return brand in Object(value);
+      } catch {
+        return false; // A proxy may throw.
+      }
+    },
+  });
 }
 
 /** The message of an error without a detail: the code's sentence, followed by the invalid fields. */

@@ -60,6 +60,8 @@ export class Chasqui implements AsyncDisposable {
   readonly #topicParts: TopicDependencies;
   readonly #subscriptionParts: SubscriptionDependencies;
   readonly #closing = new AbortController();
+  /** Aborts when the handlers have ended. Until then they may wait for replies. */
+  readonly #drained = new AbortController();
   #closed: Promise<void> | undefined;
 
   constructor(transport: Transport, calls: AuthorizedCalls, options: ChasquiOptions) {
@@ -76,14 +78,20 @@ export class Chasqui implements AsyncDisposable {
     this.topics = new Topics(calls);
     this.subscriptions = new Subscriptions(calls);
     this.schedules = new Schedules(calls);
-    this.messages = new Messages(calls, { ...options, signal: this.#closing.signal });
+    this.messages = new Messages(calls, { ...options, signal: this.#drained.signal });
     this.#sender = new Sender(this.messages, {
       ...options,
       cluster: (call) => this.cluster(call),
       spreadOf: async (topic, call) => (await this.topics.info(topic, call)).partitions.length,
     });
     const { backoff, timeoutMs } = options;
-    this.#receiving = { backoff, timeoutMs, closing: this.#closing.signal, leaving: new Set() };
+    this.#receiving = {
+      backoff,
+      timeoutMs,
+      messages: this.messages,
+      closing: this.#closing.signal,
+      leaving: new Set(),
+    };
     this.#queueParts = {
       groups: this.queues,
       settlers: new Settlers(this.queues.messages, options),
@@ -228,7 +236,7 @@ export class Chasqui implements AsyncDisposable {
     return (await this.#transport.call(call)).body as Health;
   }
 
-  /** Stops receiving, releases unsettled messages, waits for pending sends and settlements, and disconnects. */
+  /** Stops receiving, releases unsettled messages, waits for handlers, sends and settlements, and disconnects. */
   close(): Promise<void> {
     this.#closed ??= this.#leave();
     return this.#closed;
@@ -241,6 +249,7 @@ export class Chasqui implements AsyncDisposable {
   async #leave(): Promise<void> {
     this.#closing.abort();
     await Promise.all([...this.#receiving.leaving].map((leave) => leave()));
+    this.#drained.abort();
     await this.#sender.close();
     await Promise.all([this.#queueParts, this.#subscriptionParts].map(({ settlers }) => settlers.idle()));
     await this.#discovery.close();

@@ -181,7 +181,7 @@ test('work retries with pauses, makes dead letters of what is hopeless, and stop
     assert.equal([acked, dead, leased], [2, 2, 0]);
     const letters = (await client.messages.browse('jobs', { state: 'dead' })).messages;
     assert.equal(
-      letters.map(({ payload, reason, error }) => [payload, reason, error]),
+      letters.map(({ payload, reason, error }) => [payload, reason, error?.split('\n  at ')[0]]),
       [
         ['bad', 'attempts_exhausted', 'bad luck'],
         ['hopeless', 'rejected', 'no use'],

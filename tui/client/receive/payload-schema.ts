@@ -3,10 +3,9 @@ import { isJsonContent } from '../../../proto/json-text.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { OutgoingMessage } from '../send/outgoing-message.ts';
-import { backoffMs } from '../transport/backoff.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { ReceivedMessage } from './received-message.ts';
-import { nackBackoff, Reject, type WorkOptions } from './worker.ts';
+import { Reject, settleFailure, type WorkOptions } from './worker.ts';
 
 /** A schema of any library that implements Standard Schema 1, such as Zod, Valibot or ArkType. */
 export interface PayloadSchema<Input = unknown, Output = Input> {
@@ -83,7 +82,7 @@ export class PayloadCheck {
     return messages.filter((_, place) => fits[place]);
   }
 
-  async #admit(message: ReceivedMessage, { onError, backoff = nackBackoff }: WorkOptions): Promise<boolean> {
+  async #admit(message: ReceivedMessage, { onError, backoff }: WorkOptions): Promise<boolean> {
     try {
       const result = await this.#schema.validate(parsed(message));
       if (result.issues !== undefined) throw new Reject(sentenceOf(issuesOf(result.issues)));
@@ -91,10 +90,7 @@ export class PayloadCheck {
       return true;
     } catch (error) {
       // If the schema itself throws, the message may be valid. It is retried, as after a failed handler.
-      const delayMs = message.retryPauseMs ?? backoffMs(backoff, message.attempt);
-      const settled =
-        error instanceof Reject ? message.reject(error.message) : message.nack({ delayMs, error: String(error) });
-      await settled.catch((failure: unknown) => onError?.(failure, message));
+      await settleFailure(message, error, backoff).catch((failure: unknown) => onError?.(failure, message));
       onError?.(error, message);
       return false;
     }

@@ -1,9 +1,8 @@
-import { decodeUtf8, encodeUtf8 } from '../../../proto/bytes.ts';
 import type { Delivery, Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { ChasquiError } from '../chasqui-error.ts';
 import { type AckOptions, encodeResult } from '../resources/results.ts';
 import { wrongField } from '../send/encode-json.ts';
+import { cut } from './failure-text.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { Settlement } from './settler.ts';
 
@@ -34,6 +33,11 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   /** The number of this delivery attempt, from 1. */
   get attempt(): number {
     return this.#delivery.attempt;
+  }
+
+  /** Whether a failure of this attempt makes the message a dead letter. Always false with a node of an older release. */
+  get lastAttempt(): boolean {
+    return this.#delivery.lastAttempt === true;
   }
 
   /**
@@ -125,21 +129,8 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   }
 }
 
-/**
- * Returns `value` if it is an integer in range, and throws otherwise. The client checks this because one invalid nack
- * or lease extension would fail its whole batch.
- */
-function checked(name: string, value: number, min: number, max: number): number {
+/** Returns `value` if it is an integer in range. @throws ChasquiError `invalid_request` */
+export function checked(name: string, value: number, min: number, max: number): number {
   if (Number.isInteger(value) && value >= min && value <= max) return value;
-  const message = `is not an integer from ${min} to ${max}`;
-  throw new ChasquiError('invalid_request', { detail: `${name} ${message}.`, issues: [{ path: `/${name}`, message }] });
-}
-
-/** Truncates the error text of a nack or reject to the node's byte limit, at a character boundary. */
-function cut(text: string): string {
-  const bytes = encodeUtf8(text);
-  if (bytes.length <= limits.reasonBytesMax) return text;
-  let end = limits.reasonBytesMax;
-  while ((bytes[end]! & 0xc0) === 0x80) end--;
-  return decodeUtf8(bytes, 0, end);
+  throw wrongField(`/${name}`, `is not an integer from ${min} to ${max}`);
 }

@@ -50,6 +50,9 @@ const releaseTimeoutMs = 2_000;
 /** The ways to settle a leased message, in the order in which a node returns their results. */
 const kinds = ['ack', 'nack', 'reject', 'extend', 'release', 'ackWithResult'] as const;
 
+/** The errors with which a node refuses a whole batch of settlements because of one of them. */
+const refusalsOfOne = ['invalid_request', 'upgrade_needed', 'payload_too_large', 'batch_too_large'];
+
 /** A batch is full once its results are this long in base64. */
 const resultsLengthMax = 1024 * 1024;
 
@@ -105,18 +108,23 @@ export class Settler {
       }
     } catch (error) {
       if (this.#withoutTemporary(batch, error)) return;
+      if (batch.length > 1 && error instanceof ChasquiError && refusalsOfOne.includes(error.code)) {
+        // Halving finds the settlement at fault, and lets the others through.
+        await this.#deliver(batch.slice(0, batch.length >> 1));
+        return this.#deliver(batch.slice(batch.length >> 1));
+      }
       for (const pending of batch) pending.reject(pending.repeated ? unknownOutcome(error) : error);
     }
   }
 
   /**
-   * Turns `temporary` nacks into releases if an older node refused that field. Neither counts a delivery attempt.
+   * Turns a batch of `temporary` nacks into releases if an older node refused that field. Neither counts a delivery attempt.
    * Returns whether the batch is retried.
    */
   #withoutTemporary(batch: readonly Pending[], error: unknown): boolean {
-    const temporary = batch.filter(({ settlement }) => settlement.kind === 'nack' && settlement.temporary);
-    if (!(error instanceof ChasquiError) || error.code !== 'invalid_request' || temporary.length === 0) return false;
-    for (const pending of temporary) pending.settlement = { kind: 'release', lease: pending.settlement.lease };
+    const areTemporary = batch.every(({ settlement }) => settlement.kind === 'nack' && settlement.temporary);
+    if (!(error instanceof ChasquiError) || error.code !== 'invalid_request' || !areTemporary) return false;
+    for (const pending of batch) pending.settlement = { kind: 'release', lease: pending.settlement.lease };
     this.#batcher.putBack(batch);
     return true;
   }

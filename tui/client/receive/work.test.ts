@@ -36,7 +36,8 @@ test('returning acks, throwing gives back with a growing pause, throwing Reject 
     const of = (lease: string) => queue.settled.find((one) => one.lease === `lease-${lease}`)!;
     assert.equal(of('good'), { kind: 'ack', lease: 'lease-good' });
     assert.equal(of('hopeless'), { kind: 'reject', lease: 'lease-hopeless', reason: 'no such order' });
-    assert.equal([of('bad').kind, of('bad').error], ['nack', 'bad luck']);
+    assert.is(of('bad').kind, 'nack');
+    assert.match(of('bad').error!, /^bad luck\n {2}at .*work\.test/);
     assert.ok(of('bad').delayMs! >= 50 && of('bad').delayMs! <= 100);
     assert.ok(of('worse').delayMs! >= 400 && of('worse').delayMs! <= 800);
     assert.equal(heard.length, 3);

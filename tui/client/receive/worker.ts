@@ -1,11 +1,18 @@
-import { ChasquiError } from '../chasqui-error.ts';
+import { limits } from '../../../proto/limits.ts';
+import { ChasquiError, shareAcrossCopies } from '../chasqui-error.ts';
 import type { AckOptions } from '../resources/results.ts';
+import { wrongField } from '../send/encode-json.ts';
+import { traceJob } from '../tracing.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
-import { sleep } from '../transport/timers.ts';
-import type { ReceiveOptions } from './fetcher.ts';
+import { after, sleep } from '../transport/timers.ts';
+import { failureText } from './failure-text.ts';
+import { interruption, Job, type JobEnd } from './job.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import type { ReceivedMessage } from './received-message.ts';
+import type { CheckedOptions } from './work-options.ts';
+
+export type { WorkOptions } from './work-options.ts';
 
 /**
  * Processes one message. Return to ack it, throw to retry it after a pause, or throw `Reject` to make it a dead letter.
@@ -13,31 +20,26 @@ import type { ReceivedMessage } from './received-message.ts';
  */
 export type Handler<Payload = unknown> = (
   message: ReceivedMessage<Payload>,
-  /** `signal` fires when the lease is lost or the work stops. */
+  /** `signal` fires at the timeout, at a stop, or when the lease is lost. Its `reason.kind` says which. */
   context: { readonly signal: AbortSignal },
 ) => unknown;
 
-export interface WorkOptions extends ReceiveOptions {
-  /** How many messages are handled at once; default 1. */
-  readonly concurrency?: number | undefined;
-  /** Most messages to fetch ahead while the handlers are quick. Default 0, which is fair to other workers. */
-  readonly prefetch?: number | undefined;
-  /**
-   * Pause before a failed message is retried, unless the message or its queue has a retry delay. It doubles with each
-   * attempt. Default: from 1 s up to 5 min.
-   */
-  readonly backoff?: Backoff | undefined;
-  /**
-   * Stores the handler's return value as the message's result: a JSON value or bytes, up to 64 KiB. Any other value
-   * makes the message a dead letter. For queues only.
-   */
-  readonly results?: boolean | undefined;
-  /** Called when a handler throws or a settlement fails. After a failed settlement the message is delivered again. */
-  readonly onError?: ((error: unknown, message: ReceivedMessage) => void) | undefined;
-}
+/** Processes several messages. Returning or throwing decides for all of them, except those given to `fail`. */
+export type BatchHandler<Payload = unknown> = (
+  messages: ReceivedMessage<Payload>[],
+  context: {
+    readonly signal: AbortSignal;
+    /** Fails one message of the batch, as if a handler of that message had thrown `error`. */
+    readonly fail: (message: ReceivedMessage, error: unknown) => void;
+  },
+) => unknown;
 
-export interface WorkerOptions extends WorkOptions {
+export interface WorkerOptions extends CheckedOptions {
   readonly signal: AbortSignal;
+  /** The most messages for one call of the handler, and how long the first waits for the others. */
+  readonly batch: { readonly size: number; readonly waitMs: number };
+  /** Asks the broker whether the message was deleted. Never rejects. */
+  readonly isDeleted: (message: ReceivedMessage) => Promise<boolean>;
 }
 
 export const nackBackoff: Backoff = { baseMs: 1_000, maxMs: 300_000 };
@@ -47,14 +49,19 @@ const fullDiskBackoff: Backoff = { baseMs: 100, maxMs: 5_000 };
 export class Worker {
   readonly #prefetcher: Prefetcher;
   readonly #keeper: LeaseKeeper;
-  readonly #handler: Handler;
+  readonly #handler: BatchHandler;
   readonly #options: WorkerOptions;
   readonly #concurrency: number;
   readonly #waiting: ReceivedMessage[] = [];
   readonly #running = new Set<Promise<void>>();
-  /** One abort controller per running message handler, to tell it to stop. */
-  readonly #aborters = new Set<AbortController>();
+  readonly #jobs = new Set<Job>();
+  /** The number of abandoned handlers that still run. */
+  #abandoned = 0;
   #stopping = false;
+  /** Whether the stop has reached the handlers, which it does after the grace time. */
+  #isInterrupted = false;
+  #cancelGrace: (() => void) | undefined;
+  #cancelBatchWait: (() => void) | undefined;
   /**
    * Whether the last fetch returned a message that probably crashes consumers. The worker then handles one message at a
    * time.
@@ -63,7 +70,7 @@ export class Worker {
   /** Wakes the worker's fetch loop when it has room for another message. */
   #wake: () => void = () => {};
 
-  constructor(prefetcher: Prefetcher, keeper: LeaseKeeper, handler: Handler, options: WorkerOptions) {
+  constructor(prefetcher: Prefetcher, keeper: LeaseKeeper, handler: BatchHandler, options: WorkerOptions) {
     this.#prefetcher = prefetcher;
     this.#keeper = keeper;
     this.#handler = handler;
@@ -84,23 +91,45 @@ export class Worker {
     } finally {
       signal.removeEventListener('abort', stop);
       this.#stop(signal.reason);
-      for (const message of this.#waiting) this.#keeper.drop(message);
-      await releaseAll(this.#waiting.splice(0));
+      await this.#releaseWaiting();
       await Promise.all(this.#running);
+      this.#cancelGrace?.();
     }
   }
 
-  #stop(reason: unknown): void {
+  #stop(cause: unknown): void {
+    if (this.#stopping) return;
     this.#stopping = true;
-    for (const aborter of this.#aborters) aborter.abort(reason);
+    this.#cancelBatchWait?.();
+    const { stopGraceMs, timeoutMs } = this.#options;
+    const reason = interruption('stop', 'The worker stopped before the job was done.', cause);
+    const interrupt = () => {
+      this.#isInterrupted = true;
+      for (const job of this.#jobs)
+        if (stopGraceMs !== undefined) job.expire(reason);
+        else job.aborter.abort(timeoutMs === undefined ? cause : reason);
+    };
+    if (stopGraceMs === undefined) interrupt();
+    else this.#cancelGrace = after(stopGraceMs, interrupt);
     this.#wake();
   }
 
+  get #isPaused(): boolean {
+    return this.#abandoned >= this.#concurrency;
+  }
+
+  #releaseWaiting(): Promise<void> {
+    for (const message of this.#waiting) this.#keeper.drop(message);
+    return releaseAll(this.#waiting.splice(0));
+  }
+
   async #round(): Promise<void> {
-    const held = this.#running.size + this.#waiting.length;
-    const free = this.#oneByOne ? 1 - held : this.#concurrency - this.#running.size;
-    const room = this.#oneByOne ? free : this.#concurrency + (this.#options.prefetch ?? 0) - held;
-    if (this.#prefetcher.sizeOf(free, room) <= 0) {
+    if (this.#isPaused && this.#waiting.length > 0) return this.#releaseWaiting();
+    const { batch, prefetch = 0 } = this.#options;
+    const places = this.#oneByOne ? 1 - this.#running.size : (this.#concurrency - this.#running.size) * batch.size;
+    const free = Math.max(0, places - this.#waiting.length);
+    const room = this.#oneByOne ? free : places + prefetch - this.#waiting.length;
+    if (this.#isPaused || this.#prefetcher.sizeOf(free, room) <= 0) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
@@ -108,10 +137,8 @@ export class Worker {
     }
     const messages = await this.#prefetcher.fetch(free, room);
     this.#oneByOne = messages.some(({ alone }) => alone);
-    if (this.#oneByOne && messages.length + this.#running.size > 1) {
-      await releaseAll(messages);
-      return;
-    }
+    if (this.#oneByOne && messages.length + this.#running.size + this.#waiting.length > 1)
+      await releaseAll(messages.splice(0));
     for (const message of messages) {
       this.#keeper.hold(message);
       this.#waiting.push(message);
@@ -119,11 +146,22 @@ export class Worker {
     this.#startWaiting();
   }
 
-  #startWaiting(): void {
-    while (this.#running.size < this.#concurrency && this.#waiting.length > 0 && !this.#stopping) {
-      const message = this.#waiting.shift()!;
-      if (!this.#keeper.holds(message)) continue;
-      const handled = this.#handle(message).finally(() => {
+  /** Starts a job for each full batch, and for the rest if it is due. */
+  #startWaiting(isDue = this.#oneByOne || this.#options.batch.waitMs === 0): void {
+    const { size, waitMs } = this.#options.batch;
+    while (this.#running.size < this.#concurrency && this.#waiting.length > 0 && !this.#stopping && !this.#isPaused) {
+      if (this.#waiting.length < size && !isDue) {
+        this.#cancelBatchWait ??= after(waitMs, () => {
+          this.#cancelBatchWait = undefined;
+          this.#startWaiting(true);
+        });
+        return;
+      }
+      this.#cancelBatchWait?.();
+      this.#cancelBatchWait = undefined;
+      const messages = this.#waiting.splice(0, size).filter((message) => this.#keeper.holds(message));
+      if (messages.length === 0) continue;
+      const handled = this.#handle(messages).finally(() => {
         this.#running.delete(handled);
         this.#startWaiting();
         this.#wake();
@@ -132,40 +170,73 @@ export class Worker {
     }
   }
 
-  async #handle(message: ReceivedMessage): Promise<void> {
-    const aborter = new AbortController();
-    this.#aborters.add(aborter);
-    this.#keeper.hold(message, (error) => aborter.abort(error));
-    const settle = await this.#run(message, aborter.signal);
-    this.#aborters.delete(aborter);
+  async #handle(messages: readonly ReceivedMessage[]): Promise<void> {
+    const job = new Job();
+    this.#jobs.add(job);
+    for (const message of messages)
+      this.#keeper.hold(message, (error) => void this.#lost(job, messages, message, error));
+    const failed = new Map<ReceivedMessage, JobEnd>();
+    const fail = (message: ReceivedMessage, error: unknown) => {
+      if (!messages.includes(message)) throw wrongField('/message', 'is not in this batch: write fail(message, error)');
+      failed.set(message, { error });
+    };
+    const trace = traceJob(messages);
+    const call = () => this.#handler([...messages], { signal: job.aborter.signal, fail });
+    const end = await job.run(trace === undefined ? call : () => trace.run(call), this.#options.timeoutMs);
+    const endings = messages.map((message, place) => {
+      // A Reject counts even when it is late: a retry would repeat what must not be repeated.
+      const isLate = job.overdue !== undefined && !message.settled && !(end.error instanceof Reject);
+      const own = failed.get(message) ?? (isLate ? { error: job.overdue } : end);
+      if ('error' in own) trace?.fail(place, failureText(own.error));
+      return this.#conclude(message, own, job);
+    });
+    trace?.end();
+    if (end.abandoned !== undefined) this.#abandon(end.abandoned, messages[0]!);
+    // The ack of a result may wait for disk space. Until it is done, a stop must reach it.
+    if (!this.#options.results) this.#jobs.delete(job);
+    await Promise.all(endings);
+    this.#jobs.delete(job);
+  }
+
+  /** Fires the signal of a job that has lost its last lease. */
+  async #lost(job: Job, all: readonly ReceivedMessage[], last: ReceivedMessage, error: ChasquiError): Promise<void> {
+    if (all.some((message) => !message.settled && this.#keeper.holds(message))) return;
+    // An error with a cause means that no node answers.
+    const isDeleted = error.cause === undefined && (await this.#options.isDeleted(last));
+    job.aborter.abort(Object.assign(error, { kind: isDeleted ? 'cancelled' : 'lease_lost' }));
+  }
+
+  #abandon(ended: Promise<unknown>, message: ReceivedMessage): void {
+    void ended.then(() => {
+      this.#abandoned -= 1;
+      this.#startWaiting();
+      this.#wake();
+    });
+    if (++this.#abandoned !== this.#concurrency || this.#stopping) return;
+    const detail = `The worker takes no messages until an abandoned handler ends (${this.#abandoned} still running). Pass the handler's signal to everything that it awaits.`;
+    this.#options.onError(new ChasquiError('limit_reached', { detail }), message);
+  }
+
+  /** Reports a failure, and settles the message unless the handler has done so or the lease is lost. */
+  async #conclude(message: ReceivedMessage, end: JobEnd, { aborter, overdue }: Job): Promise<void> {
+    const { onError, results, backoff } = this.#options;
+    const report = (error: unknown) => onError(error, message);
+    if ('error' in end) report(end.error);
+    else if (results && !message.settled && this.#keeper.holds(message))
+      await ackWithResult(message, end, aborter.signal, report).catch(report);
     if (!this.#keeper.drop(message) || message.settled) return;
-    await settle().catch((error: unknown) => this.#options.onError?.(error, message));
+    if (!('error' in end)) return message.ack().catch(report);
+    // A handler that gives up because of the stop costs the message no attempt.
+    const isFree = this.#isInterrupted && overdue?.kind !== 'timeout' && !(end.error instanceof Reject);
+    return (isFree ? message.release() : settleFailure(message, end.error, backoff)).catch(report);
   }
+}
 
-  /** Runs the handler. Returns the function that settles the message. */
-  async #run(message: ReceivedMessage, signal: AbortSignal): Promise<() => Promise<void>> {
-    try {
-      const result = await this.#handler(message, { signal });
-      if (this.#options.results && !message.settled && this.#keeper.holds(message)) {
-        // This ack may wait for disk space, so it runs while the lease is still extended.
-        const report = (error: unknown) => this.#options.onError?.(error, message);
-        await ackWithResult(message, { result }, signal, report).catch(report);
-      }
-      return () => message.ack();
-    } catch (error) {
-      this.#options.onError?.(error, message);
-      return this.#outcomeOf(error, message);
-    }
-  }
-
-  #outcomeOf(error: unknown, message: ReceivedMessage): () => Promise<void> {
-    const text = error instanceof Error ? error.message : String(error);
-    if (error instanceof Reject) return () => message.reject(text);
-    // A handler that throws during shutdown costs the message no attempt.
-    if (this.#stopping) return () => message.release();
-    const delayMs = message.retryPauseMs ?? backoffMs(this.#options.backoff ?? nackBackoff, message.attempt);
-    return () => message.nack({ delayMs, error: text });
-  }
+/** Makes a message a dead letter if `error` is a `Reject`. Otherwise the message is retried after a pause. */
+export function settleFailure(message: ReceivedMessage, error: unknown, backoff = nackBackoff): Promise<void> {
+  if (error instanceof Reject) return message.reject(failureText(error, { isBrief: true }));
+  const delayMs = message.retryPauseMs ?? Math.min(backoffMs(backoff, message.attempt), limits.delayMsMax);
+  return message.nack({ delayMs, error: failureText(error) });
 }
 
 /**
@@ -198,6 +269,10 @@ export async function ackWithResult(
 
 /** Throw this from a `work` handler to make the message a dead letter at once, with this reason. */
 export class Reject extends Error {
+  static {
+    shareAcrossCopies(Reject, 'chasqui.Reject');
+  }
+
   constructor(reason: string, options: { cause?: unknown } = {}) {
     super(reason, options);
     this.name = 'Reject';

@@ -10,26 +10,29 @@ import type {
 import type { Consumer, PurgeRequest, PurgeResult, QueueOptionsPatch } from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Reason } from '../../../proto/verdict.ts';
-import { ChasquiError } from '../chasqui-error.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
 import { LeaseKeeper } from '../receive/lease-keeper.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { Prefetcher } from '../receive/prefetcher.ts';
 import { ReceiveLoop } from '../receive/receive-loop.ts';
-import { ReceivedMessage } from '../receive/received-message.ts';
+import { checked, ReceivedMessage } from '../receive/received-message.ts';
 import type { Settlers } from '../receive/settler.ts';
-import { type Handler, Worker, type WorkOptions } from '../receive/worker.ts';
+import { type CheckedOptions, checkOptions, type WorkBatchOptions, type WorkOptions } from '../receive/work-options.ts';
+import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../receive/worker.ts';
 import type { Backoff } from '../transport/backoff.ts';
+import { RetryBudget } from '../transport/retry-budget.ts';
 import { eitherSignal } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import type { SearchOptions } from './group-messages.ts';
 import type { Groups } from './groups.ts';
+import type { Messages } from './messages.ts';
 import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
 
 /** State that all consumers of one client share. */
 export interface ConsumerContext {
   readonly backoff: Backoff;
   readonly timeoutMs: number;
+  readonly messages: Messages;
   /** Fires when the client closes. */
   readonly closing: AbortSignal;
   /** One function per running consumer, which resolves when it has stopped. Closing the client calls them all. */
@@ -62,6 +65,9 @@ interface GroupFacts {
   readonly options: { readonly leaseMs: number; readonly maxAttempts: number };
 }
 
+/** How long the signal of a lost lease may wait for the answer to whether its message was deleted. */
+const lookUpMs = 1_000;
+
 /** The operations that queues and subscriptions share. */
 export class GroupClient<View extends GroupFacts, Payload = unknown> {
   readonly name: string;
@@ -88,9 +94,9 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const signal = eitherSignal(options.signal, closing);
     const leave = () => loop.leave();
     const open = async () => {
-      const max = checkedCount('max', options.max ?? 10, limits.receiveMax);
+      const max = checked('max', options.max ?? 10, 1, limits.receiveMax);
       leaving.add(leave);
-      const group = await this.#optionsUntil(signal);
+      const group = await this.#optionsUntil(signal, options);
       if (group === undefined) return undefined;
       const { leaseMs = group.leaseMs } = options;
       const prefetcher = this.#prefetcher({ ...options, leaseMs }, signal);
@@ -125,19 +131,35 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
    * `invalid_token`, …
    */
   async work(handler: Handler<Payload>, options: WorkOptions = {}): Promise<void> {
-    checkedCount('concurrency', options.concurrency ?? 1, limits.leasedMax);
-    checkedCount('prefetch', (options.prefetch ?? 0) + 1, limits.leasedMax);
+    const one: BatchHandler<Payload> = (messages, { signal }) => handler(messages[0]!, { signal });
+    return this.#work(one, checkOptions(options, 'work', 'results'), { size: 1, waitMs: 0 });
+  }
+
+  /**
+   * Works like `work`, but calls the handler with up to `size` messages. `fail(message, error)` fails one of them.
+   * @throws (rejects with) ChasquiError as `work`
+   */
+  async workBatch(handler: BatchHandler<Payload>, options: WorkBatchOptions = {}): Promise<void> {
+    const size = checked('size', options.size ?? 10, 1, limits.receiveMax);
+    const waitMs = checked('waitMs', options.waitMs ?? 0, 0, limits.leaseMsMax);
+    const shared = { ...checkOptions(options, 'workBatch', 'size'), waitMs: undefined, results: false };
+    return this.#work(handler, shared, { size, waitMs });
+  }
+
+  async #work(handler: BatchHandler<Payload>, options: CheckedOptions, batch: WorkerOptions['batch']): Promise<void> {
     const signal = eitherSignal(options.signal, this.#receiving.closing);
-    const group = await this.#optionsUntil(signal);
+    const group = await this.#optionsUntil(signal, options);
     if (group === undefined) return;
     const { leaseMs = group.leaseMs } = options;
     // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
     const prefetch = group.maxAttempts === 1 ? 0 : options.prefetch;
     const prefetcher = this.#prefetcher({ ...options, leaseMs }, signal);
-    const work = new Worker(prefetcher, new LeaseKeeper(leaseMs), handler as Handler, {
+    const work = new Worker(prefetcher, new LeaseKeeper(leaseMs), handler as BatchHandler, {
       ...options,
       prefetch,
       signal,
+      batch,
+      isDeleted: ({ id }) => this.#isDeleted(id),
     }).run();
     // The caller of `work` gets the error. `close()` only waits for the end.
     const leave = () => work.catch(() => {});
@@ -223,14 +245,23 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /** Fetches the options of the queue or subscription. Returns `undefined` if `signal` aborts first. */
-  async #optionsUntil(signal: AbortSignal): Promise<GroupFacts['options'] | undefined> {
-    if (signal.aborted) return undefined;
-    try {
-      return (await this.#groups.info(this.name, { signal })).options;
-    } catch (error) {
-      if (signal.aborted) return undefined;
-      throw error;
+  async #optionsUntil(signal: AbortSignal, { retryForMs }: ReceiveOptions): Promise<GroupFacts['options'] | undefined> {
+    const retries = new RetryBudget({ ...this.#receiving, signal, retryForMs });
+    while (!signal.aborted) {
+      try {
+        return (await this.#groups.info(this.name, { signal })).options;
+      } catch (error) {
+        if (signal.aborted) break;
+        if (retryForMs === undefined) throw error;
+        await retries.pauseAfter(error);
+      }
     }
+    return undefined;
+  }
+
+  async #isDeleted(id: string): Promise<boolean> {
+    const status = await this.#receiving.messages.status(id, { timeoutMs: lookUpMs }).catch(() => undefined);
+    return status?.groups?.some(({ name, state }) => name === this.name && state === 'dropped') === true;
   }
 
   #prefetcher(options: WorkOptions, signal: AbortSignal): Prefetcher {
@@ -241,11 +272,4 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const settler = this.#settlers.of(this.name);
     return new Prefetcher(this.name, messages, settler, { ...options, signal, backoff, timeoutMs, admit });
   }
-}
-
-function checkedCount(name: string, value: number, max: number): number {
-  if (Number.isInteger(value) && value >= 1 && value <= max) return value;
-  throw new ChasquiError('invalid_request', {
-    detail: `${name} is not an integer within its limits (at most ${max}).`,
-  });
 }

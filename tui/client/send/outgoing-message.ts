@@ -10,6 +10,7 @@ import {
 } from '../../../proto/options.ts';
 import { hasImpossibleDay } from '../../../proto/typed-time.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import type { TraceHeaders } from '../tracing.ts';
 import { encodeJson, wrongField } from './encode-json.ts';
 
 /** A message to send. docs/options.md explains its options. */
@@ -64,10 +65,11 @@ export interface EncodedMessage {
 }
 
 /**
- * Encodes a message. Its fields begin with `start`, such as `{"queue":"orders"`.
+ * Encodes a message. Its fields begin with `start`, such as `{"queue":"orders"`. `trace` holds the headers of
+ * the active trace.
  * @throws ChasquiError `invalid_request` naming the field that is wrong, `payload_too_large`.
  */
-export function encodeMessage(start: string, message: OutgoingMessage): EncodedMessage {
+export function encodeMessage(start: string, message: OutgoingMessage, trace?: TraceHeaders): EncodedMessage {
   const payload = encodePayload(message);
   const size = typeof payload === 'string' ? utf8Length(payload) : payload.length;
   // The client checks the size, because the node would refuse the whole request for a payload that is far too large.
@@ -78,11 +80,27 @@ export function encodeMessage(start: string, message: OutgoingMessage): EncodedM
   // Every field is checked, so a misspelt or unsupported option is refused and not ignored.
   for (const name in message) {
     const value = (message as unknown as Record<string, unknown>)[name];
-    if (name === 'payload' || value === undefined) continue;
+    if (name === 'payload' || value === undefined || (name === 'headers' && trace !== undefined)) continue;
     const encode = Object.hasOwn(encoders, name) ? encoders[name]! : unknownField;
     fields += `,"${name}":${encode(value, name)}`;
   }
+  if (trace !== undefined) fields += `,"headers":${encodeTraced(message.headers, trace)}`;
   return { fields, payload, size };
+}
+
+/** Encodes a message's headers with those of a trace, as far as they fit. A message with a trace of its own keeps it. */
+function encodeTraced(own: TraceHeaders = {}, trace: TraceHeaders): string {
+  let json = encodeHeaders(own);
+  let headers = own;
+  try {
+    for (const [name, value] of own.traceparent === undefined ? Object.entries(trace) : []) {
+      headers = { [name]: value, ...headers };
+      json = encodeHeaders(headers);
+    }
+  } catch {
+    // A trace must not get a valid message refused.
+  }
+  return json;
 }
 
 /** Encodes a message's path within its topic as a JSON field with a leading comma. An empty path gives no field. */

@@ -3,6 +3,7 @@ import { limits } from '../../../proto/limits.ts';
 import { reservedTopic } from '../../../proto/mqtt-names.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
 import type { Messages } from '../resources/messages.ts';
+import { traceHeaders } from '../tracing.ts';
 import { after } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type EncodedMessage, encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';
@@ -56,7 +57,7 @@ export class Sender {
   send(queue: string, message: OutgoingMessage, options?: CallOptions): Promise<Receipt> {
     try {
       const route = this.#queues.get(queue) ?? this.#newRoute(queue, false);
-      return this.#take(route, '', encodeMessage(route.start, message), options);
+      return this.#take(route, '', encodeMessage(route.start, message, traceHeaders()), options);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -66,7 +67,8 @@ export class Sender {
   publish({ topic, path }: Address, message: OutgoingMessage, options?: CallOptions): Promise<Receipt> {
     try {
       const route = this.#topics.get(topic) ?? this.#newRoute(topic, true);
-      return this.#take(route, message.key || path, encodeMessage(route.start + encodePath(path), message), options);
+      const encoded = encodeMessage(route.start + encodePath(path), message, traceHeaders());
+      return this.#take(route, message.key || path, encoded, options);
     } catch (error) {
       return Promise.reject(error);
     }

@@ -1,0 +1,55 @@
+import { after } from '../transport/timers.ts';
+
+/** The reason of a handler's signal. `cancelled` means that the message was deleted. */
+export interface Interruption extends Error {
+  readonly kind: 'timeout' | 'stop' | 'lease_lost' | 'cancelled';
+}
+
+export function interruption(kind: 'timeout' | 'stop', message: string, cause?: unknown): Interruption {
+  const name = kind === 'timeout' ? 'TimeoutError' : 'AbortError';
+  // The stack would show only a timer of the SDK.
+  return Object.assign(new Error(message, { cause }), { name, kind, stack: `${name}: ${message}` });
+}
+
+/** How long a handler may take to end once its time is up. Then the worker abandons it. */
+export const abandonMs = 5_000;
+
+/** How a handler ended. An abandoned handler still runs, until the promise resolves. */
+export type JobEnd = { result?: unknown; error?: unknown; abandoned?: Promise<unknown> };
+
+/** One call of a handler, with its signal and its time limit. */
+export class Job {
+  readonly aborter = new AbortController();
+  /** Set when the handler's time is up. Its return then acks nothing. */
+  overdue: Interruption | undefined;
+  /** Starts the last wait for the handler. Undefined once the handler has ended. */
+  #abandonSoon: (() => void) | undefined;
+
+  /** Fires the signal, and gives the handler `abandonMs` to end. */
+  expire(reason: Interruption): void {
+    if (this.overdue === undefined && this.#abandonSoon !== undefined) {
+      this.overdue = reason;
+      this.#abandonSoon();
+    }
+    this.aborter.abort(reason);
+  }
+
+  /** Calls the handler. Resolves when it has ended or is abandoned, and never rejects. */
+  async run(handler: () => unknown, timeoutMs: number | undefined): Promise<JobEnd> {
+    const timeOut = () => this.expire(interruption('timeout', `The job took longer than ${timeoutMs} ms.`));
+    const until = performance.now() + (timeoutMs ?? Number.POSITIVE_INFINITY);
+    const cancels = timeoutMs === undefined ? [] : [after(timeoutMs, timeOut)];
+    const end = await new Promise<JobEnd>((resolve) => {
+      this.#abandonSoon = () => cancels.push(after(abandonMs, () => resolve({ abandoned: ended })));
+      const ended = new Promise((done) => done(handler())).then(
+        (result) => resolve({ result }),
+        (error: unknown) => resolve({ error }),
+      );
+    });
+    // A handler that blocks the event loop ends before its timer can fire.
+    if (performance.now() > until) timeOut();
+    this.#abandonSoon = undefined;
+    for (const cancel of cancels) cancel();
+    return end;
+  }
+}

@@ -1,0 +1,82 @@
+import { limits } from '../../../proto/limits.ts';
+import type { Backoff } from '../transport/backoff.ts';
+import { failureText } from './failure-text.ts';
+import type { ReceiveOptions } from './fetcher.ts';
+import { checked, type ReceivedMessage } from './received-message.ts';
+
+export interface WorkOptions extends ReceiveOptions {
+  /** How many calls of the handler run at once; default 1. */
+  readonly concurrency?: number | undefined;
+  /** Most messages to fetch ahead while the handlers are quick. Default 0, which is fair to other workers. */
+  readonly prefetch?: number | undefined;
+  /**
+   * Pause before a failed message is retried, unless the message or its queue has a retry delay. It doubles with each
+   * attempt. Default: from 1 s up to 5 min.
+   */
+  readonly backoff?: Backoff | undefined;
+  /**
+   * Stores the handler's return value as the message's result: a JSON value or bytes, up to 64 KiB. Any other value
+   * makes the message a dead letter. For queues only.
+   */
+  readonly results?: boolean | undefined;
+  /** Time limit of one call of the handler, in ms. Then its signal fires and the attempt fails. Default: no limit. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * How long running handlers may go on after a stop, in ms. Then their signal fires and their messages are given back.
+   * By default the signal fires at once, and a handler that returns is still acked.
+   */
+  readonly stopGraceMs?: number | undefined;
+  /**
+   * Called when a handler fails or a settlement fails. After a failed settlement the message is delivered again.
+   * Default: prints the error with `console.error`.
+   */
+  readonly onError?: ((error: unknown, message: ReceivedMessage) => void) | undefined;
+}
+
+export interface WorkBatchOptions extends Omit<WorkOptions, 'results' | 'waitMs'> {
+  /** Most messages in a batch, up to 500; default 10. */
+  readonly size?: number | undefined;
+  /** How long the first message waits for its batch to fill, in ms; default 0. */
+  readonly waitMs?: number | undefined;
+}
+
+export interface CheckedOptions extends WorkOptions {
+  /** Never throws. */
+  readonly onError: (error: unknown, message: ReceivedMessage) => void;
+}
+
+const names = 'signal concurrency timeoutMs stopGraceMs onError backoff prefetch leaseMs waitMs consumer retryForMs';
+
+/**
+ * Checks the options of a worker, and warns about those that it ignores. `own` is the option that only this method has.
+ * @throws ChasquiError `invalid_request`
+ */
+export function checkOptions(options: WorkOptions, method: string, own: 'results' | 'size'): CheckedOptions {
+  const known = [...names.split(' '), own];
+  for (const name of Object.keys(options).filter((one) => !known.includes(one)))
+    console.warn(
+      `chasqui: ${method}() ignores the unknown option ${JSON.stringify(name)}. It takes ${known.join(', ')}.`,
+    );
+  checked('concurrency', options.concurrency ?? 1, 1, limits.leasedMax);
+  checked('prefetch', options.prefetch ?? 0, 0, limits.leasedMax - 1);
+  checked('timeoutMs', options.timeoutMs ?? 1, 1, limits.delayMsMax);
+  checked('stopGraceMs', options.stopGraceMs ?? 0, 0, limits.delayMsMax);
+  const backoff = options.backoff ?? undefined;
+  const isUsable = backoff === undefined || (backoff.baseMs >= 0 && backoff.maxMs >= 0);
+  if (!isUsable) console.warn(`chasqui: ${method}() ignores this backoff. Write { baseMs: 1000, maxMs: 300000 }.`);
+  const report = async (error: unknown, message: ReceivedMessage) => (options.onError ?? print)(error, message);
+  return {
+    ...options,
+    // JavaScript programs write null for "none" too.
+    timeoutMs: options.timeoutMs ?? undefined,
+    stopGraceMs: options.stopGraceMs ?? undefined,
+    backoff: isUsable ? backoff : undefined,
+    onError: (error, message) => void report(error, message).catch((own) => print(own, message, 'onError threw ')),
+  };
+}
+
+function print(error: unknown, { group, id, attempt }: ReceivedMessage, lead = ''): void {
+  // An error may quote a payload, which must neither steer the terminal nor forge a line of the log.
+  const text = failureText(error).replace(/\n *|\p{Cc}/gu, (found) => (found[0] === '\n' ? '\n  ' : '\ufffd'));
+  console.error(`chasqui: ${group} ${id}, attempt ${attempt}: ${lead}${text}`);
+}

@@ -1,0 +1,104 @@
+// OpenTelemetry without a dependency: its API keeps the program's tracer, context manager and propagator in a global.
+
+interface Context {
+  setValue(key: symbol, value: unknown): Context;
+  deleteValue(key: symbol): Context;
+}
+
+interface Span {
+  spanContext(): { readonly traceId: string };
+  setStatus(status: { code: number; message: string }): unknown;
+  end(): void;
+}
+
+export type TraceHeaders = Readonly<Record<string, string>>;
+
+interface Api {
+  readonly trace?: { getTracer(name: string): { startSpan(name: string, options: object, parent: Context): Span } };
+  readonly context?: { active(): Context; with<T>(context: Context, action: () => T): T };
+  readonly propagation?: {
+    inject(context: Context, headers: TraceHeaders, setter: object): void;
+    extract(context: Context, headers: TraceHeaders, getter: object): Context;
+  };
+}
+
+const apiKey = Symbol.for('opentelemetry.js.api.1');
+const spanKey = Symbol.for('OpenTelemetry Context Key SPAN');
+const consumerKind = 4;
+const errorStatus = 2;
+const access = { get: Reflect.get, set: Reflect.set, keys: Object.keys };
+const registered = () => (globalThis as { [apiKey]?: Api })[apiKey];
+
+/** Ignores an error of the program's propagator or span processor, which must not fail a message. */
+function quietly<T>(action: () => T): T | undefined {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
+
+/** The headers that carry the active trace, such as `traceparent`. Undefined outside a trace. */
+export function traceHeaders(): TraceHeaders | undefined {
+  const api = registered();
+  if (api?.context === undefined) return undefined;
+  const headers = {};
+  quietly(() => api.propagation?.inject(api.context!.active(), headers, access));
+  return Object.keys(headers).length > 0 ? headers : undefined;
+}
+
+interface Traced {
+  readonly id: string;
+  readonly group: string;
+  readonly attempt: number;
+  readonly headers: TraceHeaders;
+}
+
+export interface JobTrace {
+  /** Calls the handler with the job's span active. */
+  run(handler: () => unknown): unknown;
+  fail(place: number, reason: string): void;
+  end(): void;
+}
+
+/**
+ * Starts a span for each message, in the trace of its sender. Several messages get one more span, which links to
+ * theirs. Returns undefined without OpenTelemetry.
+ */
+export function traceJob(messages: readonly Traced[]): JobTrace | undefined {
+  const api = registered();
+  return api && quietly(() => startSpans(api, messages));
+}
+
+function startSpans({ trace, context, propagation }: Api, messages: readonly Traced[]): JobTrace | undefined {
+  if (trace === undefined || context === undefined) return undefined;
+  // The span that was active when the worker started is no parent of its jobs.
+  const root = context.active().deleteValue(spanKey);
+  const { group } = messages[0]!;
+  const start = (parent: Context, own: object, links: object[] = []) => {
+    const shared = { 'messaging.system': 'chasqui', 'messaging.operation.type': 'process' };
+    const attributes = { ...shared, 'messaging.destination.name': group, ...own };
+    const span = trace
+      .getTracer('chasqui')
+      .startSpan(`process ${group}`, { kind: consumerKind, attributes, links }, parent);
+    return { span, active: parent.setValue(spanKey, span) };
+  };
+  const started = messages.map(({ id, attempt, headers }) => {
+    const attributes = { 'messaging.message.id': id, 'messaging.chasqui.attempt': attempt };
+    return start(propagation?.extract(root, headers, access) ?? root, attributes);
+  });
+  if (messages.length > 1) {
+    const links = started.map(({ span }) => ({ context: span.spanContext() }));
+    const isOneTrace = new Set(links.map((link) => link.context.traceId)).size === 1;
+    started.push(
+      start(isOneTrace ? started[0]!.active : root, { 'messaging.batch.message_count': links.length }, links),
+    );
+  }
+  return {
+    run: (handler) => context.with(started.at(-1)!.active, handler),
+    fail: (place, message) => started[place]!.span.setStatus({ code: errorStatus, message }),
+    end() {
+      for (const { span } of started) quietly(() => span.end());
+    },
+  };
+}

@@ -2,7 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { isNestedDeeper } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { ReceivedMessage } from '../../client/client.ts';
+import type { Interruption, ReceivedMessage } from '../../client/client.ts';
+import { abandonMs } from '../../client/receive/job.ts';
 import { type Backoff, backoffMs } from '../../client/transport/backoff.ts';
 import { after } from '../../client/transport/timers.ts';
 import type { CommandContext } from '../command.ts';
@@ -15,6 +16,8 @@ interface RunnerOptions {
   readonly count: number | undefined;
   /** Stop after this many ms without work. */
   readonly timeout: number | undefined;
+  readonly jobTimeout: number | undefined;
+  readonly stopGrace: number | undefined;
   /** Whether a program's stdout is stored as the result of its message. */
   readonly results: boolean;
   readonly backoff: Backoff;
@@ -23,6 +26,9 @@ interface RunnerOptions {
 
 /** The exit code with which a handler program asks for a retry that counts no delivery attempt (EX_TEMPFAIL). */
 const tryAgain = 75;
+
+/** The time between SIGTERM and SIGKILL for a program whose time is up. It is gone before its message is retried. */
+const killAfterMs = abandonMs - 1_000;
 
 /** Runs the user's program once per message for the `work` command, and decides when to stop consuming. */
 export class ProgramRunner {
@@ -47,11 +53,10 @@ export class ProgramRunner {
   }
 
   /**
-   * Runs the user's program on one message, and acks or nacks it by the exit code. `lost` fires if the lease is lost,
-   * which stops the program.
+   * Runs the user's program on one message, and acks or nacks it by the exit code. `signal` stops the program.
    */
-  async handle(message: ReceivedMessage, lost: AbortSignal): Promise<void> {
-    const { count = Number.POSITIVE_INFINITY } = this.#options;
+  async handle(message: ReceivedMessage, signal: AbortSignal): Promise<void> {
+    const { count = Number.POSITIVE_INFINITY, stopGrace } = this.#options;
     if (this.#taken >= count) {
       await message.release();
       // Keep this slot occupied. The worker would otherwise fetch and release the message in a tight loop.
@@ -62,14 +67,15 @@ export class ProgramRunner {
     this.#running += 1;
     this.#cancelIdle();
     try {
-      await this.#settle(message, await this.#run(message, lost), lost);
+      await this.#settle(message, await this.#run(message, signal), signal);
     } catch (error) {
       this.#fail(error);
       if (!message.settled) await message.release();
     } finally {
       this.#running -= 1;
-      if (this.#taken >= count) this.#stop.abort();
-      else this.#waitForWork();
+      if (this.#taken < count) this.#waitForWork();
+      // The grace time is for a stop from outside. It must not cut off the last programs of a count.
+      else if (this.#running === 0 || stopGrace === undefined) this.#stop.abort();
     }
   }
 
@@ -107,20 +113,22 @@ export class ProgramRunner {
   }
 
   async #run(message: ReceivedMessage, signal: AbortSignal): Promise<ProgramEnd> {
-    const { shell, forced } = this.#options.context;
-    const lost = new AbortController();
-    // The handler's signal also aborts on shutdown. Running programs may finish then, so only a lost lease stops them.
-    signal.addEventListener('abort', () => this.stopped.aborted || lost.abort(), { once: true });
+    const { context, jobTimeout, stopGrace } = this.#options;
+    const { shell, forced } = context;
     const [command, ...args] = this.#program as [string, ...string[]];
     const env = {
       ...shell.env,
+      CHASQUI_HEADERS: JSON.stringify(message.headers),
+      CHASQUI_LAST_ATTEMPT: String(message.lastAttempt),
       CHASQUI_ID: message.id,
       CHASQUI_ATTEMPT: String(message.attempt),
       CHASQUI_KEY: message.key ?? '',
       CHASQUI_ADDRESS: message.address ?? '',
     };
     const keepsOutput = this.#options.results;
-    return runProgram({ command, args, stdin: message.bytes(), env, keepsOutput, stop: lost.signal, kill: forced });
+    const killsLate = (jobTimeout ?? stopGrace) !== undefined;
+    const stdin = message.bytes();
+    return runProgram({ command, args, stdin, env, keepsOutput, stop: signal, killsLate, kill: forced });
   }
 
   /** Acks a message, with the program's output as its result if there is any. Invalid output makes a dead letter. */
@@ -138,12 +146,14 @@ export class ProgramRunner {
   }
 
   async #settle(message: ReceivedMessage, end: ProgramEnd, signal: AbortSignal): Promise<void> {
-    const { context, backoff } = this.#options;
+    const { context, backoff, jobTimeout } = this.#options;
     const { id, attempt } = message;
-    if (end.exitCode === 0) return this.#ack(message, end.output, signal);
-    if (context.forced.aborted) return message.release();
-    const error = end.signal === undefined ? `exit code ${end.exitCode}` : `ended by ${end.signal}`;
-    const temporary = end.exitCode === tryAgain;
+    const { kind } = (signal.reason ?? {}) as Partial<Interruption>;
+    const isLate = kind === 'timeout' || kind === 'stop';
+    if (end.exitCode === 0 && !isLate) return this.#ack(message, end.output, AbortSignal.any([signal, this.stopped]));
+    if (context.forced.aborted || kind === 'stop') return message.release();
+    const error = isLate ? `timed out after ${durationText(jobTimeout!)}, ${endText(end)}` : endText(end);
+    const temporary = end.exitCode === tryAgain && !isLate;
     const delayMs = temporary ? 0 : (message.retryPauseMs ?? backoffMs(backoff, attempt));
     await message.nack({ delayMs, error, temporary });
     const isDead = message.outcome?.outcome === 'dead';
@@ -171,6 +181,8 @@ interface Program {
   readonly keepsOutput: boolean;
   /** Aborting it sends SIGTERM to the program. */
   readonly stop: AbortSignal;
+  /** Whether SIGKILL follows that SIGTERM if the program goes on. */
+  readonly killsLate: boolean;
   /** Aborting it sends SIGKILL to the program. */
   readonly kill: AbortSignal;
 }
@@ -178,6 +190,9 @@ interface Program {
 export type ProgramEnd =
   | { readonly exitCode: number; readonly signal?: undefined; readonly output: Buffer }
   | { readonly exitCode?: undefined; readonly signal: string };
+
+const endText = ({ exitCode, signal }: ProgramEnd) =>
+  signal === undefined ? `exit code ${exitCode}` : `ended by ${signal}`;
 
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such program',
@@ -189,7 +204,8 @@ const reasons: Readonly<Record<string, string>> = {
  * it.
  * @throws CommandError `failure` when it cannot be started
  */
-async function runProgram({ command, args, stdin, env, keepsOutput, stop, kill }: Program): Promise<ProgramEnd> {
+async function runProgram(program: Program): Promise<ProgramEnd> {
+  const { command, args, stdin, env, keepsOutput, stop, killsLate, kill } = program;
   const child = spawn(command, args, {
     stdio: ['pipe', keepsOutput ? 'pipe' : 'inherit', 'inherit'],
     env,
@@ -205,7 +221,12 @@ async function runProgram({ command, args, stdin, env, keepsOutput, stop, kill }
   const signalGroup = (signal: NodeJS.Signals) => (): void => {
     if (child.pid !== undefined) ignoreGone(() => process.kill(-child.pid!, signal));
   };
-  const [terminate, end] = [signalGroup('SIGTERM'), signalGroup('SIGKILL')];
+  const end = signalGroup('SIGKILL');
+  let cancelKill = () => {};
+  const terminate = () => {
+    signalGroup('SIGTERM')();
+    if (killsLate) cancelKill = after(killAfterMs, end);
+  };
   child.once('error', (error: NodeJS.ErrnoException) => {
     reject(
       new CommandError('failure', `${command} cannot be started: ${reasons[error.code ?? ''] ?? error.message}.`, {
@@ -223,6 +244,7 @@ async function runProgram({ command, args, stdin, env, keepsOutput, stop, kill }
   try {
     return await promise;
   } finally {
+    cancelKill();
     stop.removeEventListener('abort', terminate);
     kill.removeEventListener('abort', end);
   }

@@ -146,6 +146,52 @@ test('a second interrupt kills the programs and gives their messages back withou
     assert.is(message.attempts, 0);
   }));
 
+test('the program is told the headers, and whether this is the last attempt', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    await run('queue send q 1 --header day=monday --max-attempts 1');
+    await run('queue send q 2');
+    const { ended, out, err } = work('--count', '2', '--', 'sh', '-c', 'echo "$CHASQUI_HEADERS $CHASQUI_LAST_ATTEMPT"');
+    assert.is(await ended, 0, err());
+    assert.is(out(), '{"day":"monday"} true\n{} false\n');
+  }));
+
+for (const [trap, ending] of [
+  ['exit 0', 'exit code 0'],
+  ['', 'ended by SIGKILL'],
+]) {
+  test(`a program that exceeds --job-timeout fails its attempt: ${ending}`, () =>
+    withClock((pass) =>
+      withCommands(async (rig) => {
+        await rig.run('queue create q --max-attempts 1');
+        await rig.run('queue send q 1');
+        const { args, pidFile, go } = waitingProgram(rig);
+        const program = [...args.slice(0, -1), `trap '${trap}' TERM; ${args.at(-1)}`];
+        const ended = rig.run(['queue', 'work', 'q', '--count', '1', '--job-timeout', '1s', ...program]);
+        await waitUntil('the program runs', () => existsSync(pidFile));
+        await pass(trap === '' ? 5_000 : 1_000);
+        await ended.finally(go);
+        const [message] = (await rig.run('queue browse q --state dead')).rows;
+        assert.is(message.error, `timed out after 1s, ${ending}`);
+      }),
+    ));
+}
+
+test('after --stop-grace a program is ended, and its message is given back without an attempt', () =>
+  withCommands(async (rig) => {
+    await fill(rig, '1');
+    const { args, pidFile } = waitingProgram(rig);
+    const { child, ended, err } = work(
+      '--stop-grace',
+      '10ms',
+      ...[...args.slice(0, -1), `trap 'exit 0' TERM; ${args.at(-1)}`],
+    );
+    await waitUntil('the program runs', () => existsSync(pidFile));
+    child.kill('SIGTERM');
+    assert.is(await ended, 0, err());
+    assert.is((await rig.run('queue browse q')).rows[0].attempts, 0);
+  }));
+
 test('a program that cannot be started stops the work at the first message, which is given back', () =>
   withCommands(async (rig) => {
     await fill(rig, '1', '2');

@@ -1,3 +1,4 @@
+import { limits } from '../../../proto/limits.ts';
 import { defineCommand } from '../command.ts';
 import { duration, flag, integer, many, text } from '../option.ts';
 import { text as textView } from '../print/view.ts';
@@ -11,15 +12,20 @@ export const work = (kind: GroupKind) =>
     name: `${kind.noun} work`,
     summary: 'Run a program for each message',
     details: [
-      'The payload is on the stdin of the program; CHASQUI_ID, CHASQUI_ATTEMPT, CHASQUI_KEY and CHASQUI_ADDRESS are in its environment.',
+      'The payload is on the stdin of the program; CHASQUI_ID, CHASQUI_ATTEMPT, CHASQUI_LAST_ATTEMPT (true or false), CHASQUI_KEY, CHASQUI_ADDRESS and CHASQUI_HEADERS (a JSON object) are in its environment.',
       'Exit code 0 acks the message. 75 means a temporary failure, such as a database outage: the message is retried at once, then after pauses from 1 s to 1 min, and no attempt is counted. Any other code gives it back after a pause that doubles with each attempt; the last attempt makes it a dead letter.',
       'Leases are extended while programs run. Ctrl-C or SIGTERM takes no more messages and waits for the running programs; a second one kills them. After SIGTERM the exit code is 0.',
+      'A program that exceeds --job-timeout or --stop-grace gets SIGTERM, and SIGKILL 4 s later. Its message is not acked, whatever the exit code.',
     ].join('\n'),
     arguments: { name: kind.argument, command: many('Program and its arguments, after --') },
     options: {
       concurrency: integer('How many programs run at once; default 1'),
       count: integer('Stop after this many messages'),
       timeout: duration('Stop after this time without work; otherwise at Ctrl-C'),
+      jobTimeout: duration('End a program that runs longer, and fail its attempt', { min: 1, max: limits.delayMsMax }),
+      stopGrace: duration('After Ctrl-C or SIGTERM, end programs that still run after this time', {
+        max: limits.delayMsMax,
+      }),
       lease: duration(`How long a message is held before it is extended; default the ${kind.word}'s`),
       consumer: text('name', 'Name in the list of consumers; default the user name'),
       ...(kind.noun === 'queue' ? { results } : {}),
@@ -43,6 +49,9 @@ export const work = (kind: GroupKind) =>
       });
       await kind.group(client, name).work((message, { signal }) => runner.handle(message, signal), {
         concurrency: options.concurrency,
+        timeoutMs: options.jobTimeout,
+        // By default a stop waits for the programs, however long they take.
+        stopGraceMs: options.stopGrace ?? limits.delayMsMax,
         leaseMs: options.lease,
         consumer: options.consumer,
         results: Boolean(options.results),

@@ -1,4 +1,5 @@
 // OpenTelemetry without a dependency: its API keeps the program's tracer, context manager and propagator in a global.
+import type { ReceivedMessage } from './receive/received-message.ts';
 
 interface Context {
   setValue(key: symbol, value: unknown): Context;
@@ -47,13 +48,6 @@ export function traceHeaders(): TraceHeaders | undefined {
   return Object.keys(headers).length > 0 ? headers : undefined;
 }
 
-interface Traced {
-  readonly id: string;
-  readonly group: string;
-  readonly attempt: number;
-  readonly headers: TraceHeaders;
-}
-
 export interface JobTrace {
   /** Calls the handler with the job's span active. */
   run(handler: () => unknown): unknown;
@@ -65,22 +59,21 @@ export interface JobTrace {
  * Starts a span for each message, in the trace of its sender. Several messages get one more span, which links to
  * theirs. Returns undefined without OpenTelemetry.
  */
-export function traceJob(messages: readonly Traced[]): JobTrace | undefined {
+export function traceJob(messages: readonly ReceivedMessage[]): JobTrace | undefined {
   const api = registered();
   return api && quietly(() => startSpans(api, messages));
 }
 
-function startSpans({ trace, context, propagation }: Api, messages: readonly Traced[]): JobTrace | undefined {
+function startSpans({ trace, context, propagation }: Api, messages: readonly ReceivedMessage[]): JobTrace | undefined {
   if (trace === undefined || context === undefined) return undefined;
   // The span that was active when the worker started is no parent of its jobs.
   const root = context.active().deleteValue(spanKey);
   const { group } = messages[0]!;
+  const tracer = trace.getTracer('chasqui');
   const start = (parent: Context, own: object, links: object[] = []) => {
     const shared = { 'messaging.system': 'chasqui', 'messaging.operation.type': 'process' };
     const attributes = { ...shared, 'messaging.destination.name': group, ...own };
-    const span = trace
-      .getTracer('chasqui')
-      .startSpan(`process ${group}`, { kind: consumerKind, attributes, links }, parent);
+    const span = tracer.startSpan(`process ${group}`, { kind: consumerKind, attributes, links }, parent);
     return { span, active: parent.setValue(spanKey, span) };
   };
   const started = messages.map(({ id, attempt, headers }) => {
@@ -90,9 +83,8 @@ function startSpans({ trace, context, propagation }: Api, messages: readonly Tra
   if (messages.length > 1) {
     const links = started.map(({ span }) => ({ context: span.spanContext() }));
     const isOneTrace = new Set(links.map((link) => link.context.traceId)).size === 1;
-    started.push(
-      start(isOneTrace ? started[0]!.active : root, { 'messaging.batch.message_count': links.length }, links),
-    );
+    const count = { 'messaging.batch.message_count': links.length };
+    started.push(start(isOneTrace ? started[0]!.active : root, count, links));
   }
   return {
     run: (handler) => context.with(started.at(-1)!.active, handler),

@@ -10,7 +10,7 @@ const joint = '; caused by ';
  * Describes any thrown value within the node's limit for a reason. The first line has the type, the message and the
  * causes. The top of the stack follows.
  */
-export function failureText(thrown: unknown, { isBrief = false } = {}): string {
+export function failureText(thrown: unknown): string {
   try {
     const chain = new Set([thrown]);
     for (const error of chain) {
@@ -18,12 +18,11 @@ export function failureText(thrown: unknown, { isBrief = false } = {}): string {
       for (const next of [cause, ...(Array.isArray(errors) ? errors : [])])
         if (next !== undefined && chain.size < errorsMax) chain.add(next);
     }
-    const frames = isBrief ? [] : (String(Object(thrown).stack).match(/(?<=^ {4})at .*/gm) ?? []).slice(0, framesMax);
+    const frames = (String(Object(thrown).stack).match(/(?<=^ {4})at .*/gm) ?? []).slice(0, framesMax);
     const stack = frames.map((frame) => `\n  ${cut(frame, frameBytesMax)}`).join('');
     // Each error gets an equal share, so that a long message cannot push out its cause.
     const share = Math.floor((limits.reasonBytesMax - utf8Length(stack) + joint.length) / chain.size) - joint.length;
-    const texts = [...chain].map((error, place) => (isBrief && place === 0 ? Object(error).message : headline(error)));
-    return texts.map((text) => cut(text, share)).join(joint) + stack;
+    return [...chain].map((error) => cut(headline(error), share)).join(joint) + stack;
   } catch {
     return 'The handler threw a value that cannot be read.';
   }

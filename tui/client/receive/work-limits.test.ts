@@ -182,7 +182,9 @@ test('`retryForMs` covers the start of the work', async () => {
       (asked) => (requests++ === 0 ? problem('shutting_down') : queue.script(asked)),
       async ({ client }) => {
         const stop = new AbortController();
-        const work = client.queue('jobs').work(() => stop.abort(), { retryForMs: Infinity, signal: stop.signal });
+        const work = client
+          .queue('jobs')
+          .work(() => stop.abort(), { retryForMs: Number.POSITIVE_INFINITY, signal: stop.signal });
         await Promise.race([work, waitUntil('it asks again', async () => requests > 1 || (await pass(100)))]);
         await work;
         assert.equal(queue.leases('ack'), ['lease-1']);

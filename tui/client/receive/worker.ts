@@ -234,7 +234,7 @@ export class Worker {
 
 /** Makes a message a dead letter if `error` is a `Reject`. Otherwise the message is retried after a pause. */
 export function settleFailure(message: ReceivedMessage, error: unknown, backoff = nackBackoff): Promise<void> {
-  if (error instanceof Reject) return message.reject(failureText(error, { isBrief: true }));
+  if (error instanceof Reject) return message.reject(error.message);
   const delayMs = message.retryPauseMs ?? Math.min(backoffMs(backoff, message.attempt), limits.delayMsMax);
   return message.nack({ delayMs, error: failureText(error) });
 }

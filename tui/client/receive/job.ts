@@ -35,21 +35,28 @@ export class Job {
   }
 
   /** Calls the handler. Resolves when it has ended or is abandoned, and never rejects. */
-  async run(handler: () => unknown, timeoutMs: number | undefined): Promise<JobEnd> {
-    const timeOut = () => this.expire(interruption('timeout', `The job took longer than ${timeoutMs} ms.`));
-    const until = performance.now() + (timeoutMs ?? Number.POSITIVE_INFINITY);
-    const cancels = timeoutMs === undefined ? [] : [after(timeoutMs, timeOut)];
-    const end = await new Promise<JobEnd>((resolve) => {
-      this.#abandonSoon = () => cancels.push(after(abandonMs, () => resolve({ abandoned: ended })));
-      const ended = new Promise((done) => done(handler())).then(
-        (result) => resolve({ result }),
-        (error: unknown) => resolve({ error }),
-      );
+  run(handler: () => unknown, timeoutMs: number | undefined): Promise<JobEnd> {
+    return new Promise((resolve) => {
+      const timeOut = () => this.expire(interruption('timeout', `The job took longer than ${timeoutMs} ms.`));
+      const until = timeoutMs && performance.now() + timeoutMs;
+      const cancels = timeoutMs === undefined ? [] : [after(timeoutMs, timeOut)];
+      const finish = (end: JobEnd) => {
+        // A handler that blocks the event loop ends before its timer can fire.
+        if (until && performance.now() > until) timeOut();
+        this.#abandonSoon = undefined;
+        for (const cancel of cancels) cancel();
+        resolve(end);
+      };
+      this.#abandonSoon = () => cancels.push(after(abandonMs, () => finish({ abandoned: ended })));
+      const ended = endOf(handler, finish);
     });
-    // A handler that blocks the event loop ends before its timer can fire.
-    if (performance.now() > until) timeOut();
-    this.#abandonSoon = undefined;
-    for (const cancel of cancels) cancel();
-    return end;
+  }
+}
+
+async function endOf(handler: () => unknown, finish: (end: JobEnd) => void): Promise<void> {
+  try {
+    finish({ result: await handler() });
+  } catch (error) {
+    finish({ error });
   }
 }

@@ -175,10 +175,10 @@ export class Worker {
     this.#jobs.add(job);
     for (const message of messages)
       this.#keeper.hold(message, (error) => void this.#lost(job, messages, message, error));
-    const failed = new Map<ReceivedMessage, JobEnd>();
+    const failed: JobEnd[] = [];
     const fail = (message: ReceivedMessage, error: unknown) => {
       if (!messages.includes(message)) throw wrongField('/message', 'is not in this batch: write fail(message, error)');
-      failed.set(message, { error });
+      failed[messages.indexOf(message)] = { error };
     };
     const trace = traceJob(messages);
     const call = () => this.#handler([...messages], { signal: job.aborter.signal, fail });
@@ -186,7 +186,7 @@ export class Worker {
     const endings = messages.map((message, place) => {
       // A Reject counts even when it is late: a retry would repeat what must not be repeated.
       const isLate = job.overdue !== undefined && !message.settled && !(end.error instanceof Reject);
-      const own = failed.get(message) ?? (isLate ? { error: job.overdue } : end);
+      const own = failed[place] ?? (isLate ? { error: job.overdue } : end);
       if ('error' in own) trace?.fail(place, failureText(own.error));
       return this.#conclude(message, own, job);
     });
@@ -194,7 +194,7 @@ export class Worker {
     if (end.abandoned !== undefined) this.#abandon(end.abandoned, messages[0]!);
     // The ack of a result may wait for disk space. Until it is done, a stop must reach it.
     if (!this.#options.results) this.#jobs.delete(job);
-    await Promise.all(endings);
+    for (const ending of endings) await ending;
     this.#jobs.delete(job);
   }
 
@@ -225,10 +225,14 @@ export class Worker {
     else if (results && !message.settled && this.#keeper.holds(message))
       await ackWithResult(message, end, aborter.signal, report).catch(report);
     if (!this.#keeper.drop(message) || message.settled) return;
-    if (!('error' in end)) return message.ack().catch(report);
     // A handler that gives up because of the stop costs the message no attempt.
     const isFree = this.#isInterrupted && overdue?.kind !== 'timeout' && !(end.error instanceof Reject);
-    return (isFree ? message.release() : settleFailure(message, end.error, backoff)).catch(report);
+    try {
+      if ('error' in end) await (isFree ? message.release() : settleFailure(message, end.error, backoff));
+      else await message.ack();
+    } catch (error) {
+      report(error);
+    }
   }
 }
 

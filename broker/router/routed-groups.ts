@@ -198,6 +198,7 @@ export class RoutedGroups implements GroupCalls {
     delivery.attempt = lease.attempt;
     delivery.leaseUntil = lease.deadline;
     delivery.isAlone = isAlone;
+    delivery.isLastAttempt = lease.attempt >= (message.retry?.maxAttempts || options.maxAttempts!);
     delivery.retryPauseMs = retryPauseMs(options, message.retry, lease) || undefined;
     return delivery;
   }

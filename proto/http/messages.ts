@@ -136,6 +136,7 @@ export const Delivery = component('Delivery', {
   lease: Type.String(),
   attempt: Type.Integer({ minimum: 1 }),
   leaseUntil: Instant,
+  lastAttempt: optionalBoolean({ description: 'true: if this attempt fails, the message becomes a dead letter' }),
   alone: optionalBoolean({
     description:
       'true: the leases of this message ran out repeatedly. Handle it alone, or another crash costs other messages an attempt too',

@@ -138,10 +138,11 @@ function pageJson<M extends StoredMessage>(
   return out.join();
 }
 
-function deliveryFields({ lease, attempt, leaseUntil, isAlone, retryPauseMs }: Delivery): string {
+function deliveryFields({ lease, attempt, leaseUntil, isAlone, isLastAttempt, retryPauseMs }: Delivery): string {
+  const last = isLastAttempt ? ',"lastAttempt":true' : '';
   const alone = isAlone ? ',"alone":true' : '';
   const pause = retryPauseMs ? `,"retryPauseMs":${retryPauseMs}` : '';
-  return `,"lease":"${lease}","attempt":${attempt}${leaseUntilField(leaseUntil)}${alone}${pause}`;
+  return `,"lease":"${lease}","attempt":${attempt}${leaseUntilField(leaseUntil)}${last}${alone}${pause}`;
 }
 
 export function deliveriesJson(deliveries: readonly Delivery[], asText?: AsText): Buffer {

@@ -80,6 +80,8 @@ export interface Delivery extends StoredMessage {
   readonly leaseUntil: number;
   /** The message's leases ran out repeatedly, so it may crash consumers. Handle no other message at the same time. */
   readonly isAlone?: true | undefined;
+  /** Whether a failure of this delivery makes the message a dead letter. */
+  readonly isLastAttempt?: boolean | undefined;
   /** The pause that retry options put after this delivery if it fails. Undefined if no retry delay is set. */
   readonly retryPauseMs?: number | undefined;
 }

@@ -9,6 +9,7 @@ const guides = [
   'schedules',
   'topics',
   'programs',
+  'workers',
   'results',
   'browser',
   'access',

@@ -1,0 +1,62 @@
+import { after } from '../transport/timers.ts';
+
+/** The reason of a handler's signal. `cancelled` means that the message was deleted. */
+export interface Interruption extends Error {
+  readonly kind: 'timeout' | 'stop' | 'lease_lost' | 'cancelled';
+}
+
+export function interruption(kind: 'timeout' | 'stop', message: string, cause?: unknown): Interruption {
+  const name = kind === 'timeout' ? 'TimeoutError' : 'AbortError';
+  // The stack would show only a timer of the SDK.
+  return Object.assign(new Error(message, { cause }), { name, kind, stack: `${name}: ${message}` });
+}
+
+/** How long a handler may take to end once its time is up. Then the worker abandons it. */
+export const abandonMs = 5_000;
+
+/** How a handler ended. An abandoned handler still runs, until the promise resolves. */
+export type JobEnd = { result?: unknown; error?: unknown; abandoned?: Promise<unknown> };
+
+/** One call of a handler, with its signal and its time limit. */
+export class Job {
+  readonly aborter = new AbortController();
+  /** Set when the handler's time is up. Its return then acks nothing. */
+  overdue: Interruption | undefined;
+  /** Starts the last wait for the handler. Undefined once the handler has ended. */
+  #abandonSoon: (() => void) | undefined;
+
+  /** Fires the signal, and gives the handler `abandonMs` to end. */
+  expire(reason: Interruption): void {
+    if (this.overdue === undefined && this.#abandonSoon !== undefined) {
+      this.overdue = reason;
+      this.#abandonSoon();
+    }
+    this.aborter.abort(reason);
+  }
+
+  /** Calls the handler. Resolves when it has ended or is abandoned, and never rejects. */
+  run(handler: () => unknown, timeoutMs: number | undefined): Promise<JobEnd> {
+    return new Promise((resolve) => {
+      const timeOut = () => this.expire(interruption('timeout', `The job took longer than ${timeoutMs} ms.`));
+      const until = timeoutMs && performance.now() + timeoutMs;
+      const cancels = timeoutMs === undefined ? [] : [after(timeoutMs, timeOut)];
+      const finish = (end: JobEnd) => {
+        // A handler that blocks the event loop ends before its timer can fire.
+        if (until && performance.now() > until) timeOut();
+        this.#abandonSoon = undefined;
+        for (const cancel of cancels) cancel();
+        resolve(end);
+      };
+      this.#abandonSoon = () => cancels.push(after(abandonMs, () => finish({ abandoned: ended })));
+      const ended = endOf(handler, finish);
+    });
+  }
+}
+
+async function endOf(handler: () => unknown, finish: (end: JobEnd) => void): Promise<void> {
+  try {
+    finish({ result: await handler() });
+  } catch (error) {
+    finish({ error });
+  }
+}

@@ -10,7 +10,7 @@ name: chasqui
 
 x-node: &node
   image: chasqui
-  build: { context: .., dockerfile: deploy/Dockerfile }
+  pull_policy: never
   depends_on: [zk1, zk2, zk3]
   restart: unless-stopped
   # On SIGTERM a node transfers its leadership, lets calls finish and writes a last checkpoint.
@@ -50,6 +50,9 @@ x-ensemble: &ensemble
 services:
   n1:
     <<: *node
+    # Only one service builds the image. Docker refuses parallel builds of one tag.
+    build: { context: .., dockerfile: deploy/Dockerfile }
+    pull_policy: build
     # A node advertises its listen address to clients, so it must resolve in this network.
     environment: { <<: *settings, CHASQUI_NODE_NAME: n1, CHASQUI_NODE_LISTEN: 'http://n1:7470', CHASQUI_NODE_PEER_LISTEN: 'n1:7471' }
     ports: ['127.0.0.1:7470:7470']

@@ -14,6 +14,7 @@ import { serveSettings } from './serve-settings.ts';
 interface Service {
   readonly image: string;
   readonly build?: { readonly context: string; readonly dockerfile: string };
+  readonly pull_policy?: string;
   readonly environment: Readonly<Record<string, string | number>>;
   readonly command?: unknown;
   readonly volumes: readonly string[];
@@ -93,13 +94,20 @@ test('the nodes are three of one cluster, each with a name, a certificate and a 
     }
   }));
 
-test('a node has its build, waits for its end, and publishes its port on this machine alone', () => {
+test('one node builds the image, and the others use it without a pull', () => {
+  const context = join('deploy', services.n1!.build!.context);
+  assert.ok(existsSync(join(context, services.n1!.build!.dockerfile)) && existsSync(join(context, 'package.json')));
+  assert.equal(
+    nodes.map(([, { image, build, pull_policy }]) => `${image} ${build !== undefined} ${pull_policy}`),
+    ['chasqui true build', 'chasqui false never', 'chasqui false never'],
+  );
+});
+
+test('a node waits for its end, and publishes its port on this machine alone', () => {
   const published = nodes.flatMap(([, { ports }]) => ports!);
   for (const port of published) assert.match(port, /^127\.0\.0\.1:\d+:7470$/);
   assert.is(new Set(published).size, 3);
-  for (const [, { build, depends_on, command, healthcheck, stop_grace_period }] of nodes) {
-    const context = join('deploy', build!.context);
-    assert.ok(existsSync(join(context, build!.dockerfile)) && existsSync(join(context, 'package.json')));
+  for (const [, { depends_on, command, healthcheck, stop_grace_period }] of nodes) {
     assert.equal([command, healthcheck], [undefined, undefined], 'those of the image');
     assert.equal(
       depends_on,
@@ -127,7 +135,7 @@ test('ZooKeeper is an ensemble of three that keeps what it confirms, old snapsho
 test('it says nothing that compose would not understand', () => {
   const known = new Set([
     ...['image', 'build', 'environment', 'volumes', 'ports', 'secrets', 'depends_on', 'healthcheck', 'restart'],
-    ...['stop_grace_period', 'ulimits', 'read_only', 'tmpfs', 'cap_drop', 'security_opt'],
+    ...['stop_grace_period', 'ulimits', 'read_only', 'tmpfs', 'cap_drop', 'security_opt', 'pull_policy'],
   ]);
   for (const [name, service] of Object.entries(services)) {
     assert.equal(

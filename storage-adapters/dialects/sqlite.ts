@@ -113,9 +113,10 @@ export class SqliteDialect implements Dialect {
   async stats(): Promise<StorageStats> {
     try {
       const [file, wal] = await Promise.all([stat(this.#path), stat(`${this.#path}-wal`)]);
-      const { bavail, bsize } = await statfs(this.#path);
+      // Blocks are counted in `frsize`, which older Nodes lack. On a shared folder of Docker, `bsize` is far larger.
+      const { bavail, bsize, frsize = bsize } = await statfs(this.#path);
       const freePages = await this.#idlestReader().call('freePages', []);
-      const freeBytes = bavail * bsize + freePages * pageSize;
+      const freeBytes = bavail * frsize + freePages * pageSize;
       const spare = this.#sparePages.look(freePages, performance.now());
       if (spare > 0) this.#releasing ??= this.#releasePages(spare);
       return { bytes: file.size + wal.size, freeBytes, durability: this.#durability };

@@ -31,10 +31,13 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
-/** Calls `action` at the end of this turn of the event loop. Browsers have no `setImmediate`. */
+/** The real `setImmediate`, even if a test has fake timers. Browsers have none. */
+const immediate = (globalThis.process?.getBuiltinModule?.('node:timers') ?? globalThis).setImmediate;
+
+/** Calls `action` at the end of this turn of the event loop. */
 export function soon(action: () => void): void {
-  if (globalThis.setImmediate === undefined) setTimeout(action, 0);
-  else globalThis.setImmediate(action);
+  if (immediate === undefined) setTimeout(action, 0);
+  else immediate(action);
 }
 
 export const nextTurn = (): Promise<void> => new Promise(soon);

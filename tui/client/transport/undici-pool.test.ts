@@ -1,0 +1,58 @@
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
+import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withNode } from '../test/with-node.ts';
+
+/** Runs a program that has `connect`, and returns its output. `before` runs before the SDK is loaded. */
+async function outputOf(before: string, program: string, env: NodeJS.ProcessEnv): Promise<string> {
+  const text = `${before}; const { connect } = await import('${import.meta.resolve('../client.js')}'); ${program}`;
+  return (await promisify(execFile)(process.execPath, ['--eval', text], { env: { ...process.env, ...env } })).stdout;
+}
+
+test('a client sends, acks and closes while timers are faked as Jest does it', () =>
+  withNode(async ({ url, tokenOf }) => {
+    const fakeTimers = `for (const name of ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask'])
+      globalThis[name] = Object.assign(() => {}, { clock: {} })`;
+    const program = `const client = await connect();
+      await client.queues.create({ name: 'q' });
+      for (const payload of [1, 2]) await client.queue('q').send({ payload });
+      for (const message of await client.queue('q').receiveBatch({ max: 2 })) await message.ack();
+      const { counts } = await client.queue('q').info();
+      await client.close();
+      process.stdout.write(counts.acked + ' acked');`;
+    assert.is(
+      await outputOf(fakeTimers, program, { CHASQUI_URL: url, CHASQUI_TOKEN: await tokenOf('ann') }),
+      '2 acked',
+    );
+  }));
+
+test('a client with its own CA also trusts NODE_EXTRA_CA_CERTS, even if its Node cannot list them', () =>
+  withTemporaryFolder(async (folder) => {
+    const make = (name: string) =>
+      makeDevCertificates({ folder: join(folder, name), nodes: ['n'], hosts: ['127.0.0.1'], now: Date.now() });
+    const [extra, own] = [make('extra'), make('own')];
+    const { cert, key } = extra.nodes.get('n')!;
+    const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }, (_, response) =>
+      response.end('{"status":"ok"}'),
+    );
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    try {
+      const CHASQUI_URL = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+      const env = { CHASQUI_URL, CHASQUI_CA: own.ca, NODE_EXTRA_CA_CERTS: extra.ca };
+      const program = 'console.log((await (await connect()).ready()).status)';
+      for (const before of ['', `delete process.getBuiltinModule('tls').getCACertificates`])
+        assert.is(await outputOf(before, program, env), 'ok\n');
+    } finally {
+      server.close();
+    }
+  }));
+
+test.run();

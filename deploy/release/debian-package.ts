@@ -1,5 +1,7 @@
-import { mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { manifest, run, writeFile } from './files.ts';
 
 const settingsFile = '/etc/chasqui/chasqui.env';
@@ -18,10 +20,17 @@ export async function packDebian(folder: string, arch: 'x64' | 'arm64', file: st
   // Only root reads the settings, because the address of a store may contain a password.
   writeFile(join(root, settingsFile), readTemplate('chasqui.env'), 0o600);
   writeFile(join(root, 'DEBIAN/conffiles'), `${settingsFile}\n`);
-  const control = readTemplate('control')
-    .replace('@VERSION@', manifest.version.replace('-', '~'))
-    .replace('@ARCHITECTURE@', arch === 'x64' ? 'amd64' : arch);
-  writeFile(join(root, 'DEBIAN/control'), control);
+  const fields: Record<string, string> = {
+    VERSION: manifest.version.replace('-', '~'),
+    ARCHITECTURE: arch === 'x64' ? 'amd64' : arch,
+    MAINTAINER: `${process.env.DEBFULLNAME ?? 'The Chasqui authors'} <${process.env.DEBEMAIL ?? 'chasqui@localhost'}>`,
+    DATE: new Date().toUTCString().replace('GMT', '+0000'),
+    SIZE: execFileSync('du', ['-sk', root], { encoding: 'utf8' }).split('\t')[0]!,
+  };
+  const filled = (name: string) => readTemplate(name).replace(/@([A-Z]+)@/g, (_, field: string) => fields[field]!);
+  writeFile(join(root, 'DEBIAN/control'), filled('control'));
+  writeFile(join(root, 'usr/share/doc/chasqui/copyright'), readTemplate('copyright'));
+  writeFileSync(join(root, 'usr/share/doc/chasqui/changelog.gz'), gzipSync(filled('changelog'), { level: 9 }));
   for (const name of ['postinst', 'prerm', 'postrm']) writeFile(join(root, 'DEBIAN', name), readTemplate(name), 0o755);
   await run('dpkg-deb', '--root-owner-group', '-Zzstd', '-z7', '--build', root, file);
 }

@@ -126,12 +126,13 @@ test("the container's command serves from the archive as its own user, and passe
   });
 });
 
-/** Creates an empty root folder for dpkg. Its systemctl only writes its arguments to /systemctl.log. */
+/** Creates an empty root folder for dpkg. Its systemctl and deb-systemd-invoke only write to /systemctl.log. */
 function createDebianRoot(): string {
   const programs = ['/usr/bin/readlink', '/usr/bin/id', '/usr/bin/rm', '/usr/sbin/useradd'];
   const root = createEmptyRoot('debian', declaredLibraries, ...programs);
   for (const folder of ['run/systemd/system', 'var/lib/dpkg']) mkdirSync(join(root, folder), { recursive: true });
   installScript(join(root, 'usr/bin'), 'systemctl', '#!/bin/sh\necho "$*" >> /systemctl.log\n');
+  installScript(join(root, 'usr/bin'), 'deb-systemd-invoke', '#!/bin/sh\necho "by policy: $*" >> /systemctl.log\n');
   return root;
 }
 
@@ -159,7 +160,9 @@ test('the .deb starts a service that delivers a message; removing it keeps the s
   const systemctlCalls = () => readFileSync(join(root, 'systemctl.log'), 'utf8');
   const printTime = stopwatch('.deb');
   await run(['dpkg', ...options, '--install', deb]);
-  assert.match(systemctlCalls(), /^enable chasqui\ndaemon-reload\n.*\nrestart chasqui\n$/);
+  assert.match(systemctlCalls(), /^enable chasqui\ndaemon-reload\nby policy: restart chasqui.service\n$/);
+  assert.match(await run(['dpkg-deb', '--field', deb]), /^Maintainer: .+ <.+@.+>\nInstalled-Size: \d{6}$/m);
+  assert.match(await run(['dpkg-deb', '--contents', deb]), /doc\/chasqui\/changelog.gz\n.*doc\/chasqui\/copyright\n/);
   await withService(root, async () => {
     const chasqui: Command = ['chroot', root, '/usr/bin/chasqui'];
     await run([...chasqui, 'login', '--data', '/var/lib/chasqui'], { env });
@@ -170,7 +173,7 @@ test('the .deb starts a service that delivers a message; removing it keeps the s
   assert.is(statSync(settings).mode & 0o777, 0o600);
   appendFileSync(settings, '# changed\n');
   await run(['dpkg', ...options, '--remove', 'chasqui']);
-  assert.match(systemctlCalls(), '\nstop chasqui\n');
+  assert.match(systemctlCalls(), '\nby policy: stop chasqui.service\n');
   assert.not(existsSync(join(root, 'opt/chasqui')));
   assert.match(readFileSync(settings, 'utf8'), '# changed');
   await run(['dpkg', ...options, '--purge', 'chasqui']);

@@ -1,5 +1,5 @@
 import { cpSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { manifest, packFolder, readCompiled, run, toJson, writeFile } from './files.ts';
 
 /** The package's entry points, each with its name in the repository's own `exports`. */
@@ -17,7 +17,14 @@ const relativeImport = /(?:\bfrom |\bimport[ (])(["'])(\.[^"']*)\.[jt]s\1/g;
 export async function packClient(work: string, file: string): Promise<void> {
   const folder = join(work, 'client', 'package');
   const commonJs = join(work, 'commonjs');
-  await compileCommonJs(commonJs);
+  await run(
+    process.execPath,
+    'node_modules/typescript/bin/tsc',
+    '-p',
+    '.ci/tsconfig.commonjs.json',
+    '--outDir',
+    commonJs,
+  );
   for (const module of importedModules('.js')) {
     writeFile(join(folder, 'esm', `${module}.js`), readCompiled(`dist/${module}.js`));
     writeFile(join(folder, 'cjs', `${module}.js`), readCompiled(join(commonJs, `${module}.js`)));
@@ -33,17 +40,6 @@ export async function packClient(work: string, file: string): Promise<void> {
   cpSync('deploy/release/client-readme.md', join(folder, 'README.md'));
   cpSync('LICENSE', join(folder, 'LICENSE'));
   await packFolder(folder, file);
-}
-
-function compileCommonJs(outDir: string): Promise<void> {
-  const config = join(outDir, 'tsconfig.json');
-  const compilerOptions = {
-    ...{ module: 'commonjs', moduleResolution: 'bundler', verbatimModuleSyntax: false, types: [] },
-    ...{ noCheck: true, declaration: false, incremental: false, tsBuildInfoFile: null, outDir },
-  };
-  const files = entryModules.map((module) => resolve(`${module}.ts`));
-  writeFile(config, toJson({ extends: resolve('tsconfig.json'), compilerOptions, files, include: [] }));
-  return run(process.execPath, 'node_modules/typescript/bin/tsc', '--project', config);
 }
 
 /** Lists the entry modules and all that they import, following either the compiled code or the declarations. */

@@ -1,4 +1,4 @@
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -11,6 +11,7 @@ import {
   newClone,
   newFolder,
   npmInstall,
+  type Place,
   run,
   userEnv,
   whileServing,
@@ -52,6 +53,18 @@ async function installSystem({ node, npm }: System): Promise<string> {
   return [dirname(await installNode(node)), join(folder, 'node_modules/.bin'), userEnv.PATH].join(delimiter);
 }
 
+/** Runs the sample of docs/testing.md, as an ES module and as CommonJS. It must leave no file behind. */
+async function assertTestBrokerRuns({ cwd, env }: Required<Place>): Promise<void> {
+  const [, sample] = /```js\n(.*?)```/s.exec(readFileSync('docs/testing.md', 'utf8'))!;
+  writeFileSync(join(cwd, 'orders.test.mjs'), sample!);
+  writeFileSync(join(cwd, 'orders.test.cjs'), sample!.replace(/^import (.*) from (.*);/gm, 'const $1 = require($2);'));
+  const TMPDIR = join(cwd, 'tmp');
+  mkdirSync(TMPDIR);
+  const command = ['node', '--test', '--test-reporter=tap', 'orders.test.mjs', 'orders.test.cjs'] as const;
+  assert.match(await run(command, { cwd, env: { ...env, TMPDIR } }), '# pass 2\n');
+  assert.equal(readdirSync(TMPDIR), []);
+}
+
 async function assertInstallRuns(source: string, isGlobal: boolean, PATH: string, isTooOld: boolean): Promise<void> {
   const cwd = newFolder('user');
   const folders = { XDG_DATA_HOME: cwd, XDG_CONFIG_HOME: join(cwd, 'config'), XDG_CACHE_HOME: join(cwd, 'cache') };
@@ -68,6 +81,8 @@ async function assertInstallRuns(source: string, isGlobal: boolean, PATH: string
       await assertServesDocs(address);
     });
     assert.match(await run(['sh', '-c', '"$0" --version 2>&1', chasqui], place), /^[\d.]+\n$/, 'no second download');
+    if (isGlobal) symlinkSync('lib/node_modules', join(cwd, 'node_modules'));
+    await assertTestBrokerRuns(place);
   } finally {
     rmSync(cwd, { recursive: true });
   }
@@ -78,7 +93,7 @@ for (const system of systems) {
   for (const [name, source] of Object.entries(sources)) {
     for (const isGlobal of [true, false]) {
       if (!isFullMatrix && !(system === systems[0] && name === 'a git URL' && isGlobal)) continue;
-      test(`on Node ${system.node}, chasqui up runs after an install from ${name} ${isGlobal ? 'with -g' : 'in a project'}`, async () =>
+      test(`on Node ${system.node}, chasqui up and the test broker run after an install from ${name} ${isGlobal ? 'with -g' : 'in a project'}`, async () =>
         assertInstallRuns(await source(), isGlobal, await path(), system.isTooOld));
     }
   }

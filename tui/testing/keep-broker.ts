@@ -1,0 +1,40 @@
+// The program that owns a test broker and its folder. It outlives a killed test process, and then removes both.
+// It prints a line of JSON after each start. A line on its input restarts the broker, and the input's end stops it.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { followFirstNode, isNewEnough } from '../commands/shell/second-node.ts';
+import type { ChildNode } from '../commands/up/start-child.ts';
+import { runWithNewerNode } from '../run-with-newer-node.ts';
+
+async function keepBroker(): Promise<void> {
+  followFirstNode();
+  const { startChild } = await import('../commands/up/start-child.ts');
+  const stop = new AbortController();
+  const input = createInterface(process.stdin).on('close', () => stop.abort());
+  const restarts = input[Symbol.asyncIterator]();
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => input.close());
+  const data = mkdtempSync(join(tmpdir(), 'chasqui-broker-'));
+  process.once('exit', () => rmSync(data, { recursive: true, force: true }));
+  const place = { node: 'test', data, store: `sqlite:${join(data, 'chasqui.db')}`, partitions: undefined };
+  const rules = {
+    localAdmin: true,
+    registration: 'open',
+    insecure: false,
+    webhookAllow: ['127.0.0.1', '::1'],
+  } as const;
+  let node: ChildNode | undefined;
+  do {
+    const listen: string[] = [node?.address ?? 'http://127.0.0.1:0'];
+    node = await startChild({ ...place, ...rules, listen, logLevel: 'warn' }, stop);
+    console.log(JSON.stringify({ url: node.address, refreshToken: readFileSync(join(data, 'admin.token'), 'utf8') }));
+    await restarts.next();
+    await node.stop();
+  } while (!stop.signal.aborted);
+}
+
+if (isNewEnough) {
+  await keepBroker().catch((error: Error) => console.log(JSON.stringify({ error: error.message })));
+  process.exit();
+} else runWithNewerNode();

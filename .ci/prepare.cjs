@@ -23,4 +23,4 @@ function repairGlobalInstall() {
 }
 
 repairGlobalInstall();
-if (existsSync('node_modules/typescript')) require('./build.cjs');
+if (existsSync('node_modules/typescript')) for (const step of ['./build.cjs', './build-commonjs.cjs']) require(step);

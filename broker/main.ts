@@ -56,6 +56,8 @@ export interface NodeSettings {
   readonly trustedProxies?: readonly string[];
   /** The origins of the web pages that may call the REST API. Default: none. */
   readonly allowedOrigins?: readonly string[];
+  /** How long an HTTP connection stays open between requests, in ms. */
+  readonly httpKeepAliveMs?: number;
   /** Addresses and ranges that webhooks may call although they are not public. */
   readonly webhookAllow?: readonly string[];
   /** The most connections of all webhooks of this node. The default follows the limit on open files. */
@@ -304,12 +306,13 @@ function orAborted<T>(signal: AbortSignal | undefined, work: Promise<T>): Promis
 async function serve(node: NodeParts): Promise<RunningNode> {
   const { settings, clock, guard, runtime, metrics, certificates, log, failed, version, addresses } = node;
   const { data, registration, rateLimit, hashCost, insecure, tls, trustedProxies, allowedOrigins } = settings;
+  const edge = { insecure, tls, trustedProxies, allowedOrigins, httpKeepAliveMs: settings.httpKeepAliveMs };
   const auth = await openAuth(runtime, { registration, rateLimit, hashCost, clock, log }, node.files.adminPassword);
   const storageKind = settings.store.slice(0, settings.store.indexOf(':'));
   const webhookGuard = new AddressGuard(settings.webhookAllow);
   const router = new NodeRouter(runtime, storageKind, webhookGuard);
   const time = { now: () => clock.now(), steady: () => clock.steady() };
-  const context = { router, auth, log, ...time, version, metrics, insecure, tls, trustedProxies, allowedOrigins };
+  const context = { router, auth, log, ...time, version, metrics, ...edge };
   const { mqttAnonymousUser: anonymousUser, mqttAnonymousOrigins: anonymousOrigins = [] } = settings;
   const mqttContext = { ...context, counts: metrics.mqtt, anonymousUser, anonymousOrigins };
   router.mqttTopics.createsTopics = settings.mqttAutoTopics !== 'off';

@@ -1,13 +1,12 @@
 #!/usr/bin/env node
 // The first file. It loads no package before Node's version is known, because native modules silently crash an old Node.
-const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-const newEnough = major > 24 || (major === 24 && minor >= 7);
+const { isNewEnough } = await import('./commands/shell/second-node.ts');
 
 // Before the branch, because an old Node stays in the process list as the parent of the newer one.
 const { hidePasswordArguments } = await import('./commands/storage/without-password.ts');
 hidePasswordArguments();
 
-if (newEnough) {
+if (isNewEnough) {
   process.env.NODE_ENV ??= 'production'; // React's development build costs twice the CPU.
   // A service may have no home folder, and it starts too rarely to gain anything.
   if (process.argv[2] !== 'serve') await import('./compile-cache.ts');

@@ -29,6 +29,8 @@ export interface ListenerContext {
   readonly trustedProxies?: readonly string[] | undefined;
   /** The origins of the web pages that may call the node, such as `https://app.example.com`. */
   readonly allowedOrigins?: readonly string[] | undefined;
+  /** How long an HTTP connection stays open between requests, in ms. */
+  readonly httpKeepAliveMs?: number | undefined;
   /** The node's certificate, for listeners that use TLS. */
   readonly tls?: TlsFiles | undefined;
 }

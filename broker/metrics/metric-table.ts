@@ -127,7 +127,7 @@ export const nodeMetricTable = {
   },
   chasqui_event_loop_delay_seconds: {
     type: 'gauge',
-    help: 'Event loop delay since the last scrape.',
+    help: 'Event loop delay since the last scrape, at the quantiles 0.5, 0.99 and 1. A gauge, not a summary: it has no sum or count, and promtool warns about its label.',
     labels: ['quantile'],
   },
   process_resident_memory_bytes: { type: 'gauge', help: 'Resident memory of the process.' },

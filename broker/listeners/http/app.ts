@@ -41,7 +41,7 @@ import { WaitingCalls } from './waiting-calls.ts';
 
 type AppContext = 'router' | 'auth' | 'log' | 'version' | 'metrics' | 'trustedProxies' | 'now' | 'steady';
 
-interface AppOptions extends Pick<ListenerContext, AppContext | 'allowedOrigins'> {
+interface AppOptions extends Pick<ListenerContext, AppContext | 'allowedOrigins' | 'httpKeepAliveMs'> {
   /** The idle timeout of a connection. Default: `limits.connectionIdleMs`. */
   readonly idleMs?: number;
 }
@@ -54,7 +54,7 @@ const handshakeMs = 10_000;
 
 function createFastify(
   tls: SecureContextOptions | undefined,
-  { trustedProxies = [], idleMs = limits.connectionIdleMs }: AppOptions,
+  { trustedProxies = [], idleMs = limits.connectionIdleMs, httpKeepAliveMs = 72_000 }: AppOptions,
 ): FastifyInstance {
   const server = { headersTimeout: handshakeMs, connectionsCheckingInterval: 2_000 };
   return Fastify({
@@ -67,6 +67,7 @@ function createFastify(
     // Limits only the upload of a request, not the time until its answer.
     requestTimeout: 30_000,
     connectionTimeout: idleMs,
+    keepAliveTimeout: httpKeepAliveMs,
     maxRequestsPerSocket: limits.requestsPerConnectionMax,
     // The cast keeps one app type for both: an HTTPS server has the interface of an HTTP server.
     ...(tls === undefined

@@ -115,6 +115,11 @@ test('a hundred waiting consumers get an empty answer when the listener closes, 
   });
 });
 
+test('a connection stays open between requests for 72 s, or as long as the setting says', () => {
+  const timeoutOf = (httpKeepAliveMs?: number) => buildApp({ ...context({}), httpKeepAliveMs }).server.keepAliveTimeout;
+  assert.equal([timeoutOf(), timeoutOf(620_000)], [72_000, 620_000]);
+});
+
 test('closing does not wait for idle connections', async () => {
   const app = buildApp({ ...context({}), idleMs: hourMs });
   // No timeout may close the connections first.

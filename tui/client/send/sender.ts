@@ -3,6 +3,7 @@ import { limits } from '../../../proto/limits.ts';
 import { reservedTopic } from '../../../proto/mqtt-names.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
 import type { Messages } from '../resources/messages.ts';
+import { markRequest } from '../transport/mark-request.ts';
 import { after } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type EncodedMessage, encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';
@@ -27,7 +28,9 @@ const namePattern = new RegExp(limits.namePattern);
 /** The send buffer of a client. It batches all sends into few requests of one producer. */
 export class Sender {
   readonly #options: SenderOptions;
-  readonly #lane: SendLane;
+  readonly #messages: Messages;
+  #lane: SendLane | undefined;
+  #isLaneUsable = () => false;
   readonly #queues = new Map<string, Route>();
   readonly #topics = new Map<string, Route>();
   #unsentBytes = 0;
@@ -36,7 +39,7 @@ export class Sender {
 
   constructor(messages: Messages, options: SenderOptions) {
     this.#options = options;
-    this.#lane = new SendLane(messages, { ...options, onDone: (item) => this.#release(item) });
+    this.#messages = messages;
   }
 
   /** Whether the send buffer can take another message. */
@@ -75,7 +78,15 @@ export class Sender {
   /** Waits for pending sends. Refuses new ones, or a program that keeps sending would never finish closing. */
   close(): Promise<void> {
     this.#isClosed = true;
-    return this.#lane.idle();
+    return this.#ownLane().idle();
+  }
+
+  /** The client's one lane. In Cloudflare Workers each incoming request needs its own. */
+  #ownLane(): SendLane {
+    if (this.#isLaneUsable()) return this.#lane!;
+    this.#isLaneUsable = markRequest();
+    this.#lane = new SendLane(this.#messages, { ...this.#options, onDone: (item) => this.#release(item) });
+    return this.#lane;
   }
 
   #newRoute(name: string, isTopic: boolean): Route {
@@ -119,7 +130,7 @@ export class Sender {
       done: false,
     };
     this.#unsentBytes += bytes + overheadBytes;
-    this.#lane.add(item);
+    this.#ownLane().add(item);
     if (options?.signal === undefined && options?.timeoutMs === undefined) return promise;
     return this.#watch(item, promise, options);
   }
@@ -129,10 +140,11 @@ export class Sender {
    * other messages.
    */
   async #watch(item: Unsent, promise: Promise<Receipt>, { signal, timeoutMs }: CallOptions): Promise<Receipt> {
-    const abort = () => this.#lane.giveUp(item, signal!.reason);
+    const lane = this.#lane!;
+    const abort = () => lane.giveUp(item, signal!.reason);
     const timeOut = () => {
       const code = item.sent ? 'outcome_unknown' : 'timed_out';
-      this.#lane.giveUp(item, new ChasquiError(code, { detail: `Not confirmed within ${timeoutMs} ms.` }));
+      lane.giveUp(item, new ChasquiError(code, { detail: `Not confirmed within ${timeoutMs} ms.` }));
     };
     const cancel = timeoutMs === undefined ? undefined : after(timeoutMs, timeOut);
     signal?.addEventListener('abort', abort, { once: true });

@@ -5,7 +5,17 @@ import type { NodeSettings } from '../../../broker/main.ts';
 import { limits } from '../../../proto/limits.ts';
 import { type CommandError, usageError } from '../command-error.ts';
 import { defaultUrl } from '../connection/context-of.ts';
-import { choice, flag, integer, type Option, type OptionSet, repeated, text, type ValuesOf } from '../option.ts';
+import {
+  choice,
+  duration,
+  flag,
+  integer,
+  type Option,
+  type OptionSet,
+  repeated,
+  text,
+  type ValuesOf,
+} from '../option.ts';
 import { defined } from '../parse/defined.ts';
 import { parseOrigin } from './allowed-origin.ts';
 import { clusterOptions, clusterSettings, secretVariable } from './cluster-options.ts';
@@ -15,6 +25,7 @@ import { unlessRefused } from './run-node.ts';
 
 const registrations = ['open', 'closed'] as const;
 const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
+const keepAliveRange = { min: 5_000, max: 3_600_000 };
 
 /** Options that say where a node keeps its data. */
 export const storeOptions = {
@@ -47,6 +58,7 @@ export const nodeOptions = {
     'address',
     'IP address or range of a reverse proxy whose X-Forwarded-For is trusted, repeatable',
   ),
+  httpKeepAlive: duration('How long an HTTP connection stays open between requests; default 72s', keepAliveRange),
   allowOrigin: repeated('origin', 'A web site whose pages may call the REST API (CORS), repeatable; default none'),
   webhookAllow: repeated('address', 'IP address or range that webhooks may call although it is not public, repeatable'),
   webhookConnections: integer(
@@ -132,6 +144,7 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
     ...(given.trustedProxies.length === 0 ? {} : { trustedProxies: ranges('trusted-proxies', given.trustedProxies) }),
     ...(given.webhookAllow.length === 0 ? {} : { webhookAllow: ranges('webhook-allow', given.webhookAllow) }),
     ...defined({ webhookConnections, rateLimit, queueMetrics, maxFeatureLevel, adminPasswordFile }),
+    ...defined({ httpKeepAliveMs: given.httpKeepAlive }),
     logLevel: given.logLevel ?? 'info',
     insecure: given.insecure,
     ...tlsOf(given),

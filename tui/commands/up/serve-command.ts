@@ -26,6 +26,7 @@ export function serveOptions({ cluster, tls, ...settings }: ServeSettings): Read
       'queue-metrics': queueMetrics,
       'allow-origin': settings.allowedOrigins,
       'trusted-proxies': trustedProxies,
+      'http-keep-alive': settings.httpKeepAliveMs && `${settings.httpKeepAliveMs}ms`,
       'webhook-allow': settings.webhookAllow,
       'webhook-connections': settings.webhookConnections,
       'admin-password-file': adminPasswordFile,

@@ -25,7 +25,7 @@ import { describeNode, type NodeAbout, type NodeDescription } from './membership
 import type { NodeHooks } from './node-hooks.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
 import { type CatalogRunner, type QueueRunner, ReplicaTrouble } from './partition/partition-runner.ts';
-import { handOverLeases, stepDownEverywhere } from './partition/stepping-down.ts';
+import { handOverLeases, saveLeases, stepDownEverywhere } from './partition/stepping-down.ts';
 import { answerQuery } from './queries/answer-query.ts';
 import type { AnswerOf, PartitionQuery } from './queries/partition-query.ts';
 import { querySourceOf } from './queries/query-source.ts';
@@ -284,7 +284,8 @@ export class NodeRuntime {
     this.#stopTicking();
     if (this.#state !== 'failed') {
       this.#state = 'stopping';
-      if (!this.membership.isAlone) await stepDownEverywhere(this, this.#hosted);
+      if (this.membership.isAlone) saveLeases(this, this.#hosted);
+      else await stepDownEverywhere(this, this.#hosted);
       // Finish the pending writes first. Refusing them would make their senders send again.
       await this.#journal.drained();
       for (const runner of this.#hosted.all) runner.retire('shutting_down');

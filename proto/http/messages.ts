@@ -183,6 +183,10 @@ export const SettleRequest = exact(
     extend: leases(exact({ lease, leaseMs: Type.Integer({ minimum: limits.leaseMsMin, maximum: limits.leaseMsMax }) })),
     release: leases(lease),
     ackWithResult: leases(AckWithResult),
+    late: optionalBoolean({
+      description:
+        'true: an ack or extend also counts after its lease ran out, if the message is ready or waits for its retry and was not delivered since',
+    }),
   },
   { $id: 'SettleRequest', description: 'release gives a message back unhandled: no attempt is counted.' },
 );

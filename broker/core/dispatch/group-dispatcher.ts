@@ -16,6 +16,8 @@ export interface LeaseHolder {
   readonly group: number;
   readonly user: string;
   readonly token?: string | undefined;
+  /** The consumer needs no connection to the node, so a single node keeps its leases across a restart. */
+  readonly outlivesNode?: boolean | undefined;
 }
 
 /** A consumer's temporary hold on a delivered message. It lives in the leader's memory; only its outcome is logged. */
@@ -65,8 +67,8 @@ export interface DispatchHost {
   readonly now: number;
   readonly rateLimits: RateLimits;
   nextNonce(): number;
-  /** Counts the consecutive times that a message's lease ran out. */
-  readonly lastEnds: { lost(lease: Lease): number };
+  /** Notes a redelivery, and returns how often in a row the message's lease ran out. */
+  readonly lastEnds: { redelivered(lease: Lease): number };
   /** Starts reading up to `limit` message offsets of a group from its stored index. */
   scan(group: number, from: number, limit: number): void;
   /** Starts reading the log entries at these ascending offsets. `inOrder` hints that reading ahead will pay off. */
@@ -454,6 +456,7 @@ export class GroupDispatcher {
       consumer: waiter.consumer,
       user: waiter.user,
       token: waiter.token,
+      outlivesNode: waiter.outlivesNode,
       isReturned: returned !== undefined,
       grantedAt: now,
       deadline: now + (waiter.leaseMs ?? this.group.definition.leaseMs),
@@ -461,13 +464,12 @@ export class GroupDispatcher {
     };
     this.leases.set(offset, lease);
     this.group.index?.order.delivered(candidate);
-    if (returned === undefined || !this.#isAlone(lease, host)) return { lease, message, publishedAt };
-    return { lease, message, publishedAt, isAlone: true };
+    const isAlone = returned !== undefined && this.#isAlone(lease, host.lastEnds.redelivered(lease));
+    return isAlone ? { lease, message, publishedAt, isAlone } : { lease, message, publishedAt };
   }
 
-  /** Whether a message may be crashing consumers and must be handled alone. */
-  #isAlone(lease: Lease, host: DispatchHost): boolean {
-    const times = host.lastEnds.lost(lease);
+  /** Whether a message may be crashing consumers and must be handled alone. Its lease ran out `times` in a row. */
+  #isAlone(lease: Lease, times: number): boolean {
     // One expired lease usually means that a machine stopped, so it takes two, or one before the last attempt.
     return times > 1 || (times === 1 && lease.attempt >= this.group.maxAttemptsOf(lease.offset));
   }

@@ -150,6 +150,41 @@ test('the leader after the next one has nothing to adopt, and the state says so'
   assert.is(leader.receive(9).length, 2);
 });
 
+/** Leases a message, stops 400 ms later, and starts again after an hour. */
+function restarted(): OneQueueLeader {
+  const leader = new OneQueueLeader();
+  leader.lease(1);
+  leader.pass(400);
+  leader.ask({ type: 'handOver', stop: 'member' });
+  leader.now += 3_600_000;
+  leader.failOver();
+  return leader;
+}
+
+test('after a stop, a lease continues with the time that it had left', () => {
+  const leader = restarted();
+  leader.pass(599);
+  assert.is(leader.receive(1).length, 0);
+  leader.pass(257);
+  assert.is(leader.receive(1)[0]?.lease.attempt, 2);
+});
+
+test('the leases of a stop do not come back after a later crash', () => {
+  const leader = restarted();
+  leader.failOver();
+  assert.is(leader.receive(1)[0]?.lease.attempt, 1);
+});
+
+test('a stop on a full disk loses the leases, and costs no attempt', () => {
+  const leader = new OneQueueLeader();
+  leader.lease(1);
+  leader.slowDown();
+  leader.ask({ type: 'handOver', stop: 'member' });
+  leader.refuse();
+  leader.failOver();
+  assert.is(leader.receive(1)[0]?.lease.attempt, 1);
+});
+
 test('many leases are written in slices', () => {
   const leader = new OneQueueLeader();
   const grants = [400, 400, 400].flatMap((count) => leader.lease(count));
@@ -169,6 +204,7 @@ const deeds: readonly Deed[] = [
   (leader) => leader.settle(leader.leased.slice(-2, -1), nack),
   (leader) => leader.settle(leader.leased.slice(-1), release),
   (leader) => leader.ask({ type: 'handOver' }),
+  (leader) => leader.ask({ type: 'handOver', stop: 'member' }),
   (leader) => leader.pass(10_000),
   (leader) => leader.failOver(),
   (leader) => leader.reject(leader.leased.slice(-1)),

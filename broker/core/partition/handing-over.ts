@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { Lease } from '../dispatch/group-dispatcher.ts';
+import type { GroupDispatcher, Lease } from '../dispatch/group-dispatcher.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -10,8 +10,9 @@ const sliceMax = 1_000;
 const handOverMs = 10_000;
 
 /**
- * Keeps leases alive across a planned leader change, so that nothing is redelivered. The old leader writes its leases
- * to the log and grants no more. The new leader adopts them with their tokens and deadlines.
+ * Keeps leases alive across a planned leader change or a clean stop, so that nothing is redelivered. The old leader
+ * writes its leases to the log and grants no more. The new leader adopts them with their tokens and deadlines. After a
+ * stop, each lease continues with the time that it had left.
  */
 export class HandOver extends PartitionPart {
   readonly #resumeDelivery: () => void;
@@ -33,17 +34,19 @@ export class HandOver extends PartitionPart {
    * Starts a planned leader change: logs the open leases, and answers with their number after the commit. A failed
    * write cancels the change.
    */
-  begin({ id }: InputOf<'handOver'>): void {
+  begin({ id, stop }: InputOf<'handOver'>): void {
     const { dispatchers, pending, log } = this.leader;
     this.leader.isHandingOver = true;
     this.tickAt = this.leader.now + handOverMs;
+    // A single node ends its connections when it stops, and nobody would settle their leases.
+    const isKept = (lease: Lease) => lease.settling === undefined && (stop !== 'single' || lease.outlivesNode);
     let count = 0;
     for (const { group, leases } of dispatchers.values()) {
-      const going = [...leases.values()].filter((lease) => lease.settling === undefined);
+      const going = [...leases.values()].filter(isKept);
       const left = going.slice(0, limits.handedOverMax - count).sort((a, b) => a.offset - b.offset);
       if (left.length === 0 || this.leader.liveGroup(group.id) === undefined) continue;
       count += left.length;
-      this.#append(group.id, left);
+      this.#append(group.id, left, stop !== undefined);
       this.#left.add(group.id);
     }
     for (const [group, recentDeliveries] of this.leader.rateLimits.recent()) {
@@ -80,22 +83,33 @@ export class HandOver extends PartitionPart {
       for (const state of group.handOver.adopted) {
         const stored = stateOf(state as Lease); // No field is missing, because protobuf decodes an absent one as 0 or ''.
         const isReturned = group.returned.has(stored.offset);
-        const lease = { ...stored, group: group.id, isReturned, settling: undefined };
+        const deadline = state.leftMs ? this.leader.now + state.leftMs : stored.deadline;
+        const lease = { ...stored, group: group.id, isReturned, deadline, outlivesNode: true };
         if (group.attemptsOfLive(lease.offset) !== lease.attempt - 1 || group.scheduled.has(lease.offset)) continue;
-        this.leader.dispatcherOf(group).leases.set(lease.offset, lease);
-        this.leader.leaseDeadlines.add(lease, lease.deadline);
+        adoptLease(this.leader, this.leader.dispatcherOf(group), lease);
       }
+      // The leases of a stop stay in the log until a leader serves. From now on they would become outdated.
+      if (group.handOver.handedOver.length > 0) this.#append(group.id, []);
     }
   }
 
-  #append(group: number, left: readonly Lease[]): void {
+  #append(group: number, left: readonly Lease[], isStop = false): void {
+    const timeLeft = ({ deadline }: Lease) => isStop && { leftMs: Math.max(1, Math.ceil(deadline - this.leader.now)) };
     let start = 0;
     do {
-      const leases = left.slice(start, start + sliceMax).map(stateOf);
+      const leases = left.slice(start, start + sliceMax).map((lease) => ({ ...stateOf(lease), ...timeLeft(lease) }));
       this.leader.append({ leases: { group, leases, isFirst: start === 0 } });
       start += sliceMax;
     } while (start < left.length);
   }
+}
+
+/** Puts a lease into force that was granted earlier, by this leader or another one. */
+export function adoptLease(leader: LeaderState, dispatcher: GroupDispatcher, fields: Omit<Lease, 'settling'>): Lease {
+  const lease = { ...fields, settling: undefined };
+  dispatcher.leases.set(lease.offset, lease);
+  leader.leaseDeadlines.add(lease, lease.deadline);
+  return lease;
 }
 
 /** The fields of a lease that the log stores. */

@@ -196,6 +196,21 @@ test('a seek ends all earlier leases, also across a restart', () => {
   }
 });
 
+test('a seek rules out the late ack of a lease from before it, and of no later one', () => {
+  const leader = withMessages(1, { maxAttempts: 3 });
+  const ackLate = ([first]: readonly Grant[]) =>
+    leader.ask({ type: 'settle', group, items: [{ claim: first!.lease, action: ack }], by: 'u', late: true });
+  const expire = () => {
+    const grants = leader.receive(9);
+    leader.pass(1_300);
+    return grants.slice(-1);
+  };
+  const before = expire();
+  leader.seek(0);
+  assert.equal(ackLate(before), { type: 'settled', outcomes: [{ refused: 'stale_lease' }] });
+  assert.equal(ackLate(expire()), { type: 'settled', outcomes: [{ outcome: 'acked' }] });
+});
+
 test('a message from before the subscription keeps its deadline when the first regular message ends', () => {
   const leader = new SeekingLeader({}, { ttlMs: 5_000 });
   leader.publish();

@@ -6,9 +6,11 @@ import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import { retryPauseMs } from '../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { isRecoveryBetween } from '../recovery/cluster-history.ts';
+import { adoptLease } from './handing-over.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf, SettleAction, SettleItem, SettleOutcome } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
+import { resumeLeases } from './resume-leases.ts';
 import { Acks, deadEntry, type FailedLease, returnedEntry } from './settle-entries.ts';
 
 type ActionOf<K extends SettleAction['kind']> = Extract<SettleAction, { readonly kind: K }>;
@@ -33,6 +35,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
     return;
   }
   const dispatcher = leader.dispatcherOf(group);
+  if (input.late && resumeLeases(leader, dispatcher, input)) return;
   const acked = new Acks();
   const failed: FailedLease[] = [];
   let first = leader.log.logEnd;
@@ -85,10 +88,7 @@ function findLease(
   const isReturned = group.returned.has(claim.offset);
   if (!isReturned && !group.isWaitingInOrder(claim.offset)) return undefined;
   const deadline = leader.now + group.definition.leaseMs;
-  const lease: Lease = { ...claim, consumer: user, user, isReturned, deadline, settling: undefined };
-  dispatcher.leases.set(claim.offset, lease);
-  leader.leaseDeadlines.add(lease, deadline);
-  return lease;
+  return adoptLease(leader, dispatcher, { ...claim, consumer: user, user, isReturned, deadline, outlivesNode: true });
 }
 
 function act(
@@ -227,7 +227,7 @@ export class LeaseExpiry extends PartitionPart {
       for (const lease of leases) {
         if (lease.settling !== undefined || dispatcher.leases.get(lease.offset) !== lease) continue;
         lease.settling = { action: 'expire', entryOffset: leader.log.logEnd };
-        leader.lastEnds.add(lease, 'lost');
+        leader.lastEnds.add(lease, 'lost', { lease, at: leader.log.logEnd });
         failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error: '' });
       }
       const last = appendEndings(leader, group, new Acks(), failed, '');

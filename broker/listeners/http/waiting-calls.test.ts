@@ -48,8 +48,8 @@ test('a receive call gets its defaults and returns the deliveries', () => {
     ]);
     await call('POST', path, { json: { max: 5, waitMs: 60_000, leaseMs: 1000, consumer: 'worker-1' } });
     assert.equal(asked, [
-      ['orders', { max: 1, waitMs: 0, leaseMs: undefined, consumer: 'alice' }],
-      ['orders', { max: 5, waitMs: 60_000, leaseMs: 1000, consumer: 'worker-1' }],
+      ['orders', { max: 1, waitMs: 0, leaseMs: undefined, consumer: 'alice', outlivesNode: true }],
+      ['orders', { max: 5, waitMs: 60_000, leaseMs: 1000, consumer: 'worker-1', outlivesNode: true }],
     ]);
   });
 });

@@ -1,3 +1,4 @@
+import { leasesFeatureLevel } from '../../../proto/feature-level.ts';
 import { countOf } from '../count-of.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { HostedPartitions } from './hosted-partitions.ts';
@@ -11,16 +12,25 @@ const finishRequestsMs = 1_000;
 interface LeadingNode {
   readonly after: After;
   readonly hasFailed: boolean;
+  readonly featureLevel: { readonly current: number };
   /** Calls back once, when any partition changes. */
   onChange(callback: () => void): unknown;
 }
 
 /** Writes a partition's leases to its log, for the next leader. Resolves with their number. */
-export async function handOverLeases(node: LeadingNode, runner: QueueRunner): Promise<number> {
+export async function handOverLeases(node: LeadingNode, runner: QueueRunner, isStop = false): Promise<number> {
   // A new leader may not know of its election yet. It can pass its predecessor's leases on only once it serves.
   if (runner.leading === undefined) await withinTime<void>(node.after, handOverMs, (done) => runner.readRecord(done));
   await waitWhile(node, () => runner.leading !== undefined && !runner.isServing, handOverMs);
-  return countOf(await runner.request({ type: 'handOver' }));
+  const stop = isStop && node.featureLevel.current >= leasesFeatureLevel ? 'member' : undefined;
+  return countOf(await runner.request({ type: 'handOver', stop }));
+}
+
+/** Starts writing a single node's leases and rates to its logs, for its next start. A full disk only loses them. */
+export function saveLeases(node: LeadingNode, { data }: HostedPartitions): void {
+  if (node.featureLevel.current < leasesFeatureLevel) return;
+  const used = data.filter(({ delivered, machine }) => delivered > 0 || machine?.leased);
+  for (const runner of used) void runner.request({ type: 'handOver', stop: 'single' });
 }
 
 /**
@@ -30,7 +40,7 @@ export async function handOverLeases(node: LeadingNode, runner: QueueRunner): Pr
 export async function stepDownEverywhere(node: LeadingNode, { data, all }: HostedPartitions): Promise<void> {
   for (const runner of data) runner.tellReplica({ type: 'stopping' });
   const led = data.filter(({ leading }) => leading !== undefined);
-  const handedOver = Promise.allSettled(led.map((runner) => handOverLeases(node, runner)));
+  const handedOver = Promise.allSettled(led.map((runner) => handOverLeases(node, runner, true)));
   await withinTime(node.after, handOverMs, handedOver);
   for (const runner of all) runner.refuseMore();
   await waitWhile(node, () => all.some((runner) => runner.owesAnswers), finishRequestsMs);

@@ -314,10 +314,15 @@ export class NaivePartition {
     for (const { offset } of inOrder) must(named.has(offset), `${offset} leaves the order and is not named`);
     for (const one of messages) {
       const message = find(queue, one.offset ?? 0);
-      must(message.state === 'waiting', `${message.offset} is given back and is ${message.state}`);
+      const isResumed = one.reason === 'resumed';
+      must(
+        isResumed ? isLive(message) : message.state === 'waiting',
+        `${message.offset} is given back and is ${message.state}`,
+      );
       must(message.isException || inOrder.includes(message), `${message.offset} is given back without its interval`);
       must(one.size === message.size, `${message.offset} is given back with the wrong size`);
-      must(one.attempts === message.attempts + 1, `${message.offset} is given back with ${one.attempts} attempts`);
+      const attempts = message.attempts + 1 - 2 * Number(isResumed);
+      must(one.attempts === attempts, `${message.offset} is given back with ${one.attempts} attempts`);
       must(!isBlocked(queue, message), `${message.offset} is given back while its key is blocked`);
       const allowed = message.maxAttempts || queue.mostAttempts;
       must(one.attempts < allowed, `${message.offset} is given back after its last attempt`);

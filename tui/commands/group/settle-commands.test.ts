@@ -43,4 +43,17 @@ test('more leases than fit one request are settled, and so is the line of the la
     assert.is((await run('queue info q')).rows[0].counts.acked, limits.settleMax + 3);
   }));
 
+test('ack and extend count after the lease with --late', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q --lease 1s --retry-delay 1h');
+    await run('queue send q --lines -', { stdin: '1\n2\n' });
+    const [first, second] = (await run('queue receive q --count 2')).rows;
+    await waitUntil('the leases ran out', async () => (await run('queue info q')).rows[0].counts.scheduled === 2);
+    assert.is((await run(`queue ack q ${first.lease}`)).exitCode, 6);
+    assert.is((await run(`queue ack q ${first.lease} --late`)).rows[0].outcome, 'acked');
+    assert.is((await run(`queue extend q ${second.lease} --by 1h --late`)).rows[0].outcome, 'extended');
+    const { ready, leased, scheduled, acked } = (await run('queue info q')).rows[0].counts;
+    assert.equal([ready, leased, scheduled, acked], [0, 1, 0, 1]);
+  }));
+
 test.run();

@@ -3,7 +3,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../client/client.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { duration, many, type OptionSet, text, type ValuesOf } from '../option.ts';
+import { duration, flag, many, type OptionSet, text, type ValuesOf } from '../option.ts';
 import { defined } from '../parse/defined.ts';
 import { outgoingPayload } from '../parse/payload.ts';
 import { readPayloadLines } from '../parse/read-payload.ts';
@@ -45,14 +45,21 @@ const settleCommand =
         return `${done} ${countText(rows.length, 'message')}.${last}`;
       },
       run: ({ args: { name, lease: leases }, options, context }) =>
-        settleLeases(context, { kind, name, leases }, (batch) => request?.(batch, options) ?? { [verb]: batch }),
+        settleLeases(context, { kind, name, leases }, (batch) => ({
+          ...(request?.(batch, options) ?? { [verb]: batch }),
+          ...(Object(options).late && { late: true }),
+        })),
     });
 
 const acking = { summary: 'Settle messages as done', done: 'Acked' };
-const plainAck = settleCommand('ack', { ...acking, options: {} });
+const late = flag('Also after a lease ran out, unless the message was delivered again', { shellOnly: true });
+const plainAck = settleCommand('ack', { ...acking, options: { late } });
 const queueAck = settleCommand('ack', {
   ...acking,
-  options: { result: text('payload', 'Result for the sender: JSON or any text, up to 64 KiB', { shellOnly: true }) },
+  options: {
+    late,
+    result: text('payload', 'Result for the sender: JSON or any text, up to 64 KiB', { shellOnly: true }),
+  },
   request(leases, { result }) {
     if (result === undefined) return { ack: leases };
     const typed = outgoingPayload(Buffer.from(result), { raw: false, contentType: undefined });
@@ -88,7 +95,7 @@ export const reject = settleCommand('reject', {
 export const extend = settleCommand('extend', {
   summary: 'Extend leases',
   done: 'Extended the lease of',
-  options: { by: duration(`How long from now; default ${durationText(limits.leaseMsDefault)}`) },
+  options: { late, by: duration(`How long from now; default ${durationText(limits.leaseMsDefault)}`) },
   example: '--by 5m',
   request: (leases, { by = limits.leaseMsDefault }) => ({ extend: leases.map((lease) => ({ lease, leaseMs: by })) }),
 });

@@ -61,7 +61,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): Route[] {
     route(`POST /v1/${tag}/:name/settle`, `settle${Noun}`, {
       summary: `Settle messages of a ${noun}: ack, nack, reject, extend, release`,
       description:
-        'One outcome per lease, in the order ack, nack, reject, extend, release, ackWithResult. Only queues take results. A lease that has ended is `stale_lease` and changes nothing for the others.',
+        'One outcome per lease, in the order ack, nack, reject, extend, release, ackWithResult. Only queues take results. A lease that has ended is `stale_lease` and changes nothing for the others. See `late` for an exception.',
       permission: 'the holder of the leases',
       body: schemas.SettleRequest,
       answers: { 200: { description: 'A result per lease', schema: schemas.SettleResults } },
@@ -196,7 +196,7 @@ async function receive(
 ) {
   const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, payloadText } = body;
   using call = edge.waiting.begin(reply, identity, waitMs);
-  const deliveries = await source.receive({ max, waitMs, leaseMs, consumer }, call.signal);
+  const deliveries = await source.receive({ max, waitMs, leaseMs, consumer, outlivesNode: true }, call.signal);
   if (deliveries.length > 0) onUnsent(reply, () => source.release(deliveries));
   return deliveriesJson(deliveries, payloadText);
 }

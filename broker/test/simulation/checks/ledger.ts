@@ -401,6 +401,9 @@ export class Ledger extends SendLedger {
     if (state !== 'acked') this.report('settled wrongly', `${id} was acked and is ${state}`);
     if (attempts + 1 !== attempt)
       this.report('settled wrongly', `${id} was acked by attempt ${attempt} after ${attempts}`);
+    const isOvertaken =
+      lease.message.deaths + lease.queue.moves === 0 && record.leases.some((one) => one.attempt > attempt);
+    if (isOvertaken) this.report('settled wrongly', `${id} was acked by attempt ${attempt} after a later delivery`);
     const isHeldByAnother = record.leases.some((one) => one !== lease && this.#isHeld(one, now));
     if (isHeldByAnother) this.report('leased twice', `${id} was acked by one lease while another held it`);
   }

@@ -20,6 +20,8 @@ export interface ConsumerHabits extends Habits {
   readonly vanishes: number;
   /** Probability that the consumer settles a lease twice. */
   readonly repeats: number;
+  /** The consumer often outlasts its leases and settles late. Its leases also outlast a clean restart. */
+  readonly isSlow?: boolean;
   /** Returns the result with which the consumer acks a message, if any. */
   readonly resultOf?: (delivery: Delivery) => string | undefined;
 }
@@ -114,6 +116,7 @@ export class Consumer implements Participant {
       waitMs: random.chance(0.5) ? 0 : random.between(1, 2_000),
       leaseMs: random.chance(0.5) ? undefined : random.between(1_000, 4_000),
       consumer: this.name,
+      outlivesNode: this.#habits.isSlow,
     };
   }
 
@@ -126,7 +129,7 @@ export class Consumer implements Participant {
   }
 
   async #work(queue: string, deliveries: readonly Delivery[]): Promise<void> {
-    await pause(this.#world, this.#random, 800);
+    await pause(this.#world, this.#random, this.#habits.isSlow ? 4_000 : 800);
     for (const delivery of deliveries) this.#results.set(delivery.lease, this.#habits.resultOf?.(delivery));
     const leases = deliveries.map(({ lease }) => lease);
     if (this.#old.length > 0 && this.#random.chance(this.#habits.repeats)) leases.push(this.#random.pick(this.#old));
@@ -150,6 +153,7 @@ export class Consumer implements Participant {
       reject: by.reject.map((lease) => ({ lease, reason: 'simulated' })),
       extend: by.extend.map((lease) => ({ lease, leaseMs: this.#random.between(1_000, 3_000) })),
       release: by.release,
+      late: this.#habits.isSlow === true,
     };
   }
 

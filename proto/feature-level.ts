@@ -23,6 +23,8 @@ export const keyReplacementFeatureLevel = 5;
 export const recoveryFeatureLevel = 5;
 /** The feature level of address grants, quotas, cluster settings, and rights that belong to a thing and not its name. */
 export const teamsFeatureLevel = 5;
+/** The feature level of late acks, and of leases that keep their time across a stop. */
+export const leasesFeatureLevel = 5;
 
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;

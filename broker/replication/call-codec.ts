@@ -80,7 +80,7 @@ function toPartitionRequest(partition: number, input: Input): IPartitionRequest 
     case 'receive':
       return { partition, receive: { ...input, leaseMs: input.leaseMs ?? null, token: input.token ?? null } };
     case 'settle':
-      return { partition, settle: { group: input.group, items: input.items.map(toItem), by: input.by } };
+      return { partition, settle: { ...input, items: input.items.map(toItem) } };
     default:
       return { partition, other: encodePlain(input) };
   }
@@ -193,8 +193,14 @@ function fromReceive(receive: IReceive): InputOf<'receive'> {
   return { type: 'receive', ...fields, leaseMs: receive.leaseMs ?? undefined, token: receive.token || undefined };
 }
 
-function fromSettle({ group, items, by }: ISettle): InputOf<'settle'> {
-  return { type: 'settle', group: numberOf(group), items: (items ?? []).map(fromItem), by: by ?? '' };
+function fromSettle({ group, items, by, late }: ISettle): InputOf<'settle'> {
+  return {
+    type: 'settle',
+    group: numberOf(group),
+    items: (items ?? []).map(fromItem),
+    by: by ?? '',
+    ...(late && { late }),
+  };
 }
 
 function fromItem(item: ISettleItem): SettleItem {
@@ -271,7 +277,7 @@ type Fields<T> = { readonly [K in Exclude<keyof T, 'type'>]-?: Check };
 const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput, { type: T }>> } = {
   purgeTopic: { topic: isNatural, by: isText },
   seal: { group: isNatural, definedAt: isNatural },
-  handOver: {},
+  handOver: { stop: (value) => value === undefined },
   changeInboxes: { changes: listOf(isInboxChange) },
   pollInboxes: { from: isNatural },
   purge: { group: isNatural, scope: (value) => ['waiting', 'dead', 'all'].includes(value as string), by: isText },

@@ -73,17 +73,17 @@ export function checkReceive(request: api.ReceiveRequest, user: string): api.Rec
   const name = isString(consumer) ? consumer.toWellFormed() : consumer;
   const checked = { max: Math.min(max, limits.receiveMax), leaseMs, consumer: name || user };
   checkFields(ReceiveRequest, checked);
-  return { ...checked, waitMs };
+  return { ...checked, waitMs, ...(request?.outlivesNode === true && { outlivesNode: true }) };
 }
 
 /** Validates a request to ack, nack, reject, extend or release leased messages, and fills in its defaults. */
 export function checkSettle(request: SettleRequest | Partial<api.SettleRequest>): api.SettleRequest {
-  const { ack = [], nack = [], reject = [], extend = [], release = [], ackWithResult } = request ?? {};
+  const { ack = [], nack = [], reject = [], extend = [], release = [], ackWithResult, late } = request ?? {};
   // Acks are the hot path, so they skip the schema. A string that is not a lease is answered with `stale_lease`.
   for (const [path, leases] of Object.entries({ ack, release })) {
     if (!Array.isArray(leases) || !leases.every(isString)) throw invalidField(path, 'is not a list of leases');
   }
-  checkFields(SettleRequest, { nack, reject, extend });
+  checkFields(SettleRequest, { nack, reject, extend, late });
   const issues: Issue[] = [];
   const checkReason = (path: string, text = '') => {
     const message = textFault(text, limits.reasonBytesMax);
@@ -97,7 +97,8 @@ export function checkSettle(request: SettleRequest | Partial<api.SettleRequest>)
     return { lease, reason: checkReason(`reject/${index}/reason`, reason) };
   });
   if (issues.length > 0) throw new InvalidFields(issues.slice(0, issuesMax));
-  return { ack, nack: nacks, reject: rejects, extend, release, ...(ackWithResult && { ackWithResult }) };
+  const optional = { ...(ackWithResult && { ackWithResult }), ...(late && { late }) };
+  return { ack, nack: nacks, reject: rejects, extend, release, ...optional };
 }
 
 /** Validates the fields that deduplicate a retried publish: producer id, sequence numbers and idempotency key. */

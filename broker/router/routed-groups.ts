@@ -1,4 +1,5 @@
 import { createHmac } from 'node:crypto';
+import { leasesFeatureLevel } from '../../proto/feature-level.ts';
 import { RedriveRequest } from '../../proto/http/messages.ts';
 import { PurgeRequest } from '../../proto/http/queues.ts';
 import type { IEntry, IRetry } from '../../proto/log-messages.ts';
@@ -75,9 +76,12 @@ export class RoutedGroups implements GroupCalls {
 
   async settle(actor: Actor, name: string, request: SettleRequest): Promise<readonly SettleResult[]> {
     const checked = checkSettle(request);
-    const { ackWithResult = [] } = checked;
+    const { ackWithResult = [], late } = checked;
+    if (late) await this.#directory.runtime.featureLevel.ensure(leasesFeatureLevel);
     const withResults = ackWithResult.length === 0 ? [] : await resultAcks(this.#directory, this.#kind, ackWithResult);
-    return this.#use(actor, 'settle', name, (target) => this.#settle(actor, target, actionsOf(checked, withResults)));
+    return this.#use(actor, 'settle', name, (target) =>
+      this.#settle(actor, target, actionsOf(checked, withResults), late),
+    );
   }
 
   browse(actor: Actor, name: string, query: BrowseMessages): Promise<SearchedPage<BrowsedMessage>> {
@@ -167,7 +171,12 @@ export class RoutedGroups implements GroupCalls {
     }
   }
 
-  async #settle({ user }: Actor, target: Target, actions: Iterable<LeaseAction>): Promise<SettleResult[]> {
+  async #settle(
+    { user }: Actor,
+    target: Target,
+    actions: Iterable<LeaseAction>,
+    late = false,
+  ): Promise<SettleResult[]> {
     const batches = new Map<PartitionPort, { items: SettleItem[]; indexes: number[] }>();
     let count = 0;
     for (const [lease, action] of actions) {
@@ -182,7 +191,7 @@ export class RoutedGroups implements GroupCalls {
     }
     const results = new Array<SettleResult>(count);
     const settling = Array.from(batches, async ([port, { items, indexes }]) => {
-      const reply = await port.request({ type: 'settle', group: target.record.id, items, by: user });
+      const reply = await port.request({ type: 'settle', group: target.record.id, items, by: user, late });
       for (const [at, outcome] of expectReply('settled', reply).outcomes.entries()) {
         results[indexes[at]!] = 'refused' in outcome ? refusal(outcome.refused, outcome.detail) : outcome;
       }

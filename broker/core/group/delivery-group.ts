@@ -256,12 +256,18 @@ export class DeliveryGroup {
     }
     for (const message of entry.messages ?? []) {
       const offset = message.offset ?? 0;
-      if (this.returned.has(offset)) this.#sets.remove('returned', offset);
+      this.#takeOut(offset, message.reason === 'resumed');
       const at = message.dueAt ?? 0;
       const details = { attempts: message.attempts ?? 0, size: message.size ?? 0, at };
       this.#sets.add(at > 0 ? 'scheduled' : 'returned', offset, details);
       this.index?.setState([offset], at > 0 ? 'retrying' : 'ready');
     }
+  }
+
+  /** Forgets a message's earlier return. Only a resumed lease may end a retry pause. */
+  #takeOut(offset: number, isResumed: boolean): void {
+    if (this.returned.has(offset)) this.#sets.remove('returned', offset);
+    else if (isResumed) this.#sets.remove('scheduled', offset);
   }
 
   /** Makes scheduled messages ready. */

@@ -18,10 +18,13 @@ export class GroupHandOver {
     this.handedOver = [...(isFirst ? [] : this.handedOver), ...(leases ?? [])];
   }
 
-  /** Gives a new leader the leases that its predecessor logged. */
+  /**
+   * Gives a new leader the leases that its predecessor logged. The leases of a stop also stay for the next leader: while
+   * a whole cluster stops or starts, it elects leaders that never serve.
+   */
   adopt(): void {
     this.adopted = this.handedOver;
-    this.handedOver = [];
+    this.handedOver = this.handedOver.filter(({ leftMs }) => leftMs);
   }
 
   withdraw(offsets: ReadonlySet<number>): void {

@@ -1,24 +1,27 @@
+import type { Lease } from '../dispatch/group-dispatcher.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 
 /** Why a delivery failed. `lost`: the lease ran out. `postponed`: the consumer sent a temporary nack. */
 type End = 'lost' | 'postponed';
 type Message = Pick<LeaseClaim, 'group' | 'offset'>;
+/** A lease that ran out, and the end of the log at that time. */
+type Expired = { readonly lease: Lease; readonly at: number };
 
 /** The most messages for which repeated lease expiries or temporary nacks are counted. The oldest is evicted first. */
 const rememberedMax = 10_000;
 
 /**
- * Counts how often in a row a message's lease ran out or its consumer postponed it. The counts are in the leader's
- * memory only, so a new leader starts at 0.
+ * Counts how often in a row a message's lease ran out or its consumer postponed it, and keeps the expired lease for a
+ * late ack. Both are in the leader's memory only, so a new leader starts with nothing.
  */
 export class LastEnds {
-  readonly #ends = new Map<string, { readonly end: End; readonly times: number }>();
+  readonly #ends = new Map<string, { readonly end: End; readonly times: number; expired: Expired | undefined }>();
 
   /** Counts a lease expiry or temporary nack of a message, and returns how many of that kind came in a row. */
-  add(message: Message, end: End): number {
+  add(message: Message, end: End, expired?: Expired): number {
     const times = this.#times(message, end) + 1;
     this.forget(message);
-    this.#ends.set(keyOf(message), { end, times });
+    this.#ends.set(keyOf(message), { end, times, expired });
     if (this.#ends.size > rememberedMax) this.#ends.delete(this.#ends.keys().next().value!);
     return times;
   }
@@ -28,9 +31,20 @@ export class LastEnds {
     if (this.#ends.size > 0) this.#ends.delete(keyOf(message));
   }
 
-  /** The number of consecutive times that the message's lease ran out. */
-  lost(message: Message): number {
-    return this.#ends.size === 0 ? 0 : this.#times(message, 'lost');
+  /** Notes a message's redelivery, which rules out a late ack. Returns how often in a row its lease ran out. */
+  redelivered(message: Message): number {
+    const last = this.#ends.size === 0 ? undefined : this.#ends.get(keyOf(message));
+    if (last?.end !== 'lost') return 0;
+    last.expired = undefined;
+    return last.times;
+  }
+
+  /** The expired lease of this token, unless its message was delivered again. */
+  expired(claim: LeaseClaim): Expired | undefined {
+    const expired = this.#ends.get(keyOf(claim))?.expired;
+    return expired?.lease.nonce === claim.nonce && expired.lease.leaderEpoch === claim.leaderEpoch
+      ? expired
+      : undefined;
   }
 
   /** Whether the message's last delivery ended with a temporary nack. */

@@ -93,7 +93,8 @@ interface Requests {
   receive: LeaseHolder & { max: number; waitMs: number; leaseMs: number | undefined; consumer: string };
   /** Cancels a consumer's long poll on this group. Sent with the id of that receive request. */
   cancelReceive: { group: number };
-  settle: { group: number; items: readonly SettleItem[]; by: string };
+  /** With `late`, an ack or extend also counts after its lease ran out (resume-leases.ts). */
+  settle: { group: number; items: readonly SettleItem[]; by: string; late?: boolean };
   /** Applies the next changes of the catalog, in catalog order. Only one such request may be open. */
   applyDefinitions: DefinitionChanges;
   /** Sends a schedule's message to the queue with id `stream`, or skips the run. Only the leader's node asks for it. */
@@ -102,8 +103,8 @@ interface Requests {
   purgeTopic: { topic: number; by: string };
   /** Closes an empty queue to new messages until it is deleted, or changed after its version `definedAt`. */
   seal: { group: number; definedAt: number };
-  /** Starts a planned leader change: stops granting and extending leases, and writes them to the log. */
-  handOver: unknown;
+  /** Starts a planned leader change or a node's `stop`: grants and extends no more leases, and logs them. */
+  handOver: { stop?: 'single' | 'member' | undefined };
   changeInboxes: { changes: InboxChange[] };
   /** Waits briefly until messages at or after offset `from` have reached MQTT sessions, and names these sessions. */
   pollInboxes: { from: number };

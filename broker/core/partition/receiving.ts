@@ -79,9 +79,9 @@ export class Receiving extends PartitionPart {
     this.leader.granted(waiter, []);
   }
 
-  #waiterOf({ id, group, max, leaseMs, waitMs, consumer, user, token }: InputOf<'receive'>): Waiter {
+  #waiterOf({ id, group, max, leaseMs, waitMs, consumer, user, token, outlivesNode }: InputOf<'receive'>): Waiter {
     const deadline = this.leader.now + waitMs;
-    const waiter = { id, group, max, leaseMs, deadline, consumer, user, token };
+    const waiter = { id, group, max, leaseMs, deadline, consumer, user, token, outlivesNode };
     this.leader.waiterDeadlines.add(waiter, deadline);
     return waiter;
   }

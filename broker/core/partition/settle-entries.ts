@@ -9,7 +9,7 @@ export interface FailedLease {
   readonly lease: Lease;
   /** The date at which the message is ready again, in ms. 0 means at once. */
   readonly dueAt: number;
-  readonly reason: 'nacked' | 'lease_expired' | 'rejected';
+  readonly reason: 'nacked' | 'lease_expired' | 'rejected' | 'resumed';
   readonly error: string;
   /** Whether this failed delivery is exempt from the message's limit of attempts. */
   readonly isFree?: boolean;

@@ -130,6 +130,7 @@ const request = fc.oneof(
     user: text,
     token: maybe(fc.string({ minLength: 1 })),
   }),
+  record({ type: of('settle'), group: natural, items: fc.constant([]), by: text, late: fc.constant(true) }),
   record({
     type: of('settle'),
     group: natural,

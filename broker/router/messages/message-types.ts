@@ -89,9 +89,13 @@ export interface ReceiveRequest {
   readonly waitMs: number;
   readonly leaseMs: number | undefined;
   readonly consumer: string;
+  /** The consumer can settle through a later connection, so a single node keeps its leases across a clean restart. */
+  readonly outlivesNode?: boolean | undefined;
 }
 
 export interface SettleRequest {
+  /** Acks and extensions also count after their lease ran out, until the message is delivered again. */
+  readonly late?: boolean;
   readonly ack: readonly string[];
   readonly nack: readonly {
     readonly lease: string;

@@ -76,7 +76,10 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   ack(options?: AckOptions): Promise<void> {
     if (options?.result !== undefined) return this.#ackWithResult(options);
     // The cast hides the result. Hiding it with another promise would cost as much as the ack itself.
-    return this.#end({ kind: 'ack', lease: this.lease, id: this.id }) as Promise<unknown> as Promise<void>;
+    return this.#end(
+      { kind: 'ack', lease: this.lease, id: this.id },
+      options?.late,
+    ) as Promise<unknown> as Promise<void>;
   }
 
   /**
@@ -116,12 +119,12 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   async #ackWithResult(options: AckOptions): Promise<void> {
     if (this.address !== undefined) throw wrongField('/result', 'is for queues only');
-    await this.#end({ kind: 'ackWithResult', lease: this.lease, id: this.id, ...encodeResult(options) });
+    await this.#end({ kind: 'ackWithResult', lease: this.lease, id: this.id, ...encodeResult(options) }, options.late);
   }
 
-  #end(settlement: Settlement): Promise<Settled> {
+  #end(settlement: Settlement, late?: boolean): Promise<Settled> {
     this.#settled = true;
-    return this.#settle(settlement);
+    return this.#settle(late ? { ...settlement, late } : settlement);
   }
 }
 

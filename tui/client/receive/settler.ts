@@ -9,8 +9,9 @@ import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts
 import { sleep } from '../transport/timers.ts';
 
 /** A consumer's action on one leased message: ack, nack, reject, extend or release. */
-export type Settlement =
-  /** An ack carries the message id, to look up its outcome after a lost response. */
+export type Settlement = {
+  readonly late?: true;
+} /** An ack carries the message id, to look up its outcome after a lost response. */ & (
   | { readonly kind: 'ack'; readonly lease: string; readonly id?: string }
   | ({ readonly kind: 'ackWithResult'; readonly lease: string; readonly id: string } & EncodedResult)
   | { readonly kind: 'release'; readonly lease: string }
@@ -22,7 +23,8 @@ export type Settlement =
       readonly temporary?: boolean;
     }
   | { readonly kind: 'reject'; readonly lease: string; readonly reason?: string }
-  | { readonly kind: 'extend'; readonly lease: string; readonly leaseMs: number };
+  | { readonly kind: 'extend'; readonly lease: string; readonly leaseMs: number }
+);
 
 interface Pending {
   settlement: Settlement;
@@ -166,6 +168,8 @@ function batchSize(waiting: readonly Pending[]): number {
   let size = 0;
   for (let length = 0; size < most && length < resultsLengthMax; size++) {
     const { settlement } = waiting[size]!;
+    // `late` applies to a whole request.
+    if (settlement.late !== waiting[0]!.settlement.late) break;
     if (settlement.kind === 'ackWithResult') length += settlement.resultBase64.length;
   }
   return size;
@@ -174,11 +178,11 @@ function batchSize(waiting: readonly Pending[]): number {
 function requestOf(batch: readonly Pending[]): SettleRequest {
   const request: Record<string, unknown[]> = {};
   for (const { settlement } of batch) {
-    const { kind, id: _id, ...fields } = settlement as Settlement & { readonly id?: string };
+    const { kind, id: _id, late: _late, ...fields } = settlement as Settlement & { readonly id?: string };
     request[kind] ??= [];
     request[kind].push(kind === 'ack' || kind === 'release' ? settlement.lease : fields);
   }
-  return request as SettleRequest;
+  return { ...request, ...(batch[0]?.settlement.late && { late: true }) };
 }
 
 /** Builds the `outcome_unknown` error for an ack or other settlement whose response was lost. */

@@ -14,6 +14,8 @@ export interface AckOptions {
   readonly result?: unknown;
   /** The result's media type. Default: `application/json`, or `application/octet-stream` for bytes. */
   readonly contentType?: string | undefined;
+  /** Lets the ack count after the lease ran out, unless the message was delivered again or has ended. */
+  readonly late?: boolean | undefined;
 }
 
 /** How a message of a queue has ended. */

@@ -13,6 +13,7 @@ function happened({ attempts = 0, by, reason, type }: Event): string {
   const whose = by === undefined ? '' : ` by ${by}`;
   switch (type) {
     case 'returned':
+      if (reason === 'resumed') return `try ${attempts + 1} resumed late${whose}`;
       return `try ${attempts} failed, ${reason === 'lease_expired' ? 'its lease ran out' : `given back${whose}`}`;
     case 'due':
       return 'due, ready again';

@@ -26,7 +26,7 @@ import type { NodeHooks } from './node-hooks.ts';
 import { NodeMemory } from './node-memory.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
 import { type CatalogRunner, type QueueRunner, ReplicaTrouble } from './partition/partition-runner.ts';
-import { handOverLeases, stepDownEverywhere } from './partition/stepping-down.ts';
+import { handOverLeases, saveLeases, stepDownEverywhere } from './partition/stepping-down.ts';
 import { answerQuery } from './queries/answer-query.ts';
 import type { AnswerOf, PartitionQuery } from './queries/partition-query.ts';
 import { querySourceOf } from './queries/query-source.ts';
@@ -286,7 +286,8 @@ export class NodeRuntime {
     this.#stopTicking();
     if (this.#state !== 'failed') {
       this.#state = 'stopping';
-      if (!this.membership.isAlone) await stepDownEverywhere(this, this.#hosted);
+      if (this.membership.isAlone) saveLeases(this, this.#hosted);
+      else await stepDownEverywhere(this, this.#hosted);
       // Finish the pending writes first. Refusing them would make their senders send again.
       await this.#journal.drained();
       for (const runner of this.#hosted.all) runner.retire('shutting_down');

@@ -204,4 +204,28 @@ export const featureMutants: readonly Mutant[] = [
     replace: 'true',
     killer: { test: 'http/schedules.test' },
   },
+  {
+    name: 'late acks: a redelivery does not rule them out',
+    find: 'last.expired = undefined;',
+    replace: '',
+    killer: { test: 'resume-leases.test' },
+  },
+  {
+    name: 'stop: leases come back after a crash',
+    find: 'group.handOver.handedOver.length > 0',
+    replace: 'false',
+    killer: { test: 'handing-over.test' },
+  },
+  {
+    name: 'workers: one invalid settlement fails its whole batch',
+    find: 'batch.length > 1 &&',
+    replace: 'false &&',
+    killer: { test: 'work-failures.test' },
+  },
+  {
+    name: 'quotas: dead letters count nothing',
+    find: 'liveBytes + dead.bytes',
+    replace: 'liveBytes',
+    killer: { test: 'user-quotas.test' },
+  },
 ];

@@ -24,6 +24,12 @@ groups:
         annotations:
           summary: 'The {{ $labels.kind }} {{ $labels.name }} has had no consumers for 10 minutes. {{ $value }} messages are ready.'
           runbook: docs/troubleshooting.md#messages-are-not-consumed
+      - alert: ChasquiQueueFailing
+        expr: sum by (kind, name) (chasqui_queue_messages_retrying) > sum by (kind, name) (increase(chasqui_queue_messages_acked_total[5m]))
+        for: 10m
+        annotations:
+          summary: '{{ $value }} messages of the {{ $labels.kind }} {{ $labels.name }} wait for a retry, more than it acks in 5 minutes.'
+          runbook: docs/troubleshooting.md#messages-keep-failing
       - alert: ChasquiLacksCopies
         expr: sum(chasqui_partitions_lacking_copies) > 0
         for: 5m

@@ -26,6 +26,11 @@ export interface Symptoms {
   held?: { readonly consumer: string; readonly message: string; readonly since: number };
   /** A failed message that holds back `blocks` later messages of its key. */
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
+  /** The keys of blocking messages, by id. They stand apart, because an older node shows `blocked` to every caller. */
+  keys?: Readonly<Record<string, string>>;
+  /** For each partition: the recent rates of failed and acked tries, whether a failed message is ready, some errors. */
+  tries?: readonly { failed: number; acked: number; isReturned: boolean; errors: readonly string[] }[];
+  rateUsedUp?: true;
   /** The newest dead letter. `error` is empty if the caller may not read messages. */
   lastDead?: { readonly since: number; readonly error: string };
   lastSend?: { readonly since: number };
@@ -54,6 +59,7 @@ interface Fullness {
 export interface Health {
   readonly now: number;
   readonly counts: { readonly ready: number; readonly dead: number };
+  readonly retrying?: number | undefined;
   readonly rates: { readonly inPerSecond: number; readonly outPerSecond: number };
   readonly options: {
     readonly leaseMs: number;
@@ -74,12 +80,20 @@ const sendingMs = 5_000;
 const recentDeadMs = 3_600_000;
 /** A smaller backlog is normal: so many messages, or so many seconds of work. */
 const backlogMin = { messages: 10, seconds: 5 };
+/** Fewer failures are normal: so many retrying messages, or this share of the recent tries. */
+const failingMin = { messages: 10, percent: 10 };
 
 export const hasConsumers = ({ consumers, symptoms: { lastAck }, now }: Health): boolean =>
   consumers > 0 || (lastAck !== undefined && now - lastAck.since < consumerGraceMs);
 
 const hasBacklog = ({ counts: { ready }, rates }: Health): boolean =>
   ready >= backlogMin.messages && ready > backlogMin.seconds * rates.outPerSecond;
+
+/** The share of the recent tries that failed, in percent. NaN if the leaders have seen no try. */
+function failedPercent({ tries = [] }: Symptoms): number {
+  const sum = (name: 'failed' | 'acked') => tries.reduce((total, one) => total + one[name], 0);
+  return Math.round((100 * sum('failed')) / (sum('failed') + sum('acked')));
+}
 
 /** The limit that one more message of average size would exceed. `count` and `bytes` are those of one partition. */
 export function fullness(
@@ -188,9 +202,36 @@ const rules = [
   {
     cause: 'blocked_key',
     applies: ({ symptoms }) => symptoms.blocked !== undefined,
-    explain: ({ symptoms: { blocked } }) => ({
-      facts: blocked!,
-      sentence: `Blocked key: ${blocked!.message} failed and is retried, ${count(blocked!.blocks)} waiting behind it.`,
+    explain({ symptoms: { blocked, keys } }) {
+      const key = keys?.[blocked!.message];
+      const sentence = `Blocked key${key ? ` "${key}"` : ''}: ${blocked!.message} failed and is retried, ${count(blocked!.blocks)} waiting behind it.`;
+      return { facts: { ...blocked!, ...(key && { key }) }, sentence };
+    },
+  },
+  {
+    cause: 'failing',
+    applies({ retrying = 0, symptoms }) {
+      const percent = failedPercent(symptoms);
+      if (retrying > 0) return retrying >= failingMin.messages || !(percent < failingMin.percent);
+      return percent >= failingMin.percent && symptoms.tries!.some(({ isReturned }) => isReturned);
+    },
+    explain({ retrying = 0, symptoms }) {
+      const percent = failedPercent(symptoms);
+      const errors = symptoms.tries?.flatMap((one) => one.errors) ?? [];
+      const times = (error: string) => errors.filter((other) => other === error).length;
+      const [error] = [...new Set(errors)].filter(Boolean).sort((a, b) => times(b) - times(a));
+      const share = percent >= 0 && `${percent}% of recent tries failed`;
+      const amount = [share, retrying && `${count(retrying)} waiting for a retry`].filter(Boolean).join(', ');
+      const sentence = `Failing: ${amount}.${error ? ` Commonest error: ${error.replace(/\.$/, '')}.` : ''}`;
+      return { facts: { retrying, ...(share && { failedPercent: percent }), ...(error && { error }) }, sentence };
+    },
+  },
+  {
+    cause: 'rate_limited',
+    applies: ({ symptoms, counts, paused }) => symptoms.rateUsedUp === true && counts.ready > 0 && !paused,
+    explain: ({ counts: { ready }, options: { rate = '' } }) => ({
+      facts: { ready, rate },
+      sentence: `Rate limit ${rate} is used up, ${count(ready)} waiting.`,
     }),
   },
   {
@@ -224,14 +265,10 @@ const rules = [
 const keepingUp: Omit<Rule, 'applies'> = {
   cause: 'keeping_up',
   explain(health) {
-    const {
-      counts: { ready },
-      rates,
-      paused,
-    } = health;
-    const working = `Catching up: ${count(ready)} waiting, out ${rate(rates.outPerSecond)}${limitNote(health.options)}.`;
+    const { counts, rates, paused, options } = health;
+    const working = `Catching up: ${count(counts.ready)} waiting, out ${rate(rates.outPerSecond)}${limitNote(options)}.`;
     const sentence = paused ? 'Paused, nothing waiting.' : hasBacklog(health) ? working : 'Keeps up.';
-    return { facts: { ready, ...rates }, sentence };
+    return { facts: { ready: counts.ready, ...rates }, sentence };
   },
 };
 

@@ -144,6 +144,11 @@ export const queueMetricTable = {
     help: 'Messages in the queue or subscription, by state: ready, leased, scheduled or dead.',
     labels: [...groupLabels, 'state'],
   },
+  chasqui_queue_messages_retrying: {
+    type: 'gauge',
+    help: 'Scheduled messages that have failed and wait for a retry. Absent from the private sum.',
+    labels: groupLabels,
+  },
   chasqui_queue_oldest_message_age_seconds: {
     type: 'gauge',
     help: 'Age of the oldest message that is ready, leased or scheduled; 0 when there is none. Absent from the private sum.',

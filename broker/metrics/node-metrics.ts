@@ -155,10 +155,11 @@ export async function queueMetricsText(queues: readonly QueueFigures[]): Promise
   if (queues.length === 0) return '';
   const registry = new Registry();
   const metrics = createMetrics(queueMetricTable, registry);
-  for (const { kind, name, messages, consumers, oldestAgeSeconds, totals } of queues) {
+  for (const { kind, name, messages, retrying, consumers, oldestAgeSeconds, totals } of queues) {
     const labels = { kind, name };
     for (const [state, count] of Object.entries(messages))
       metrics.chasqui_queue_messages.set({ ...labels, state }, count);
+    if (retrying !== undefined) metrics.chasqui_queue_messages_retrying.set(labels, retrying);
     metrics.chasqui_queue_consumers.set(labels, consumers);
     if (oldestAgeSeconds !== undefined) metrics.chasqui_queue_oldest_message_age_seconds.set(labels, oldestAgeSeconds);
     if (totals === undefined) continue;

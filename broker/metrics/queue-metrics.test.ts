@@ -113,4 +113,16 @@ test('quotes, backslashes and line ends in a name are escaped', async () => {
   assert.ok(text.split('\n').includes('chasqui_queue_consumers{kind="queue",name="a\\"b\\\\c\\nd"} 1'), text);
 });
 
+test('messages that wait for a retry have their own metric, which leaves out delayed ones', () =>
+  withNode({}, async (node) => {
+    await call(node, '/queues', { name: 'bills' });
+    await call(node, '/queues/bills/messages', { messages: [{ payload: 1 }, { payload: 2, delayMs: 3_600_000 }] });
+    const { messages } = await call(node, '/queues/bills/receive', {});
+    const nack = (messages as unknown as { lease: string }[]).map(({ lease }) => ({ lease, delayMs: 3_600_000 }));
+    await call(node, '/queues/bills/settle', { nack });
+    const found = await scrape(node.address);
+    assert.is(found.get('messages_retrying{kind="queue",name="bills"}'), 1);
+    assert.is(found.get('messages{kind="queue",name="bills",state="scheduled"}'), 2);
+  }));
+
 test.run();

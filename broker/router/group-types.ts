@@ -1,3 +1,4 @@
+import type { RetryRequest } from '../../proto/http/messages.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { ListPage, ListRequest, SearchedPage } from './lists/list-types.ts';
@@ -26,6 +27,8 @@ export interface GroupCalls {
   deleteMessage(actor: Actor, name: string, id: string): Promise<void>;
   /** Makes dead letters ready again: all of them if `ids` is undefined. */
   redrive(actor: Actor, name: string, ids: readonly string[] | undefined): Promise<{ redriven: number }>;
+  /** Makes retrying messages ready now, and with `delayed` all scheduled ones. Ids of other messages are skipped. */
+  retry(actor: Actor, name: string, request: RetryRequest): Promise<{ retried: number }>;
   purge(actor: Actor, name: string, scope: PurgeScope): Promise<{ dropped: number }>;
   consumers(actor: Actor, name: string): Promise<readonly ConsumerView[]>;
   /** Pauses or resumes delivery. */

@@ -1,5 +1,6 @@
 import { createHmac } from 'node:crypto';
-import { RedriveRequest } from '../../proto/http/messages.ts';
+import { retryFeatureLevel } from '../../proto/feature-level.ts';
+import { RedriveRequest, type RetryRequest } from '../../proto/http/messages.ts';
 import { PurgeRequest } from '../../proto/http/queues.ts';
 import type { IEntry, IRetry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
@@ -36,6 +37,7 @@ import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { withCheckedWebhook } from './webhook-options.ts';
 
 type GroupKind = GroupRecord['kind'];
+type Revival = { readonly type: 'redrive' } | { readonly type: 'retry'; readonly delayed: boolean };
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
 const releaseRetryMs = 50;
@@ -48,6 +50,7 @@ export class RoutedGroups implements GroupCalls {
   readonly #leaseKey: SipKey;
   /** Counts receive calls, so that each starts at another partition of a subscription. */
   #turn = 0;
+  readonly #ensureRetries = () => this.#directory.runtime.featureLevel.ensure(retryFeatureLevel);
 
   constructor(directory: Directory, kind: GroupKind) {
     this.#directory = directory;
@@ -81,7 +84,10 @@ export class RoutedGroups implements GroupCalls {
   }
 
   browse(actor: Actor, name: string, query: BrowseMessages): Promise<SearchedPage<BrowsedMessage>> {
-    return this.#use(actor, 'browse', name, (target) => browseMessages(target, query));
+    return this.#use(actor, 'browse', name, (target) => {
+      const read = () => browseMessages(target, query);
+      return query.state === 'retrying' ? this.#ensureRetries().then(read) : read();
+    });
   }
 
   deleteMessage(actor: Actor, name: string, id: string): Promise<void> {
@@ -99,21 +105,29 @@ export class RoutedGroups implements GroupCalls {
   }
 
   redrive(actor: Actor, name: string, ids: readonly string[] | undefined): Promise<{ redriven: number }> {
+    return this.#makeReady(actor, name, ids, { type: 'redrive' }, (redriven) => ({ redriven }));
+  }
+
+  retry(actor: Actor, name: string, { ids, delayed }: RetryRequest): Promise<{ retried: number }> {
+    return this.#makeReady(actor, name, ids, { type: 'retry', delayed: delayed === true }, (retried) => ({ retried }));
+  }
+
+  /** Sends a redrive or retry to the partitions of the messages `ids`, or to all. */
+  #makeReady<T>(actor: Actor, name: string, ids: RetryRequest['ids'], how: Revival, resultOf: (count: number) => T) {
     return this.#use(actor, 'redrive', name, async (target) => {
       if (ids?.length !== 0) checkFields(RedriveRequest, { ids });
+      if (how.type === 'retry') await this.#ensureRetries();
       const chosen = ids && Map.groupBy(ids.map(parseMessageId), ({ partition }) => partition);
       for (const partition of chosen?.keys() ?? []) {
         if (target.port(partition) !== undefined) continue;
         await target.mustExist();
         const detail = `A message of partition ${partition} is not in this ${this.#kind}.`;
-        throw new BrokerError('not_dead', { detail });
+        throw new BrokerError(how.type === 'retry' ? 'message_not_found' : 'not_dead', { detail });
       }
       const ports = target.ports.filter(({ partition }) => chosen?.has(partition) ?? true);
-      const redriven = await target.sumCounts((port) => {
-        const offsets = chosen?.get(port.partition)?.map(({ offset }) => offset);
-        return port.request({ type: 'redrive', group: target.record.id, offsets, by: actor.user });
-      }, ports);
-      return { redriven };
+      const offsetsIn = ({ partition }: PartitionPort) => chosen?.get(partition)?.map(({ offset }) => offset);
+      const input = { ...how, group: target.record.id, by: actor.user };
+      return resultOf(await target.sumCounts((port) => port.request({ ...input, offsets: offsetsIn(port) }), ports));
     });
   }
 

@@ -28,7 +28,7 @@ test('a blocked key is shown by browse, status and why, and a worker keeps to th
     const [status] = (await run(`message status ${second.id}`)).rows;
     assert.equal([status.priority, status.maxAttempts, status.groups[0].blockedBy], [7, 2, first.id]);
     const reason = (await run('queue why q')).rows.find(({ cause }) => cause === 'blocked_key');
-    assert.equal(reason.facts, { message: first.id, attempts: 1, blocks: 1 });
+    assert.equal(reason.facts, { message: first.id, attempts: 1, blocks: 1, key: 'a' });
     await client.queues.messages.remove('q', first.id);
     assert.is((await run('queue receive q')).rows[0].id, second.id);
   }));

@@ -57,4 +57,28 @@ test('Ctrl-C stops a redrive where it is, and it says how far it came', () =>
     assert.match(err, new RegExp(`^${ready} dead letters ready again; the others are as they were`));
   }));
 
+test('why suggests a retry, which takes messages by id, by their error, or all', () =>
+  withCommands(async ({ run }) => {
+    const rows = async (line: string | string[]) => succeeded(await run(line)).rows;
+    await rows('queue create q --retry-delay 1h');
+    succeeded(await run('queue send q --lines -', { stdin: 'a\nb\nc\nd\n' }));
+    await rows('queue send q later --delay 1h');
+    const held = await rows('queue receive q --count 4');
+    for (const [index, { lease }] of held.entries())
+      await rows(['queue', 'nack', 'q', lease, '--error', index === 1 ? 'timeout' : 'refused']);
+    const [{ cause, facts, command }] = await rows('queue why q');
+    assert.equal([cause, facts], ['failing', { retrying: 4, failedPercent: 100, error: 'refused' }]);
+    assert.is(command, 'chasqui queue retry q');
+    const errorsOf = async (state: string) => (await rows(`queue browse q --state ${state}`)).map(({ error }) => error);
+    assert.equal(await errorsOf('retrying'), ['refused', 'timeout', 'refused', 'refused']);
+    assert.equal(await errorsOf('scheduled'), ['refused', 'timeout', 'refused', 'refused', undefined]);
+    const [{ counts, retrying }] = await rows('queue info q');
+    assert.equal([counts.scheduled, retrying], [5, 4]);
+    const retried = async (rest: string) => (await rows(`queue retry q ${rest}`.trim()))[0].retried;
+    const steps = { [held[0].id]: 1, '--search timeout': 1, '--search later': 0, '': 2, '--delayed': 1 };
+    for (const [rest, count] of Object.entries(steps)) assert.is(await retried(rest), count, rest);
+    assert.is((await run('queue retry q 7-1 --search a')).exitCode, 2);
+    assert.match((await run('queue retry q nonsense')).err, /id/);
+  }));
+
 test.run();

@@ -1,6 +1,8 @@
 import { DueHeap } from '../dispatch/due-heap.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { Exception } from '../group/exception-set.ts';
+import { sortPositions } from '../group/sorted-table.ts';
+import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 
 /** The pause before trying again to make due messages ready while an uncommitted operation blocks them. */
@@ -94,10 +96,32 @@ export class DueMessages extends PartitionPart {
     this.tickAt = this.leader.sliceBudget < budgetBefore ? next : Math.max(next, now + heldMs);
   }
 
+  /** Makes retrying messages ready early, one batch per commit. Like a redrive, it locks the group until it ends. */
+  retry(input: InputOf<'retry'>, chosen?: Float64Array, count = 0): void {
+    const { leader } = this;
+    const group = leader.liveGroup(input.group);
+    if (group === undefined) return void leader.refuse(input.id, 'queue_not_found');
+    const dispatcher = leader.dispatchers.get(group.id);
+    if (dispatcher?.held) return void leader.deferred.operations.push(input);
+    const left = chosen ?? chooseForRetry(group, input);
+    const waiting = input.delayed ? group.scheduled : group.retrying;
+    const woken = this.#groups.get(group.id)?.woken;
+    const offsets: number[] = [];
+    let next = 0;
+    while (next < left.length && offsets.length < leader.sliceMax) {
+      const offset = left[next++]!;
+      if (waiting.has(offset) && !woken?.has(offset) && !dispatcher?.isTaken(offset)) offsets.push(offset);
+    }
+    if (group.scheduled.isEmpty) this.#groups.delete(group.id);
+    if (offsets.length === 0) return void leader.done(input.id, count);
+    const last = leader.append({ due: { group: group.id, offsets: offsets.sort((a, b) => a - b), by: input.by } });
+    leader.hold(leader.dispatcherOf(group), last);
+    leader.afterCommit(input.id, last, () => this.retry(input, left.subarray(next), count + offsets.length));
+  }
+
   #wakeGroup(group: DeliveryGroup, timers: DueTimers, max: number): void {
     const { dispatchers, pending } = this.leader;
-    const dispatcher = dispatchers.get(group.id);
-    const offsets = dispatcher?.held ? [] : this.#takeDue(group, timers, dispatcher?.ending, max);
+    const offsets = dispatchers.get(group.id)?.held ? [] : this.#takeDue(group, timers, max);
     if (offsets.length === 0) return;
     const entry = this.leader.append({ due: { group: group.id, offsets } });
     this.leader.spendBudget(offsets.length, entry);
@@ -111,13 +135,8 @@ export class DueMessages extends PartitionPart {
     });
   }
 
-  #takeDue(
-    { scheduled }: DeliveryGroup,
-    timers: DueTimers,
-    ending: ReadonlySet<number> | undefined,
-    max: number,
-  ): number[] {
-    const { now } = this.leader;
+  #takeDue({ id, scheduled }: DeliveryGroup, timers: DueTimers, max: number): number[] {
+    const { now, dispatchers } = this.leader;
     const { heap, woken } = timers;
     const offsets: number[] = [];
     const later: number[] = [];
@@ -127,7 +146,7 @@ export class DueMessages extends PartitionPart {
       const at = scheduled.get(offset)?.at;
       // Skips messages that are gone, rescheduled or already woken. A seek can put a message into the heap twice.
       if (at === undefined || timers.dueAtOf(offset, at) > now || woken.has(offset)) continue;
-      if (ending?.has(offset)) {
+      if (dispatchers.get(id)?.ending.has(offset)) {
         later.push(offset);
         continue;
       }
@@ -137,4 +156,15 @@ export class DueMessages extends PartitionPart {
     for (const offset of later) heap.add(now + heldMs, offset);
     return offsets.sort((a, b) => a - b);
   }
+}
+
+/** The offsets that a retry examines. Delayed messages join their keys by due time, so they are sorted by it. */
+function chooseForRetry({ scheduled, retrying, definition }: DeliveryGroup, { offsets, delayed }: InputOf<'retry'>) {
+  const chosen = offsets ? Float64Array.from(new Set(offsets)).sort() : (delayed ? scheduled : retrying).offsets();
+  if (!delayed || definition.ordered !== 'key') return chosen;
+  const due = chosen.map((offset, index) => (offsets ? scheduled.get(offset) : scheduled.at(index))?.at ?? 0);
+  // One pass sorts by 32 bits, and a date has more.
+  const positions = new Uint32Array(due.length).map((_, index) => index);
+  const sorted = [due, due.map((at) => at / 2 ** 32)].reduce(sortPositions, positions);
+  return chosen.map((_, index) => chosen[sorted[index]!]!);
 }

@@ -20,7 +20,7 @@ const examinedAtOnce = 500;
 /** Lists messages of a group without consuming them. Rejects with `queue_not_found` or `invalid_search`. */
 export async function browseGroup(
   source: QuerySource,
-  { group: id, state, from: start, until, search }: QueryOf<'browse'>,
+  { group: id, state, from: start, until, search, withErrors }: QueryOf<'browse'>,
 ): Promise<Answers['browse']> {
   const group = groupIn(source, id);
   const isFound = search === undefined ? undefined : parseSearch(search, source.now);
@@ -32,7 +32,8 @@ export async function browseGroup(
     const wanted = offsets.slice(0, rows);
     if (wanted.length === 0) return undefined;
     const found = await source.storage.readOffsets(source.partition, wanted, { rows, bytes: until.bytes - page.bytes });
-    const causes = await readDeadLetterCauses(source, group, state === 'dead' ? found.map(({ offset }) => offset) : []);
+    const failed = state === 'dead' || withErrors ? found.map(({ offset }) => offset) : [];
+    const causes = await readDeadLetterCauses(source, group, failed);
     // A message that ended meanwhile may have lost its row. Continue after the offsets that were examined.
     let last = found.at(-1)?.offset ?? wanted.at(-1)!;
     for (const row of found) {
@@ -68,7 +69,7 @@ function browsed(
   const lease =
     asked === 'leased' || asked === 'blocking' ? leader?.dispatcher(group.id)?.leases.get(offset) : undefined;
   const unleased = group.scheduled.has(offset) ? 'scheduled' : 'ready';
-  const state = asked !== 'blocking' ? asked : lease ? 'leased' : unleased;
+  const state = asked === 'retrying' ? 'scheduled' : asked !== 'blocking' ? asked : lease ? 'leased' : unleased;
   const keyOrder = keyOrderOf(partition, group, offset);
   const exception = group.returned.get(offset) ?? group.scheduled.get(offset) ?? group.dead.get(offset);
   return {
@@ -80,7 +81,7 @@ function browsed(
     consumer: lease?.consumer,
     reason: cause?.reason,
     error: cause?.error || undefined,
-    ...(asked === 'blocking' && { state }),
+    ...(asked !== state && { state }),
     ...(keyOrder && { keyOrder }),
   };
 }
@@ -98,7 +99,7 @@ async function offsetsInState(
     const leased = [...(leases?.keys() ?? [])].filter((offset) => offset >= from);
     return leased.sort((a, b) => a - b).slice(0, limit);
   }
-  if (state !== 'ready') return take(state === 'dead' ? group.dead : group.scheduled, from, limit);
+  if (state !== 'ready') return take(group[state], from, limit);
   if (group.live === 0) return [];
   const isFree = (offset: number) => !leases?.has(offset);
   const returned = take(group.returned, from, limit, isFree);

@@ -2,15 +2,12 @@
 import { fullness, type Health, type Symptoms } from '../../../proto/verdict.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { Meters } from '../../core/partition/activity.ts';
-import { formatMessageId } from '../../core/routing/message-id.ts';
+import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import type { TrafficPart, TrafficSpan } from './partition-query.ts';
-import { type QuerySource, readEntries } from './query-source.ts';
+import { type QuerySource, readDeadLetterCauses, readEntries } from './query-source.ts';
 
 /** Caches the time and error of each group's newest dead letter, until its dead letters change. */
-const lastDeadCache = new WeakMap<
-  DeliveryGroup,
-  { count: number; died: number; last: NonNullable<Symptoms['lastDead']> }
->();
+const lastDeadCache = new WeakMap<DeliveryGroup, { count: number; died: number; last: Symptoms['lastDead'] }>();
 const errorLengthMax = 100;
 
 /** Reads and caches the time and error of each group's newest dead letter, before a health check. */
@@ -34,6 +31,37 @@ export async function loadLastDead(source: QuerySource, groups: Iterable<Deliver
   }
 }
 
+/** Caches the errors and the blocked key of each group, until its failed messages change. */
+const failuresCache = new WeakMap<DeliveryGroup, { version: string; errors: string[]; keys: Symptoms['keys'] }>();
+/** The commonest error is taken from this many retrying messages, spread over all of them. */
+const errorsSampled = 20;
+
+/** Reads and caches a sample of each group's errors and its blocked key, before a health check. */
+export async function loadFailures(source: QuerySource, groups: readonly DeliveryGroup[]): Promise<void> {
+  await loadLastDead(source, groups);
+  for (const group of groups) {
+    const { count } = group.retrying;
+    const blocked = blockedKey(source.partition, group)?.message;
+    const version = count || blocked ? `${count} ${blocked} ${source.leader?.activity.of(group.id).failed?.total}` : '';
+    if (version === (failuresCache.get(group)?.version ?? '')) continue;
+    const length = Math.min(count, errorsSampled);
+    const sample = Array.from({ length }, (_, i) => group.retrying.offsetAt(Math.floor((i * count) / length)));
+    const causes = await readDeadLetterCauses(source, group, sample);
+    const errors = Array.from(causes.values(), ({ error, reason }) => firstLine(error || reason));
+    const { value: row } = await readEntries(source, blocked ? [parseMessageId(blocked).offset] : []).next();
+    failuresCache.set(group, { version, errors, keys: row && { [blocked!]: firstLine(row.entry.message?.key ?? '') } });
+  }
+}
+
+function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: number): Symptoms {
+  const { errors = [], keys } = failuresCache.get(group) ?? {};
+  const [failed = 0, acked = 0] = [meters?.failed?.rate(now), meters?.out.rate(now)];
+  // A message without a retry delay is ready again at once.
+  const isReturned = !group.returned.isEmpty && group.returned.at(0).attempts > 0;
+  const latest = errors.length === 0 ? [firstLine(meters?.lastError ?? '')] : errors;
+  return { ...(keys && { keys }), tries: [{ failed, acked, isReturned, errors: latest }] };
+}
+
 function firstLine(text: string): string {
   const [line = ''] = text.trim().split(/[\r\n]/, 1);
   return line.length > errorLengthMax ? `${line.slice(0, errorLengthMax).toWellFormed()}…` : line;
@@ -54,10 +82,10 @@ export function partitionSymptoms({ leader, partition }: QuerySource): Symptoms 
 }
 
 export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms {
-  const { leader, partition } = source;
-  const symptoms = partitionSymptoms(source);
-  if (leader === undefined) return symptoms;
+  const { leader, partition, now } = source;
+  if (leader === undefined) return {};
   const meters = leader.activity.meters.get(group.id);
+  const symptoms = { ...partitionSymptoms(source), ...failureSymptoms(group, meters, now) };
   const full = fullness(group.definition, group.live, group.liveBytes);
   const lastDead = group.dead.count > 0 && lastDeadCache.get(group)?.last;
   // A map keeps the order of insertion, so the first lease is the oldest.
@@ -68,6 +96,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   if (meters?.out.lastAt) symptoms.lastAck = { since: meters.out.lastAt };
   const blocked = blockedKey(partition, group);
   if (blocked) symptoms.blocked = blocked;
+  if (leader.isRateUsedUp(group, now)) symptoms.rateUsedUp = true;
   if (lease) {
     const message = formatMessageId(partition, lease.offset);
     symptoms.held = { consumer: lease.consumer, message, since: Math.max(leader.activity.since, lease.grantedAt ?? 0) };
@@ -98,6 +127,7 @@ export function queueHealth(source: QuerySource, group: DeliveryGroup, now: numb
   return {
     now,
     counts: { ready: group.live - group.scheduled.count - leased, dead: group.dead.count },
+    retrying: group.retrying.count,
     rates: source.leader?.rates(group.id, now) ?? { inPerSecond: 0, outPerSecond: 0 },
     options: group.definition,
     consumers: Math.min(1, leased + (dispatcher?.waiters.size ?? 0)),

@@ -1,7 +1,7 @@
 import type { GroupDispatcher } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { waitingInOrder } from './find-matches.ts';
-import { isCalm, loadLastDead, partitionSymptoms, symptomsOf, trafficOf } from './group-health.ts';
+import { isCalm, loadFailures, partitionSymptoms, symptomsOf, trafficOf } from './group-health.ts';
 import type {
   Answers,
   ConsumerPart,
@@ -19,7 +19,7 @@ export async function groupParts(
   { ids, symptoms, skipIdle, span }: QueryOf<'groups'>,
 ): Promise<GroupPart[]> {
   const groups = ids.flatMap((id) => source.log.fold.groups.get(id) ?? []);
-  if (symptoms) await loadLastDead(source, groups);
+  if (symptoms) await loadFailures(source, groups);
   const { now, leader } = source;
   const isActive = (group: DeliveryGroup) => {
     const { inPerSecond = 0, outPerSecond = 0 } = leader?.rates(group.id, now) ?? {};
@@ -40,6 +40,7 @@ function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): Gro
     id,
     catalogOffset: definition.catalogOffset,
     counts: countsOf(group, dispatcher?.leases.size ?? 0),
+    retrying: group.retrying.count,
     bytes: liveBytes,
     inPerSecond,
     outPerSecond,

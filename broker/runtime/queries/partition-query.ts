@@ -111,7 +111,8 @@ export type PartitionQuery =
   | {
       readonly type: 'browse';
       readonly group: number;
-      readonly state: BrowseState | 'blocking';
+      readonly state: BrowseState | 'blocking' | 'retrying';
+      readonly withErrors?: boolean | undefined;
       readonly from: number;
       readonly until: PageLimits;
       /** A search expression that the listed messages must match. */
@@ -181,6 +182,8 @@ export interface GroupPart {
   /** The version of the group's settings that the partition uses, as an offset in the catalog. */
   readonly catalogOffset: number;
   readonly counts: GroupCounts;
+  /** The number of scheduled messages that wait for a retry. Older releases omit it. */
+  readonly retrying?: number;
   /** The size of the unsettled messages. */
   readonly bytes: number;
   readonly inPerSecond: number;
@@ -242,7 +245,7 @@ export interface ConsumerPart {
 
 /** A stored message and its delivery state in one group, as listed by browsing. */
 export interface BrowsedRow extends ReadRow, DeliveryProgress {
-  /** The message's delivery state. Set only in a list of the messages that hold back others with their key. */
+  /** The message's delivery state. Set only in a list of blocking or retrying messages. */
   readonly state?: BrowseState;
   readonly keyOrder?: KeyOrder;
 }

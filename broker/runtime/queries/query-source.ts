@@ -20,7 +20,7 @@ export interface QuerySource {
   readonly partition: number;
   readonly log: Pick<PartitionLog<GroupFold>, 'floor' | 'fold' | 'highWatermark'>;
   /** The state that only the partition's leader has: leases, waiting consumers and rates. Undefined on a follower. */
-  readonly leader: Pick<QueuePartition, 'activity' | 'dispatcher' | 'rates' | 'totals'> | undefined;
+  readonly leader: Pick<QueuePartition, 'activity' | 'dispatcher' | 'isRateUsedUp' | 'rates' | 'totals'> | undefined;
   readonly redelivered: Pick<RateMeter, 'rate'>;
   readonly storage: Pick<StorageAdapter, 'read' | 'readBlocks' | 'readOffsets' | 'readStreams'>;
   readonly hooks: Pick<NodeHooks, 'webhookSymptoms'>;
@@ -110,8 +110,8 @@ export interface DeadLetterCause {
 }
 
 /**
- * Reads from the log why the given messages became dead letters, keyed by offset. The result may also hold other
- * messages that were dead-lettered with them. For a message listed twice, the later cause counts.
+ * Reads from the log why the given dead letters or retrying messages failed, keyed by offset. The error of a retrying
+ * message is lost when the history is trimmed.
  */
 export async function readDeadLetterCauses(
   source: QuerySource,
@@ -119,11 +119,11 @@ export async function readDeadLetterCauses(
   offsets: readonly number[],
 ): Promise<Map<number, DeadLetterCause>> {
   const causes = new Map<number, DeadLetterCause>();
-  const letters = offsets.flatMap((offset) => group.dead.get(offset) ?? []);
-  const entries = letters.map(({ at }) => at);
-  for await (const { entry } of readEntries(source, entries))
-    for (const { offset, reason, error } of entry.settled?.dead ?? [])
-      causes.set(offset ?? 0, { reason: reason ?? '', error: error ?? '' });
+  const failed = offsets.flatMap((offset) => group.dead.get(offset) ?? group.retrying.get(offset) ?? []);
+  const entries = new Map(failed.map(({ offset, at }) => [offset, at]));
+  for await (const { offset: at, entry } of readEntries(source, entries.values()))
+    for (const { offset, reason, error } of entry.settled?.dead ?? entry.returned?.messages ?? [])
+      if (entries.get(offset ?? 0) === at) causes.set(offset ?? 0, { reason: reason ?? '', error: error ?? '' });
   return causes;
 }
 

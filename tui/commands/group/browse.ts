@@ -6,7 +6,7 @@ import { defined } from '../parse/defined.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
 import { table } from '../print/view.ts';
 import { payloadText } from '../queue/message-view.ts';
-import type { GroupKind } from './group-kind.ts';
+import type { GroupKind, GroupView } from './group-kind.ts';
 
 const countDefault = 100;
 
@@ -18,8 +18,8 @@ export const browse = (kind: GroupKind) =>
     options: {
       state: choice(
         'state',
-        ['ready', 'leased', 'scheduled', 'dead', 'blocking'],
-        'State of the messages; default ready. A blocking message holds back others of its key',
+        ['ready', 'leased', 'scheduled', 'retrying', 'dead', 'blocking'],
+        'State of the messages; default ready. A retrying message is scheduled after a failure. A blocking message holds back others of its key',
       ),
       search: searchOption,
       count: integer(`Maximum number to list; default ${countDefault}`),
@@ -35,7 +35,7 @@ export const browse = (kind: GroupKind) =>
         { title: 'MESSAGE', cell: ({ id }) => id },
         { title: 'PUBLISHED', cell: ({ publishedAt }) => publishedAt },
         { title: 'ATTEMPTS', align: 'right', cell: ({ attempts }) => String(attempts) },
-        ...stateColumns[state],
+        ...stateColumns[state === 'retrying' ? 'scheduled' : state],
         { title: 'PRIORITY', align: 'right', isOptional: true, cell: ({ priority }) => String(priority ?? '') },
         { title: 'KEY', cell: ({ key = '' }) => key },
         { title: 'PAYLOAD', cell: payloadText },
@@ -43,24 +43,29 @@ export const browse = (kind: GroupKind) =>
     async *run({ args: { name }, options: { state, search, count = countDefault }, context }) {
       const groups = kind.calls(await context.client());
       const counted = state === undefined || state === 'blocking' ? 'ready' : state;
+      const countOf = ({ counts, retrying = 0 }: GroupView) => ({ ...counts, retrying })[counted];
       const isMore = yield* searchWithProgress(context, count, {
         ask: (page) => groups.messages.browse(name, { ...page, ...defined({ state, search }) }, context.call),
-        countAll: async () => (await groups.info(name, context.call)).counts[counted],
+        countAll: async () => countOf(await groups.info(name, context.call)),
       });
       if (isMore) context.note(`There are more; raise --count to see them.`);
     },
   });
+
+const errorOf = ({ reason = '', error = reason }: BrowsedMessage) => error;
+const lastError = { title: 'ERROR', isOptional: true, cell: errorOf } as const;
 
 const stateColumns = {
   ready: [{ title: 'BLOCKED BY', isOptional: true, cell: ({ blockedBy = '' }: BrowsedMessage) => blockedBy }],
   blocking: [
     { title: 'STATE', cell: ({ state }: BrowsedMessage) => state },
     { title: 'BLOCKS', cell: ({ blocks = 0 }: BrowsedMessage) => String(blocks) },
+    lastError,
   ],
   leased: [
     { title: 'CONSUMER', cell: ({ consumer = '' }: BrowsedMessage) => consumer },
     { title: 'LEASE UNTIL', cell: ({ leaseUntil = '' }: BrowsedMessage) => leaseUntil },
   ],
-  scheduled: [{ title: 'DUE', cell: ({ dueAt = '' }: BrowsedMessage) => dueAt }],
+  scheduled: [{ title: 'DUE', cell: ({ dueAt = '' }: BrowsedMessage) => dueAt }, lastError],
   dead: [{ title: 'REASON', cell: ({ reason, error }: BrowsedMessage) => [reason, error].filter(Boolean).join(': ') }],
 } as const;

@@ -4,7 +4,7 @@ import type { RedriveResult, RedriveStep } from '../../client/client.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
-import { any, type Option } from '../option.ts';
+import { any, flag, type Option } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { countText } from '../print/units.ts';
 import { text } from '../print/view.ts';
@@ -64,6 +64,25 @@ export const redrive = (kind: GroupKind) =>
         redriven += (await messages.redrive(name, batch, context.call)).redriven;
       }
       return { name, redriven };
+    },
+  });
+
+export const retry = (kind: GroupKind) =>
+  defineCommand({
+    name: `${kind.noun} retry`,
+    summary: 'Make messages that wait for a retry ready now',
+    arguments: { name: kind.argument, id: any('Ids of messages; none means all') },
+    options: { search: searchOption, delayed: flag('Also take messages that were sent with a delay') },
+    examples: [`chasqui ${kind.noun} retry ${kind.example}`, `chasqui ${kind.noun} retry ${kind.example} 7-1234`],
+    client: true,
+    needs: right(kind, 'redrive'),
+    view: () => text(({ retried }: { readonly retried: number }) => `${countText(retried, 'message')} ready now.`),
+    async run({ args: { name, id }, options: { search, delayed }, context }) {
+      if (search !== undefined && id.length > 0) throw usageError('Name messages or search for them, not both.');
+      const request = { ...context.call, ids: id.length > 0 ? id : undefined, search, delayed };
+      const { retried } = await kind.group(await context.client(), name).retry(request);
+      if (retried < Math.max(1, id.length)) context.note('Delayed messages need --delayed, and dead letters redrive.');
+      return { name, retried };
     },
   });
 

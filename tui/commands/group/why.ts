@@ -60,6 +60,8 @@ function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]
     no_consumers: own('receive'),
     held_too_long: ['message', 'status', String(facts.message)],
     blocked_key: own('browse', '--state', 'blocking'),
+    failing: facts.retrying ? own('retry') : own('consumers'),
+    rate_limited: own('info'),
     falling_behind: own('consumers'),
     dead_letters: own('redrive'),
     keeping_up: undefined,

@@ -98,7 +98,7 @@ export class NaivePartition {
     const { settled, returned, due, redriven, purged } = entry;
     if (settled) this.#settle(settled, entry.timestamp ?? 0);
     else if (returned) this.#giveBack(returned);
-    else if (due) this.#due(due.group ?? 0, due.offsets ?? [], entry.timestamp ?? 0);
+    else if (due) this.#due(due.group ?? 0, due.offsets ?? [], entry.timestamp ?? 0, Boolean(due.by));
     else if (redriven) this.#redrive(redriven.group ?? 0, redriven.offsets ?? [], redriven.expiresAt ?? 0);
     else if (purged) this.#purge(purged.group ?? 0, purged.scope ?? PurgeScope.PURGE_UNSPECIFIED);
     else return this.#applySeek(entry);
@@ -324,17 +324,19 @@ export class NaivePartition {
       message.isException = true;
       message.attempts = one.attempts;
       message.dueAt = one.dueAt ?? 0;
+      message.hasFailed = true;
       message.state = message.dueAt > 0 ? 'scheduled' : 'waiting';
     }
   }
 
-  #due(group: number, offsets: readonly number[], now: number): void {
+  #due(group: number, offsets: readonly number[], now: number, isEarly: boolean): void {
     const queue = this.#live(group);
     must(offsets.length > 0 && isAscending(offsets), 'due offsets ascend');
     for (const offset of offsets.toSorted((a, b) => find(queue, a).dueAt - find(queue, b).dueAt)) {
       const message = find(queue, offset);
       must(message.state === 'scheduled', `${offset} comes due and is ${message.state}`);
-      must(message.dueAt <= now, `${offset} is due at ${message.dueAt}, not at ${now}`);
+      if (isEarly && !message.hasFailed) message.wasHurried = true;
+      must(isEarly || message.dueAt <= now, `${offset} is due at ${message.dueAt}, not at ${now}`);
       message.joined = Math.min(message.joined, ++queue.joins);
       message.state = 'waiting';
     }

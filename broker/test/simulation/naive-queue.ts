@@ -26,6 +26,10 @@ export interface NaiveMessage {
   expiresAt: number;
   readonly dedupId: string;
   wasRedriven: boolean;
+  /** Whether a delivery has failed. */
+  hasFailed?: boolean;
+  /** Whether a user made the message ready before its first due time. */
+  wasHurried?: boolean;
   /** The topic's id and the key; empty without a key. */
   readonly key: string;
   readonly priority: number;

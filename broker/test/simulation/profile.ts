@@ -82,6 +82,8 @@ export interface Profile {
   readonly consumers: readonly ConsumerHabits[];
   readonly administrators: readonly AdministratorHabits[];
   readonly topics: TopicProfile | undefined;
+  /** Replaces the MQTT devices by a client that retries messages early. No seed draws it, so none changes its course. */
+  readonly retries?: boolean;
 }
 
 const clusterOfOne = {

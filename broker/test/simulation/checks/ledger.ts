@@ -215,8 +215,8 @@ export class Ledger extends SendLedger {
    * Checks that a message is not delivered early. A redriven message is ready at once, even if it died before it was
    * due.
    */
-  #checkDue({ wasRedriven }: NaiveMessage, { dueAt }: Send, id: string, now: number): void {
-    if (wasRedriven || dueAt <= now + this.skewMs) return;
+  #checkDue({ wasRedriven, wasHurried }: NaiveMessage, { dueAt }: Send, id: string, now: number): void {
+    if (wasRedriven || wasHurried || dueAt <= now + this.skewMs) return;
     this.report('early', `${id} is due at ${dueAt} and was delivered at ${now}`);
   }
 

@@ -24,7 +24,7 @@ export const accessTable = {
   pause: { title: 'pause and resume', who: 'owner', right: 'admin' },
   purge: { title: 'purge it', who: 'owner', right: 'admin' },
   seek: { title: 'move a subscription', who: 'owner', right: 'admin' },
-  redrive: { title: 'redrive dead letters', who: 'owner', right: 'admin' },
+  redrive: { title: 'redrive dead letters, retry messages', who: 'owner', right: 'admin' },
   deleteMessage: { title: 'delete a message', who: 'owner', right: 'admin' },
   delete: { title: 'delete the queue, topic or subscription', who: 'owner', right: 'admin' },
   changePrivate: { title: 'change whether it is private', who: 'owner' },

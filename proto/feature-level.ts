@@ -23,6 +23,8 @@ export const keyReplacementFeatureLevel = 5;
 export const recoveryFeatureLevel = 5;
 /** The feature level of address grants, quotas, cluster settings, and rights that belong to a thing and not its name. */
 export const teamsFeatureLevel = 5;
+/** The feature level from which every leader can list retrying messages and make them ready early. */
+export const retryFeatureLevel = 5;
 
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;

@@ -276,6 +276,7 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
   pollInboxes: { from: isNatural },
   purge: { group: isNatural, scope: (value) => ['waiting', 'dead', 'all'].includes(value as string), by: isText },
   redrive: { group: isNatural, offsets: areOffsets, by: isText },
+  retry: { group: isNatural, offsets: areOffsets, delayed: (value) => typeof value === 'boolean', by: isText },
   seek: { group: isNatural, from: isNatural, time: isNumber, by: isText },
   deleteMessage: { group: isNatural, offset: isNatural, from: isNatural, size: isNatural, by: isText },
 };

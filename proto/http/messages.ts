@@ -214,7 +214,7 @@ export const BrowseState = oneOf(browseStates);
 export type BrowseState = Static<typeof BrowseState>;
 export const BrowseQuery = exact({
   state: Type.Optional(
-    oneOf([...browseStates, 'blocking'], 'blocking: the messages that hold back later messages of their key'),
+    oneOf([...browseStates, 'blocking', 'retrying'], 'blocking: holds back others of its key; retrying: failed'),
   ),
   search: Type.Optional(SearchQuery),
   payloadText: PayloadText,
@@ -246,6 +246,13 @@ export const RedriveRequest = component('RedriveRequest', {
 });
 export const RedriveResult = component('RedriveResult', { redriven: Counter });
 export type RedriveResult = Static<typeof RedriveResult>;
+
+export const RetryRequest = component('RetryRequest', {
+  ...RedriveRequest.properties,
+  delayed: optionalBoolean({ description: 'true: also messages that were sent with a delay' }),
+});
+export type RetryRequest = { readonly ids?: readonly string[] | undefined; readonly delayed?: boolean | undefined };
+export const RetryResult = component('RetryResult', { retried: Counter });
 
 /** One event in a message's history in one group. */
 const event = exact({

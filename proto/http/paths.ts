@@ -37,6 +37,7 @@ function groupPaths(root: string) {
     settle: (name: string) => `${one(name)}/settle`,
     events: (name: string) => `${one(name)}/events`,
     redrive: (name: string) => `${one(name)}/redrive`,
+    retry: (name: string) => `${one(name)}/retry`,
   } as const;
 }
 export type GroupPaths = ReturnType<typeof groupPaths>;

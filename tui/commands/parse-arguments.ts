@@ -224,7 +224,7 @@ const synonyms: Readonly<Record<string, string>> = {
   ...{ new: 'create', add: 'create', declare: 'create', delete: 'rm', remove: 'rm', clear: 'purge', edit: 'update' },
   ...{ push: 'send', publish: 'send', put: 'send', pub: 'publish', send: 'publish', produce: 'publish' },
   ...{ get: 'receive', pop: 'receive', consume: 'receive', subscribe: 'receive', peek: 'browse', watch: 'tail' },
-  ...{ retry: 'redrive', replay: 'redrive', requeue: 'redrive', journey: 'status', trace: 'status' },
+  ...{ replay: 'redrive', requeue: 'redrive', journey: 'status', trace: 'status' },
 };
 
 /**

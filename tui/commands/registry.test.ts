@@ -117,7 +117,7 @@ function completed(line: string): string[] {
 
 test('bash completes nouns, verbs, options and choices', () => {
   assert.equal(completed('chasqui que'), ['queue']);
-  assert.equal(completed('chasqui queue re'), ['resume', 'receive', 'reject', 'release', 'redrive', 'resend']);
+  assert.equal(completed('chasqui queue re'), ['resume', 'receive', 'reject', 'release', 'redrive', 'retry', 'resend']);
   assert.equal(completed('chasqui queue create orders --max'), [
     '--max-attempts',
     '--max-length',

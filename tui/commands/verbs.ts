@@ -6,7 +6,7 @@ import type { AnyCommand } from './command.ts';
 import * as context from './context/context-commands.ts';
 import * as grant from './grant/grant-commands.ts';
 import { deleteMessages, pause, purge, resume } from './group/manage-commands.ts';
-import { redrive } from './group/redrive.ts';
+import { redrive, retry } from './group/redrive.ts';
 import { resend } from './group/resend.ts';
 import { ack, extend, nack, reject, release } from './group/settle-commands.ts';
 import { queueKind, send } from './queue/queue-commands.ts';
@@ -32,7 +32,7 @@ function commandsOf<Kind, Name extends string>(kind: Kind, shared: Record<Name, 
 }
 
 const settling = { ack, nack, reject, extend, release };
-const ofGroups = { update, rm, purge, pause, resume, delete: deleteMessages, redrive, resend, ...settling };
+const ofGroups = { update, rm, purge, pause, resume, delete: deleteMessages, redrive, retry, resend, ...settling };
 
 /** The commands that the screen can run, by name. */
 export const verbs = {

@@ -133,6 +133,11 @@ export class DeliveryGroup {
     return this.#sets.scheduled ?? noExceptions;
   }
 
+  /** The scheduled messages that failed. `at` is the entry with the error. No rule of the fold may read this set. */
+  get retrying(): Readable<ExceptionSet> {
+    return this.#sets.retrying ?? noExceptions;
+  }
+
   get dead(): Readable<ExceptionSet> {
     return this.#sets.dead ?? noExceptions;
   }
@@ -248,7 +253,7 @@ export class DeliveryGroup {
     this.#removeLive(count - deadCount, (entry.bytes ?? 0) - deadBytes);
   }
 
-  giveBack(entry: IReturned): void {
+  giveBack(entry: IReturned, entryOffset: number): void {
     const intervals = entry.intervals ?? [];
     for (let i = 0; i < intervals.length; i += 2) {
       this.#settleInterval(intervals[i]!, intervals[i + 1]!);
@@ -259,7 +264,7 @@ export class DeliveryGroup {
       if (this.returned.has(offset)) this.#sets.remove('returned', offset);
       const at = message.dueAt ?? 0;
       const details = { attempts: message.attempts ?? 0, size: message.size ?? 0, at };
-      this.#sets.add(at > 0 ? 'scheduled' : 'returned', offset, details);
+      this.#sets.add(at > 0 ? 'scheduled' : 'returned', offset, details, entryOffset);
       this.index?.setState([offset], at > 0 ? 'retrying' : 'ready');
     }
   }
@@ -292,6 +297,7 @@ export class DeliveryGroup {
     for (const { offset } of this.scheduled) this.#endMessage(offset, outcome);
     this.#sets.returned = undefined;
     this.#sets.scheduled = undefined;
+    this.#sets.retrying = undefined;
     this.index?.clear(this.dead.offsets());
     for (const [from, to] of this.#inLogOrder()) this.#recordEnd(from, to, outcome);
     this.#removeLive(this.live, this.liveBytes);

@@ -7,7 +7,7 @@ export interface ExceptionDetails {
   readonly attempts: number;
   /** Bytes of the message. */
   readonly size: number;
-  /** A scheduled message's due date in ms, or the offset of the entry with a dead letter's reason. Otherwise 0. */
+  /** A scheduled message's due date in ms, or the offset of the entry with the reason of a failure. Otherwise 0. */
   readonly at: number;
 }
 

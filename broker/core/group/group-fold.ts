@@ -79,7 +79,7 @@ export class GroupFold implements Fold {
   apply(offset: number, entry: IEntry): void {
     if (entry.message) this.#accept(offset, entry.message, entry.timestamp ?? 0);
     else if (entry.settled) this.#group(entry.settled.group).settle(entry.settled, offset);
-    else if (entry.returned) this.#group(entry.returned.group).giveBack(entry.returned);
+    else if (entry.returned) this.#group(entry.returned.group).giveBack(entry.returned, offset);
     else if (entry.due) this.#group(entry.due.group).due(entry.due.offsets ?? []);
     else if (entry.redriven) this.#group(entry.redriven.group).redrive(entry.redriven, offset);
     else if (entry.purged) this.#purge(entry.purged.group, entry.purged.scope ?? PurgeScope.PURGE_WAITING);
@@ -229,16 +229,16 @@ export class GroupFold implements Fold {
       ...this.retained.parts.keys(),
       ...this.orderIndexes.parts.keys(),
     ].sort((a, b) => a - b)) {
-      const state = this.#encodePart(id, 0)!;
+      const state = this.#encodePart(id, 0, true)!;
       // The key and length are included, so that moving bytes from one part to another changes the hash.
       hash = hashBytes(state, hashNumber(state.length, hashNumber(id, hash)));
     }
     return hash;
   }
 
-  #encodePart(id: number, storedUntil: number): Uint8Array | undefined {
+  #encodePart(id: number, storedUntil: number, isHashed = false): Uint8Array | undefined {
     const group = this.groups.get(id);
-    if (group !== undefined) return PartState.encode({ group: encodeGroupState(group, storedUntil) }).finish();
+    if (group) return PartState.encode({ group: encodeGroupState(group, storedUntil, isHashed) }).finish();
     const inbox = this.inboxes.bySession.get(id);
     if (inbox !== undefined) return PartState.encode({ inbox: inbox.encode() }).finish();
     const retained = this.retained.parts.get(id);

@@ -4,7 +4,7 @@ import { type Expiry, ExpirySet } from './expiry-set.ts';
 import type { FoldSize } from './fold-size.ts';
 import { EndedIntervals } from './interval-set.ts';
 
-type ExceptionKind = 'returned' | 'scheduled' | 'dead';
+type ExceptionKind = 'returned' | 'scheduled' | 'retrying' | 'dead';
 
 /**
  * The per-message state of a group: requeued, scheduled, dead, expired and dropped messages, and expiry times. Each set
@@ -13,13 +13,16 @@ type ExceptionKind = 'returned' | 'scheduled' | 'dead';
 export class GroupSets {
   returned: ExceptionSet | undefined;
   scheduled: ExceptionSet | undefined;
+  retrying: ExceptionSet | undefined;
   dead: ExceptionSet | undefined;
   ended: EndedIntervals | undefined;
   expiries: ExpirySet | undefined;
 
-  add(kind: ExceptionKind, offset: number, details: ExceptionDetails): void {
+  /** Adds a message. `failedAt` is the offset of the entry that returned it, if a delivery failed. */
+  add(kind: ExceptionKind, offset: number, details: ExceptionDetails, failedAt?: number): void {
     this[kind] ??= new ExceptionSet();
     this[kind].add(offset, details);
+    if (kind === 'scheduled' && failedAt) this.add('retrying', offset, { ...details, at: failedAt });
   }
 
   remove(kind: ExceptionKind, offset: number): Exception {
@@ -27,6 +30,7 @@ export class GroupSets {
     assert(set !== undefined, `offset ${offset} is not ${kind}`);
     const removed = set.remove(offset);
     if (set.count === 0) this[kind] = undefined;
+    if (kind === 'scheduled' && this.retrying?.has(offset)) this.remove('retrying', offset);
     return removed;
   }
 
@@ -36,6 +40,8 @@ export class GroupSets {
     assert(this.scheduled !== undefined, `offset ${offsets[0]} is not scheduled`);
     const moved = this.scheduled.removeAll(offsets);
     if (this.scheduled.isEmpty) this.scheduled = undefined;
+    this.retrying?.removeAll(offsets.filter((offset) => this.retrying!.has(offset)));
+    if (this.retrying?.isEmpty) this.retrying = undefined;
     this.returned ??= new ExceptionSet();
     this.returned.addAll(moved.map((exception) => ({ ...exception, at: 0 })));
   }
@@ -66,10 +72,10 @@ export class GroupSets {
   }
 
   addSize(size: FoldSize): void {
-    const { returned, scheduled, dead, ended, expiries } = this;
+    const { returned, scheduled, retrying, dead, ended, expiries } = this;
     for (const set of [returned, scheduled, dead]) size.exceptions += set?.count ?? 0;
     size.intervals += ended?.count ?? 0;
     size.deadlines += expiries?.count ?? 0;
-    for (const set of [returned, scheduled, dead, ended, expiries]) size.packedBytes += set?.memoryBytes ?? 0;
+    for (const set of [returned, scheduled, retrying, dead, ended, expiries]) size.packedBytes += set?.memoryBytes ?? 0;
   }
 }

@@ -8,13 +8,14 @@ import { GroupSets } from './group-sets.ts';
 import { EndedIntervals, IntervalSet } from './interval-set.ts';
 
 /** Encodes a group's state for a checkpoint or snapshot. Its stored index ends at `storedUntil`. */
-export function encodeGroupState(group: DeliveryGroup, storedUntil: number): Uint8Array {
+export function encodeGroupState(group: DeliveryGroup, storedUntil: number, isHashed = false): Uint8Array {
   return GroupState.encode({
     definition: encodeDefinition(group.definition),
     ...plainFields(group),
     settled: group.settled.encode(),
     returned: group.returned.encode(),
     scheduled: group.scheduled.encode(),
+    retrying: isHashed || group.retrying.isEmpty ? null : group.retrying.encode(),
     dead: group.dead.encode(),
     ended: group.ended.encode(),
     storedUntil,
@@ -58,10 +59,13 @@ function plainFields(source: DeliveryGroup | State) {
   return { accepted, acked, expired, dropped, live, liveBytes, cursor, nextMatchFrom, start, redrivenAt };
 }
 
-function setsOf({ returned, scheduled, dead, ended, expiries }: State): GroupSets {
+function setsOf({ returned, scheduled, retrying, dead, ended, expiries }: State): GroupSets {
   const sets = new GroupSets();
   if (returned.length > 0) sets.returned = ExceptionSet.decode(returned);
   if (scheduled.length > 0) sets.scheduled = ExceptionSet.decode(scheduled);
+  if (retrying.length > 0) sets.retrying = ExceptionSet.decode(retrying);
+  // In the checkpoint of an older release, only the attempts show a failure.
+  else for (const one of sets.scheduled ?? []) if (one.attempts) sets.add('retrying', one.offset, { ...one, at: 0 });
   if (dead.length > 0) sets.dead = ExceptionSet.decode(dead);
   if (ended.length > 0) sets.ended = EndedIntervals.decode(ended);
   if (expiries.length > 0) sets.expiries = ExpirySet.decode(expiries);

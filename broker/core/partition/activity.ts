@@ -9,6 +9,9 @@ export interface Meters {
   readonly out: RateMeter;
   /** The number of messages that became dead letters. */
   died: number;
+  /** Counts failed deliveries. Absent until the first one. */
+  failed?: RateMeter;
+  lastError?: string;
   /** Whether the queue, subscription or topic is already listed as active. This saves a set lookup per message. */
   isActive?: boolean;
 }
@@ -52,6 +55,14 @@ export class Activity {
   addDeadLetters(id: number, count: number): void {
     this.of(id).died += count;
     this.newDeadLetters.set(id, (this.newDeadLetters.get(id) ?? 0) + count);
+  }
+
+  addFailures(id: number, failures: readonly { reason?: string | null; error?: string | null }[], now: number): void {
+    const { error, reason } = failures.at(-1) ?? {};
+    if (!reason || reason === 'expired') return;
+    const meters = Object.assign(this.of(id), { lastError: error || reason });
+    meters.failed ??= new RateMeter();
+    meters.failed.add(failures.length, now);
   }
 
   /** Restarts the per-second traffic history, for a new leader or after a clock jump. `totals` are partition-wide. */

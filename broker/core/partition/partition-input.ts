@@ -109,6 +109,7 @@ interface Requests {
   pollInboxes: { from: number };
   purge: { group: number; scope: 'waiting' | 'dead' | 'all'; by: string };
   redrive: { group: number; offsets: readonly number[] | undefined; by: string };
+  retry: { group: number; offsets: readonly number[] | undefined; delayed: boolean; by: string };
   /** Moves a subscription to the first message that is at or after both the offset `from` and the date `time`. */
   seek: { group: number; from: number; time: number; by: string };
   /** Deletes one message. `from` is the offset after the group's previous one, read from the index. */

@@ -10,6 +10,7 @@ import {
 } from '../../../proto/log-messages.ts';
 import type { GroupDispatcher, LeaseHolder } from '../dispatch/group-dispatcher.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';
+import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { ScheduleRuns } from '../schedule/schedule-runs.ts';
@@ -72,6 +73,7 @@ export class QueuePartition {
     sessionDrops: 0,
   };
   readonly activity = new Activity();
+  readonly isRateUsedUp = (group: DeliveryGroup, now: number) => this.#leader.rateLimits.allowance(group, now) === 0;
   readonly #leader: LeaderState;
   readonly #parts: ReturnType<typeof createParts>;
   readonly #allParts: readonly PartitionPart[];
@@ -170,6 +172,7 @@ export class QueuePartition {
     purgeTopic: (input) => this.#parts.topics.purge(input),
     purge: (input) => this.#parts.operations.operate(input),
     redrive: (input) => this.#parts.operations.operate(input),
+    retry: (input) => this.#parts.dueMessages.retry(input),
     deleteMessage: (input) => this.#parts.operations.operate(input),
     seek: (input) => this.#parts.operations.operate(input),
     changeInboxes: (input) => this.#parts.inboxes.change(input),
@@ -272,11 +275,12 @@ export class QueuePartition {
     }
   }
 
-  #settledCommitted({ group, outcome, count }: ISettled): void {
+  #settledCommitted({ group, outcome, count, dead }: ISettled): void {
     if (outcome === Outcome.DROPPED_PURGED || outcome === Outcome.DROPPED_SEEK) return;
     if (outcome !== Outcome.ACKED) {
       this.totals.failures[failureOf(outcome)] += count ?? 0;
       if (outcome === Outcome.DEAD) this.activity.addDeadLetters(group ?? 0, count ?? 0);
+      this.activity.addFailures(group ?? 0, dead ?? [], this.#leader.now);
       return;
     }
     this.activity.of(group ?? 0).out.add(count ?? 0, this.#leader.now);
@@ -284,6 +288,7 @@ export class QueuePartition {
   }
 
   #returnedCommitted({ group, messages }: IReturned): void {
+    this.activity.addFailures(group ?? 0, messages ?? [], this.#leader.now);
     const ready: number[] = [];
     for (const { offset, dueAt } of messages ?? []) {
       if (dueAt) this.#parts.dueMessages.add(dueAt, group ?? 0, offset ?? 0);

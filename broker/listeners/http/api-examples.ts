@@ -228,6 +228,8 @@ export const apiExamples = {
     looked: 1240,
   } satisfies messages.BrowsePage,
   RedriveRequest: { ids: ['7-1234'] },
+  RetryRequest: { ids: ['7-1234'] },
+  RetryResult: { retried: 1 },
   RedriveResult: { redriven: 1 } satisfies messages.RedriveResult,
   MessageStatus: {
     ...message,

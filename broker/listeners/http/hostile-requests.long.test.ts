@@ -74,6 +74,7 @@ const easyGroups: GroupCalls = {
     [...ack, ...nack, ...reject, ...extend, ...release].map(() => ({ outcome: 'acked' as const })),
   browse: async () => ({ items: [], looked: undefined, cursor: undefined }),
   deleteMessage: async () => {},
+  retry: async () => ({ retried: 0 }),
   redrive: async () => ({ redriven: 0 }),
   pause: async () => {},
 };

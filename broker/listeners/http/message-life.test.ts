@@ -318,6 +318,7 @@ test('only the owner and admins change a queue', () =>
       ['DELETE', ''],
       ['POST', '/purge'],
       ['POST', '/redrive'],
+      ['POST', '/retry'],
     ] as const) {
       assert.is((await bob(method, `/v1/queues/orders${path}`)).body.code, 'forbidden', `${method} ${path}`);
     }

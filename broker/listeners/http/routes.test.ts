@@ -214,8 +214,8 @@ test('messages are browsed by state, a page at a time', () => {
     assert.equal(
       asked.map((args) => args[2]),
       [
-        { state: 'dead', limit: 100, cursor: 'c' },
-        { state: 'ready', limit: 100 },
+        { state: 'dead', limit: 100, cursor: 'c', withErrors: true },
+        { state: 'ready', limit: 100, withErrors: true },
       ],
     );
   });

@@ -141,6 +141,7 @@ const request = fc.oneof(
   record({ type: of('handOver') }),
   record({ type: of('pollInboxes'), from: natural }),
   record({ type: of('purge'), group: natural, scope: fc.constantFrom('waiting', 'dead', 'all'), by: text }),
+  record({ type: of('retry'), group: natural, offsets: maybe(fc.array(natural)), delayed: fc.boolean(), by: text }),
   record({ type: of('redrive'), group: natural, offsets: maybe(fc.array(natural)), by: text }),
   record({ type: of('seek'), group: natural, from: natural, time: fc.double({ noNaN: true }), by: text }),
   record({ type: of('deleteMessage'), group: natural, offset: natural, from: natural, size: natural, by: text }),

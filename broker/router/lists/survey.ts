@@ -72,6 +72,7 @@ export class Survey {
       const found = all.flatMap((one) => one[name] ?? []).sort((a, b) => a.since - b.since);
       if (found.length > 1) Object.assign(symptoms, { [name]: found.at(name === 'held' ? 0 : -1) });
     }
+    symptoms.tries = all.flatMap((one) => one.tries ?? []);
     const missing = this.missingOf(record);
     if (missing) symptoms.noLeader = this.#leaderless(missing);
     return { ...view, now: this.directory.runtime.now, symptoms };

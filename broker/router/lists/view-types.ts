@@ -14,6 +14,8 @@ export interface ResourceView {
 export interface GroupView extends ResourceView {
   readonly options: GroupOptions;
   readonly counts: GroupCounts;
+  /** The number of scheduled messages that wait for a retry. Absent while an older release leads a partition. */
+  readonly retrying?: number | undefined;
   /** Bytes of the messages that are not settled. */
   readonly bytes: number;
   readonly rates: { readonly inPerSecond: number; readonly outPerSecond: number };

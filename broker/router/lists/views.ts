@@ -40,10 +40,11 @@ export async function diagnosedViews(survey: Survey, actor: Actor, records: read
     const own = parts.get(record.id) ?? [];
     const view = groupView(directory.ports, record, own, oldest.get(record.id));
     const health = survey.health(record, view, own);
-    const { lastDead } = health.symptoms;
-    // A consumer's error may quote the message.
-    if (lastDead && !isAllowed(directory.catalog, actor, 'browse', record))
-      health.symptoms.lastDead = { ...lastDead, error: '' };
+    const { lastDead, tries = [] } = health.symptoms;
+    // A key is part of a message, and a consumer's error may quote one.
+    const blank = { keys: {}, tries: tries.map((one) => ({ ...one, errors: [] })) };
+    if (!isAllowed(directory.catalog, actor, 'browse', record))
+      Object.assign(health.symptoms, blank, lastDead && { lastDead: { ...lastDead, error: '' } });
     return { ...view, why: verdict(health), traffic: survey.traffic(own, directory.ports.ofRecord(record).length) };
   });
 }
@@ -126,7 +127,8 @@ export function groupView<R extends GroupRecord>(
   const { paused } = record.options;
   const pending = isPending(record, parts, partitions.length);
   const age = oldest && { oldestAt: Math.min(...oldest.map(({ publishedAt }) => publishedAt)) };
-  const state = { paused, pending, ...webhookState(record) };
+  const retrying = parts.reduce((sum, part) => sum + (part.retrying ?? Number.NaN), 0);
+  const state = { ...(retrying >= 0 && { retrying }), paused, pending, ...webhookState(record) };
   const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, ...state };
   if (record.kind === 'queue') return { ...view, partition: partitions[0], ...age } as ViewsByKind[R['kind']];
   const filling = parts.some((part) => part.filling);

@@ -111,7 +111,8 @@ export type SettleResult = Exclude<SettleOutcome, Refused> | Refusal;
 
 export interface BrowseMessages {
   /** `blocking` selects the messages that hold back later messages of their key. */
-  readonly state: BrowseState | 'blocking';
+  readonly state: BrowseState | 'blocking' | 'retrying';
+  readonly withErrors?: boolean; // Reads the last error of each retrying message.
   /** Returns only the messages that match this search expression, for example `declined key:order-42`. */
   readonly search?: string | undefined;
   readonly limit: number;

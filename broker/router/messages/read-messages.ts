@@ -56,7 +56,7 @@ export function messageOfRow(partition: number, { offset, bytes }: ReadRow): Sto
 /** One page of a queue's or subscription's messages in one state, by partition and offset. Nothing is consumed. */
 export async function browseMessages(
   target: Target,
-  { state, limit, search, cursor }: BrowseMessages,
+  { state, limit, search, cursor, withErrors }: BrowseMessages,
 ): Promise<SearchedPage<BrowsedMessage>> {
   // Report an invalid search even if there are no messages.
   if (search !== undefined) parseSearch(search, 0);
@@ -66,7 +66,7 @@ export async function browseMessages(
     await target.mustExist();
     return { items: [], looked: undefined, cursor: undefined };
   }
-  const kind = state[0]!;
+  const kind = state === 'retrying' ? 's' : state[0]!;
   const { id: group } = target.record;
   return pageOverPartitions(target, {
     ports: target.ports.toSorted((a, b) => a.partition - b.partition).map((port) => [port.partition, port]),
@@ -74,7 +74,7 @@ export async function browseMessages(
     rows: limit,
     kind,
     isSearch: search !== undefined,
-    ask: (port, from, until) => port.query({ type: 'browse', group, state, from, until, search }),
+    ask: (port, from, until) => port.query({ type: 'browse', group, state, from, until, search, withErrors }),
     toItem: (partition, row) => browsed(partition, row, row.state ?? (state as BrowseState)),
   });
 }

@@ -17,6 +17,7 @@ export interface QueueFigures {
   readonly kind: 'queue' | 'subscription' | 'private';
   readonly name: string;
   readonly messages: Readonly<Record<'ready' | 'leased' | 'scheduled' | 'dead', number>>;
+  readonly retrying?: number;
   readonly consumers: number;
   /** The age of the oldest message. Undefined for a sum over hidden queues, or if the store did not answer in time. */
   readonly oldestAgeSeconds?: number | undefined;
@@ -69,6 +70,7 @@ function sumOf(
   const isEmpty = messages.ready + messages.leased + messages.scheduled === 0;
   return {
     messages,
+    retrying: parts.reduce((total, { retrying = 0 }) => total + retrying, 0),
     consumers: new Set(parts.flatMap(({ consumers }) => consumers)).size,
     oldestAgeSeconds: isEmpty ? 0 : oldest && ageOf(oldest, now),
     totals: { accepted: sum('accepted'), acked: sum('acked') },
@@ -87,8 +89,8 @@ export interface QueueMetricsQuery {
 }
 
 /**
- * Besides the busiest groups, at most this many without consumers get their own metrics. The same limit applies to
- * those selected by name.
+ * Besides the busiest groups, at most this many without consumers or with retries get their own metrics. The same
+ * limit applies to those selected by name.
  */
 const extraMax = 500;
 
@@ -100,13 +102,14 @@ interface Load {
   perSecond: number;
   ready: number;
   consumers: number;
+  retrying: number;
 }
 
 const anyone: Actor = { user: '', admin: false };
 
 /**
- * Chooses the groups that get their own metrics: the `max` busiest, those with a backlog and no consumers, and those
- * named by `query`. Also returns one sum over all that the caller may not see.
+ * Chooses the groups that get their own metrics: the `max` busiest, those with retries or an unconsumed backlog, and
+ * those named by `query`. Also returns one sum over all that the caller may not see.
  */
 async function chooseGroups(led: readonly QueueRunner[], runtime: NodeRuntime, max: number, query: QueueMetricsQuery) {
   const { now } = runtime;
@@ -117,9 +120,9 @@ async function chooseGroups(led: readonly QueueRunner[], runtime: NodeRuntime, m
   const busiest = new Nearest(max, isHigher);
   const unconsumed = new Nearest(extraMax, isHigher);
   const matching = new Nearest(extraMax, isHigher);
-  const rank = ({ record: { id, name }, perSecond, ready, consumers }: Load) => {
+  const rank = ({ record: { id, name }, perSecond, ready, consumers, retrying }: Load) => {
     busiest.offer({ id, name, value: perSecond });
-    if (ready > 0 && consumers === 0) unconsumed.offer({ id, name, value: ready });
+    if (retrying > 0 || (ready > 0 && consumers === 0)) unconsumed.offer({ id, name, value: ready + retrying });
     if (matches?.(name)) matching.offer({ id, name, value: perSecond });
   };
   // A subscription is ranked last, by the sum over its partitions.
@@ -142,9 +145,10 @@ async function chooseGroups(led: readonly QueueRunner[], runtime: NodeRuntime, m
       return;
     }
     const { inPerSecond, outPerSecond } = machine.rates(group.id, now);
-    const load = subscriptions.get(group.id) ?? { record, perSecond: 0, ready: 0, consumers: 0 };
+    const load = subscriptions.get(group.id) ?? { record, perSecond: 0, ready: 0, consumers: 0, retrying: 0 };
     load.perSecond += inPerSecond + outPerSecond;
     load.ready += ready;
+    load.retrying += group.retrying.count;
     load.consumers += consumers.length;
     if (record.kind === 'queue') rank(load);
     else subscriptions.set(group.id, load);

@@ -68,7 +68,7 @@ function returned({ returned: entry }: IEntry, { group, offset }: Place): Event 
 
 function revived({ due, redriven, sought }: IEntry, place: Place): Event | undefined {
   const { group, offset } = place;
-  if (due?.group === group && due.offsets?.includes(offset)) return { type: 'due' };
+  if (due?.group === group && due.offsets?.includes(offset)) return { type: 'due', ...(due.by && { by: due.by }) };
   if (redriven?.group === group && redriven.offsets?.includes(offset))
     return { type: 'redriven', by: redriven.by || undefined };
   if (sought?.group !== group) return undefined;

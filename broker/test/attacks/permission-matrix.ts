@@ -66,6 +66,7 @@ const groupRows = (noun: 'Queue' | 'Subscription'): Record<string, Row> => ({
   [`explain${noun}`]: { needs: 'see' },
   [`browse${noun}`]: { needs: 'consume' },
   [`follow${noun}`]: { needs: 'consume', isEndless: true },
+  [`retry${noun}`]: { needs: 'admin', json: () => ({}) },
   [`redrive${noun}`]: { needs: 'admin', json: () => ({}) },
   [`pause${noun}`]: { needs: 'admin' },
   [`resume${noun}`]: { needs: 'admin' },

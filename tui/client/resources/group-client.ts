@@ -22,7 +22,7 @@ import { type Handler, Worker, type WorkOptions } from '../receive/worker.ts';
 import type { Backoff } from '../transport/backoff.ts';
 import { eitherSignal } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import type { SearchOptions } from './group-messages.ts';
+import type { RetryOptions, SearchOptions } from './group-messages.ts';
 import type { Groups } from './groups.ts';
 import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
 
@@ -215,6 +215,11 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
    */
   redriveAtRate(options: RedriveOptions = {}): AsyncGenerator<RedriveStep, void, undefined> {
     return redriveLetters(this.#groups, this.name, options);
+  }
+
+  /** Makes messages that wait for a retry ready now: all, or those chosen by `ids` or `search`. Attempts are kept. */
+  retry(options?: RetryOptions): Promise<{ retried: number }> {
+    return this.#groups.messages.retry(this.name, options);
   }
 
   /** Deletes one message. */

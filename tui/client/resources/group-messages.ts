@@ -7,12 +7,14 @@ import type {
   MessageStatus,
   ReceiveRequest,
   RedriveResult,
+  RetryRequest,
   Settled,
   SettleRefused,
   SettleRequest,
   SettleResults,
 } from '../../../proto/http/messages.ts';
 import { type GroupPaths, messagePaths, queuePaths } from '../../../proto/http/paths.ts';
+import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
@@ -25,6 +27,8 @@ export interface SearchOptions extends CallOptions {
   /** Called after each page with the number of messages searched so far. */
   readonly onLooked?: ((count: number) => void) | undefined;
 }
+
+export type RetryOptions = RetryRequest & CallOptions & { readonly search?: string | undefined };
 
 /** REST calls on the messages of queues or subscriptions. */
 export class GroupMessages {
@@ -124,6 +128,20 @@ export class GroupMessages {
     const body = encodeJson(ids === undefined ? {} : { ids });
     const path = this.#paths.redrive(group);
     return this.#calls.ask({ ...options, method: 'POST', path, body, repeatable: false });
+  }
+
+  /** Makes retrying messages ready now: those in `ids`, those that `search` finds, or all. */
+  async retry(group: string, { ids, search, delayed, ...options }: RetryOptions = {}) {
+    if (ids && search !== undefined) throw wrongField('/search', 'cannot be combined with ids');
+    const total = { retried: 0 };
+    const call = { ...options, method: 'POST', path: this.#paths.retry(group), repeatable: false } as const;
+    const ask = (ids?: string[]) => this.#calls.ask<typeof total>({ ...call, body: encodeJson({ ids, delayed }) });
+    if (!ids && search === undefined) return ask();
+    const left = [...(ids ?? [])];
+    const query = { ...options, state: delayed ? 'scheduled' : 'retrying' } as const;
+    if (search !== undefined) for await (const { id } of this.search(group, search, query)) left.push(id);
+    while (left.length > 0) total.retried += (await ask(left.splice(0, limits.settleMax))).retried;
+    return total;
   }
 
   /**

@@ -76,6 +76,7 @@ export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]
     ['webhook stopped', view.webhookStopped && webhookStopText(view.webhookStopped)],
     ['paused', view.paused ? 'yes' : undefined],
     ...states.map((state) => [state, view.counts[state]] as const),
+    ['retrying', view.retrying ? `${view.retrying} of the scheduled` : undefined],
     ['size', bytesText(view.bytes)],
     ['oldest', view.oldestAt],
     ['in', `${rateText(view.rates.inPerSecond)}/s`],

@@ -15,7 +15,7 @@ function happened({ attempts = 0, by, reason, type }: Event): string {
     case 'returned':
       return `try ${attempts} failed, ${reason === 'lease_expired' ? 'its lease ran out' : `given back${whose}`}`;
     case 'due':
-      return 'due, ready again';
+      return by === undefined ? 'due, ready again' : `made ready early${whose}`;
     case 'again':
       return 'delivered again by a seek';
     case 'dead': {

@@ -106,10 +106,10 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): Route[] {
       description: `Selects messages by \`state\` (default \`ready\`) and by content (\`search\`). A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page.`,
       querystring: schemas.BrowseQuery,
       answers: { 200: { description: 'A page', schema: schemas.BrowsePage } },
-      errors: ['invalid_search', 'invalid_cursor'],
+      errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
       handle: async ({ router }, { identity, params, query: { state = 'ready', limit, payloadText, ...rest } }) => {
-        const page = await router[tag].browse(identity, params.name, { ...rest, state, limit: messageLimit(limit) });
-        return browsePageJson(page, payloadText);
+        const query = { ...rest, state, limit: messageLimit(limit), withErrors: true };
+        return browsePageJson(await router[tag].browse(identity, params.name, query), payloadText);
       },
     }),
 
@@ -133,6 +133,16 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): Route[] {
       handle: ({ router }, { identity, params, body }) => router[tag].redrive(identity, params.name, body.ids),
     }),
 
+    route(`POST /v1/${tag}/:name/retry`, `retry${Noun}`, {
+      summary: `Make retrying messages of a ${noun} ready now`,
+      description: 'Takes the messages in `ids` that wait for a retry, or all. Key order and attempts are kept.',
+      permission: owner,
+      body: schemas.RetryRequest,
+      answers: { 200: { description: 'The number of messages', schema: schemas.RetryResult } },
+      errors: ['invalid_message_id', 'message_not_found'],
+      handle: ({ router }, { identity, params, body }) => router[tag].retry(identity, params.name, body),
+    }),
+
     route(`POST /v1/${tag}/:name/purge`, `purge${Noun}`, {
       summary: `Drop all messages of a ${noun}`,
       permission: owner,
@@ -152,7 +162,7 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): Route[] {
     route(`GET /v1/${tag}/:name/why`, `explain${Noun}`, {
       summary: `Say why a ${noun} is stuck`,
       description:
-        'Also answers while the partition has no leader. The error of a dead letter is shown only to callers who may read the messages.',
+        'Also answers while the partition has no leader. Errors and keys are shown only to callers who may read the messages.',
       answers: { 200: { description: 'At least one finding, worst first', schema: Verdict } },
       handle: ({ router }, { identity, params }) => router.overview.why(identity, noun, params.name),
     }),

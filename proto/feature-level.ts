@@ -26,6 +26,8 @@ export const recoveryFeatureLevel = 5;
 export const teamsFeatureLevel = 5;
 /** The feature level of late acks, and of leases that keep their time across a stop. */
 export const leasesFeatureLevel = 5;
+/** The feature level from which every leader can list retrying messages and make them ready early. */
+export const retryFeatureLevel = 5;
 
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;

@@ -3,6 +3,7 @@ import { teamsFeatureLevel } from '../../proto/feature-level.ts';
 import { limits } from '../../proto/limits.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { WebhookStop } from '../../proto/verdict.ts';
+import { webhookHeadersFault } from '../../proto/webhook-headers.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed } from '../core/catalog/allowed.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
@@ -15,7 +16,7 @@ import type { AddressGuard } from '../webhooks/address-guard.ts';
 import { parseSecrets } from '../webhooks/signature.ts';
 import { invalidField } from './input-checks.ts';
 
-type WebhookPatch = { readonly [K in 'webhook' | 'webhookSecret' | 'webhookConcurrency']: GroupOptions[K] };
+type WebhookPatch = { readonly [K in keyof GroupOptions & `webhook${string}`]: GroupOptions[K] };
 
 /** Stands for the path and query of a URL that the caller may not see. */
 const hiddenPath = '/…';
@@ -23,10 +24,10 @@ const secretHelp = 'Make one with: echo whsec_$(openssl rand -base64 32)';
 
 /** Applies changed options to a webhook. Returns undefined if the queue or subscription has none afterwards. */
 export function toWebhook(patch: WebhookPatch, before: Webhook | undefined): Webhook | undefined {
-  const { webhook: url = before?.url, webhookSecret, webhookConcurrency } = patch;
+  const { webhook: url = before?.url, webhookSecret, webhookConcurrency, webhookHeaders = {} } = patch;
   if (!url) {
-    if (!webhookSecret && !webhookConcurrency) return undefined;
-    throw new BrokerError('invalid_options', { detail: 'webhookSecret and webhookConcurrency need a webhook.' });
+    if (!webhookSecret && !webhookConcurrency && !Object.keys(webhookHeaders)[0]) return undefined;
+    throw new BrokerError('invalid_options', { detail: 'The other webhook options need a webhook. Give its URL.' });
   }
   const parsed = /^https?:\/\/[^\s\p{C}]+$/iu.test(url) ? URL.parse(url) : null;
   if (parsed === null) throw invalidField('webhook', 'is not a URL that begins with https:// or http://');
@@ -37,30 +38,46 @@ export function toWebhook(patch: WebhookPatch, before: Webhook | undefined): Web
   if (parseSecrets(secret) === undefined) {
     throw invalidField('webhookSecret', 'is not whsec_ followed by 24 to 64 bytes in base64');
   }
-  return { ...before, url, secret, ...(webhookConcurrency !== undefined && { concurrency: webhookConcurrency }) };
+  return {
+    ...before,
+    url,
+    secret,
+    concurrency: webhookConcurrency ?? before?.concurrency ?? 0,
+    headers: toHeaders(patch, before),
+  };
 }
 
-/** The options of a webhook as clients see them. They never include the secret. */
+/** Returns a webhook's headers after a change. A new URL gets no old ones: its server would reveal them. */
+function toHeaders({ webhook: url, webhookHeaders }: WebhookPatch, before: Webhook | undefined) {
+  const fault = webhookHeadersFault(webhookHeaders);
+  if (fault) throw invalidField('webhookHeaders', fault);
+  if (webhookHeaders) return Object.entries(webhookHeaders).map(([name, value]) => ({ name, value }));
+  if (!before?.headers || !url || url === before.url) return before?.headers ?? [];
+  throw invalidField('webhookHeaders', 'must be given again for a new URL, or be {} (--webhook-header none)');
+}
+
+/** The options of a webhook as clients see them. They never include the secret or the headers. */
 export function shownWebhook(webhook: Webhook | undefined): Partial<GroupOptions> {
   if (webhook === undefined) return {};
   return { webhook: webhook.url, ...(webhook.concurrency && { webhookConcurrency: webhook.concurrency }) };
 }
 
-/** Returns a definition as the actor sees it: with the state of its webhook, and the whole URL only if they may set it. */
+/** Returns a definition as the actor sees it, with its webhook's state. The URL's path and the headers need a right. */
 export function seenBy<R extends GroupRecord | TopicRecord>(runtime: NodeRuntime, actor: Actor, record: R): R {
   if (record.kind === 'topic' || !record.options.webhook) return record;
   const catalog = runtime.catalog.log.fold;
   const { webhook } = record.options;
   const { origin, href } = new URL(webhook.url);
-  const url = href === `${origin}/` || maySetWebhook(catalog, actor, record) ? webhook.url : origin + hiddenPath;
-  const options = { ...record.options, webhook: { ...webhook, url } };
+  const hidden = { ...webhook, url: href === `${origin}/` ? webhook.url : origin + hiddenPath, headers: undefined };
+  const options = { ...record.options, webhook: maySetWebhook(catalog, actor, record) ? webhook : hidden };
   return { ...record, options, webhookStopped: webhookStop(catalog, record, runtime.now) };
 }
 
 /** The fields about the webhook in the view of a record that `seenBy` returned. */
 export function webhookState({ options, webhookStopped }: GroupRecord & { readonly webhookStopped?: WebhookStop }) {
   const webhookSetBy = options.webhook?.setBy;
-  return { ...(webhookSetBy && { webhookSetBy }), ...(webhookStopped && { webhookStopped }) };
+  const names = options.webhook?.headers && { webhookHeaderNames: options.webhook.headers.map(({ name }) => name) };
+  return { ...(webhookSetBy && { webhookSetBy }), ...(webhookStopped && { webhookStopped }), ...names };
 }
 
 /**
@@ -68,7 +85,7 @@ export function webhookState({ options, webhookStopped }: GroupRecord & { readon
  * `before` is the current webhook. An actor who may set the URL takes the webhook over by giving the same URL again.
  */
 export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' | 'options'>>(
-  { catalog, webhookGuard }: { readonly catalog: CatalogFold; readonly webhookGuard: AddressGuard },
+  { catalog, webhookGuard, runtime }: { catalog: CatalogFold; webhookGuard: AddressGuard; runtime: NodeRuntime },
   actor: Actor,
   defined: D,
   patch: Partial<GroupOptions>,
@@ -78,16 +95,17 @@ export function withCheckedWebhook<D extends Pick<GroupRecord, 'name' | 'owner' 
   if (webhook === undefined) return defined;
   const record = { ...groupOf(defined, 0, 0), ...defined };
   const isNewUrl = webhook.url !== before?.url;
-  if (isNewUrl) {
-    allowed(catalog, actor, 'receive', record);
-    if (webhookGuard.refuses(new URL(webhook.url))) throw new BrokerError('forbidden_address');
-  }
+  // Headers can choose the account that gets the messages, so they need the same rights as the URL.
+  if (isNewUrl || patch.webhookHeaders) allowed(catalog, actor, 'receive', record);
+  if (isNewUrl && webhookGuard.refuses(new URL(webhook.url))) throw new BrokerError('forbidden_address');
   const added = concurrencyOf(webhook) - concurrencyOf(before);
   if (added > 0 && totalConcurrency(catalog) + added > limits.webhookRequestsMax) {
     const detail = `The total concurrency of all webhooks is limited to ${limits.webhookRequestsMax} (webhookRequestsMax).`;
     throw new BrokerError('limit_reached', { detail });
   }
-  const setsUrl = isNewUrl || (patch.webhook && maySetWebhook(catalog, actor, record));
+  // New headers alone do not restart a stopped webhook: somebody must check its URL first.
+  const takesOver = patch.webhook || (patch.webhookHeaders && !webhookStop(catalog, record, runtime.now));
+  const setsUrl = isNewUrl || (takesOver && maySetWebhook(catalog, actor, record));
   if (!setsUrl || catalog.featureLevel < teamsFeatureLevel) return defined;
   const setter = { setBy: actor.user, token: actor.token?.id };
   return { ...defined, options: { ...defined.options, webhook: { ...webhook, ...setter } } };

@@ -76,4 +76,66 @@ for (const [kind, status, state] of [
     }));
 }
 
+/** Runs a test with the queue `q`. */
+const withQueue = (options: object, body: (scene: Scene) => Promise<void>) =>
+  withTarget((target) =>
+    withRuntime(async ({ runtime, clock }) => {
+      const guard = new AddressGuard(['127.0.0.1']);
+      const router = new NodeRouter(runtime, 'memory', guard);
+      await router.createQueue(ana, 'q', {
+        webhook: target.url,
+        webhookSecret: secret,
+        leaseMs: 3_600_000,
+        ...options,
+      });
+      const webhooks = new Webhooks({ runtime, router, guard, clock, log: pino({ enabled: false }) });
+      const message = { queue: 'q', contentType: 'text/plain', headers: [], dueAt: 0, sequence: undefined };
+      await body({
+        target,
+        send: (text, key = '') => router.send(ana, [{ ...message, payload: Buffer.from(text), key }]),
+        async until(state, count) {
+          await waitUntil(`${count} messages are ${state}`, async () => {
+            const { counts } = await router.getQueue(ana, 'q');
+            if (counts[state] >= count) return true;
+            if (counts.leased === 0) clock.tick(250);
+            return false;
+          });
+        },
+        steady: () => runtime.steadyNow,
+      });
+      await webhooks.close();
+    }),
+  );
+
+interface Scene {
+  readonly target: Target;
+  send(text: string, key?: string): Promise<unknown>;
+  /** Lets time pass, while no request is open, until so many messages are in this state. */
+  until(state: 'acked' | 'dead', count: number): Promise<void>;
+  steady(): number;
+}
+
+for (const [status, limit] of [[410], [502], [503], [503, { maxLeased: 1 }]] as const) {
+  test(`a message that alone gets ${status} dies and frees its key${limit ? ', also with a limit' : ''}`, () =>
+    withQueue({ webhookConcurrency: 1, maxAttempts: 2, retryDelayMs: 100, ordered: 'key', ...limit }, async (scene) => {
+      scene.target.answer = ({ body }) => (String(body) === 'a1' ? status : 200);
+      for (const text of ['a1', 'a2', 'b1', 'c1']) await scene.send(text, text[0]);
+      await scene.until('acked', 3);
+      await scene.until('dead', 1);
+      assert.equal(
+        scene.target.bodies.filter((text) => text !== 'a1'),
+        ['b1', 'c1', 'a2'],
+      );
+    }));
+}
+
+test('the pause after a refusal does not use up the rate', () =>
+  withQueue({ rate: '2/h' }, async ({ target, send, until, steady }) => {
+    const startedAt = steady();
+    target.answer = () => (target.requests.length === 1 ? 503 : 200);
+    await send('1');
+    await until('acked', 1);
+    assert.ok(steady() - startedAt < 3_600_000);
+  }));
+
 test.run();

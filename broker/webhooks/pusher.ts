@@ -13,6 +13,7 @@ import type { GroupCalls } from '../router/group-types.ts';
 import type { Delivery, ReceiveRequest } from '../router/messages/message-types.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { withinTime } from '../runtime/time/clock.ts';
+import { refusalText } from './refusal-text.ts';
 import { requestHeaders } from './request-headers.ts';
 import type { Holder, Slot, SlotPool } from './slot-pool.ts';
 import { TargetHealth } from './target-health.ts';
@@ -136,19 +137,21 @@ export class Pusher {
   ): Promise<void> {
     const { runtime, pool } = this.#tools;
     const leaseMs = Math.min(record.options.leaseMs + settleMs, limits.leaseMsMax);
-    const request = { ...asked, leaseMs, consumer: this.#consumer };
+    const { skipped } = this.#health;
+    const request = { ...asked, max: asked.max + skipped, leaseMs, consumer: this.#consumer };
     const askedAt = runtime.steadyNow;
     const left: Delivery[] = [];
     let mustPause: boolean;
     try {
       left.push(...(await source.receive(request, this.#wait.signal)));
+      if (skipped > 0) left.unshift(...left.splice(skipped % left.length, 1));
       // The target, the definition or the rights may have changed during the wait.
       const isCurrent = runtime.catalog.log.fold.groupById(record.id)?.catalogOffset === record.catalogOffset;
       const count =
         isCurrent && !this.#isStopping && !this.#whyStopped() ? Math.min(left.length, this.#requestsAllowed()) : 0;
       // A stopping partition returns no messages at once. Without a pause, the loop would spin.
       mustPause = left.length === 0 ? asked.waitMs > 0 && runtime.steadyNow - askedAt < retryMs : count < left.length;
-      const hasBacklog = this.#takesSlotsFirst && left.length === asked.max;
+      const hasBacklog = this.#takesSlotsFirst && left.length >= asked.max;
       slots.push(...pool.takeFree(this.#holder, count - slots.length));
       this.#takesSlotsFirst = hasBacklog || slots.length < count;
       for (const slot of slots.splice(0, count)) void this.#start(source, left.shift()!, slot, leaseMs - settleMs);
@@ -193,10 +196,13 @@ export class Pusher {
     const { runtime, log, requests, onOutOfFiles } = this.#tools;
     const { kind, name, options } = this.#record;
     const health = this.#health;
+    const request = { sentAt: runtime.steadyNow, isLimited: Boolean(options.rate || options.maxLeased) };
     const answer = await this.#post(delivery, slot, timeoutMs);
     if (answer === undefined) return source.release([delivery]);
     const before = health.outage;
-    const settlement = health.judge(delivery, answer, runtime);
+    const settlement = health.judge(delivery, answer, runtime, request);
+    // A receive that still waits would take messages during the pause, and use up the rate.
+    if (runtime.steadyNow < health.resumeAt) this.#wait.abort();
     if ('isOutOfFiles' in answer) onOutOfFiles();
     else requests[settlement.ack ? 'succeeded' : 'failed']++;
     const facts = { [kind]: name, host: new URL(options.webhook!.url).host };
@@ -213,9 +219,11 @@ export class Pusher {
     slot.request = { startedAt: runtime.steadyNow, cancel };
     this.#cancel.signal.addEventListener('abort', cancel);
     try {
-      const url = new URL(this.#record.options.webhook!.url);
+      const webhook = this.#record.options.webhook!;
+      const url = new URL(webhook.url);
       const headers = requestHeaders(this.#record, delivery, { cluster: runtime.cluster.id, now: runtime.now });
       const answer = await client.post({ url, headers, body: delivery.payload, timeoutMs, signal: cancelled.signal });
+      if ('body' in answer) return { ...answer, body: refusalText(answer.body!, webhook) };
       return cancelled.signal.aborted && 'error' in answer ? undefined : answer;
     } finally {
       this.#cancel.signal.removeEventListener('abort', cancel);

@@ -8,9 +8,9 @@ type Given = Parameters<typeof requestHeaders>;
 
 const payload = Buffer.from('hello');
 
-function headersOf({ cluster = 'aaaaaaaa', group = 1, id = '3-7', attempt = 1 }) {
+function headersOf({ cluster = 'aaaaaaaa', group = 1, id = '3-7', attempt = 1, headers = [] as object[] }) {
   const record = { id: group, kind: 'subscription', name: 's', options: { webhook: { secret } } };
-  const delivery = { id, attempt, contentType: 'text/plain', key: '', headers: [], payload };
+  const delivery = { id, attempt, contentType: 'text/plain', key: '', headers, payload };
   return requestHeaders(record as Given[0], delivery as unknown as Given[1], { cluster, now: Date.now() });
 }
 
@@ -27,6 +27,15 @@ test('the signature fits only its own body and id', () => {
   verify(payload);
   assert.throws(() => verify('other'));
   assert.throws(() => verify(payload, { 'webhook-id': 'other' }));
+});
+
+test('headers of a message that are too long for a server are left out and marked', () => {
+  const sent = (value: string) => {
+    const headers = headersOf({ headers: [{ name: 'a', value }] });
+    return [headers['chasqui-headers']?.length, headers['chasqui-headers-omitted']];
+  };
+  assert.equal(sent('x'.repeat(4_094)), [4_096, undefined]);
+  assert.equal(sent('я'.repeat(700)), [undefined, 'true']);
 });
 
 test.run();

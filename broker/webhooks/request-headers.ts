@@ -1,3 +1,4 @@
+import { limits } from '../../proto/limits.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Delivery } from '../router/messages/message-types.ts';
 import { signatureHeaders } from './signature.ts';
@@ -10,8 +11,10 @@ export function requestHeaders(
 ): Record<string, string> {
   // Targets drop requests with a repeated id. The message id is not unique across subscriptions or clusters.
   const webhookId = `msg_${cluster.slice(0, 8)}_${group}_${id}`;
-  const pairs = headers.map(({ name, value }): [string, string] => [name, value]);
+  const encoded = new URLSearchParams(headers.map(({ name, value }): [string, string] => [name, value])).toString();
+  const fits = encoded.length <= limits.webhookHeaderBytesMax;
   return {
+    ...Object.fromEntries(options.webhook?.headers?.map(({ name, value }) => [name, value]) ?? []),
     'content-type': /^[ -~]+$/.test(contentType) ? contentType : 'application/octet-stream',
     'user-agent': 'chasqui',
     ...signatureHeaders(options.webhook?.secret ?? '', webhookId, now, payload),
@@ -20,6 +23,6 @@ export function requestHeaders(
     'chasqui-attempt': String(attempt),
     ...(key !== '' && { 'chasqui-key': encodeURIComponent(key) }),
     ...(address !== undefined && { 'chasqui-address': address.split('/').map(encodeURIComponent).join('/') }),
-    ...(pairs.length > 0 && { 'chasqui-headers': new URLSearchParams(pairs).toString() }),
+    ...(encoded !== '' && (fits ? { 'chasqui-headers': encoded } : { 'chasqui-headers-omitted': 'true' })),
   };
 }

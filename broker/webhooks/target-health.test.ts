@@ -9,7 +9,7 @@ const judge = (health: TargetHealth, id: string, answer: Answer, ms = 0, more = 
 
 test('a target that takes no requests costs no attempt, and is tried after pauses that grow to 10 s', () => {
   const refused = { error: 'connection refused', wasConnected: false };
-  for (const answer of [refused, { status: 503 }, { status: 429 }, { status: 410 }]) {
+  for (const answer of [refused, { status: 503 }, { status: 429 }]) {
     const health = new TargetHealth();
     const times = Array.from({ length: 6 }, () => {
       const at = health.resumeAt;
@@ -57,7 +57,8 @@ test('a message that keeps failing uses its attempts, the next ones are spared o
 
 test('messages that the target calls bad never mean an outage', () => {
   const health = new TargetHealth();
-  for (const id of 'abcdefgh') assert.not(judge(health, id, { status: 422 }).nack![0]!.temporary);
+  for (const status of [422, 431])
+    for (const id of 'abcdefgh') assert.not(judge(health, id, { status }).nack![0]!.temporary);
   assert.is(health.outage, undefined);
 });
 
@@ -70,6 +71,86 @@ test('a hundred messages that always fail do not keep a good one from its turn',
     assert.ok(requests < 1_000, 'the good message was never tried');
     dueAt[next] = ms + judge(health, String(next), { status: 504 }, ms).nack![0]!.delayMs;
   }
+});
+
+const outageStatuses = [410, 429, 502, 503, 504, 521, 530];
+
+/** Pushes `count` messages, one at a time, for an hour. Returns the attempts that each has used, and the acked ones. */
+function pushForAnHour(count: number, statusOf: (message: number, ms: number) => number, isLimited = false) {
+  const health = new TargetHealth();
+  const messages = Array.from({ length: count }, (_, id) => ({ id, dueAt: 0, used: 0 }));
+  const acked: number[] = [];
+  for (let ms = 0; ms < 3_600_000; ms = Math.max(ms + 250, health.resumeAt)) {
+    const ready = messages.filter(({ dueAt, used }) => dueAt <= ms && used < 5);
+    const next = ready[health.skipped % ready.length];
+    if (next === undefined) continue;
+    const pushed = { id: String(next.id), lease: '', attempt: next.used + 1 };
+    const answer = { status: statusOf(next.id, ms) };
+    const { ack, nack } = health.judge(pushed, answer, { now: start + ms, steadyNow: ms }, { isLimited });
+    if (ack) acked.push(next.id);
+    if (nack && !nack[0]!.temporary) next.used++;
+    next.dueAt = ack ? Number.POSITIVE_INFINITY : ms + (nack?.[0]?.delayMs ?? 0);
+  }
+  return { used: messages.map(({ used }) => used), acked };
+}
+
+test('one message that always gets the status of an outage lets the others pass, and uses its own attempts', () => {
+  for (const status of outageStatuses) {
+    for (const isLimited of [false, true]) {
+      const { used, acked } = pushForAnHour(4, (id) => (id === 0 ? status : 200), isLimited);
+      assert.equal(
+        [used, acked],
+        [
+          [status === 429 ? 0 : 5, 0, 0, 0],
+          [1, 2, 3],
+        ],
+        `${status}`,
+      );
+    }
+  }
+});
+
+test('twenty such messages in a row do not stop the ones behind them', () => {
+  for (const status of outageStatuses)
+    assert.is(pushForAnHour(30, (id) => (id < 20 ? status : 200)).acked.length, 10, `${status}`);
+});
+
+test('an outage costs no attempt, however few messages wait, and also if the target works for moments', () => {
+  for (const status of outageStatuses) {
+    for (const count of [1, 2, 4, 50]) {
+      const { used, acked } = pushForAnHour(count, (_, ms) => (ms < 600_000 ? status : 200));
+      assert.equal([Math.max(...used), acked.length], [0, count], `${status}`);
+    }
+    let acceptedAt = 0;
+    const oneIn30s = (_: number, ms: number) => {
+      if (ms < acceptedAt + 30_000) return status;
+      acceptedAt = ms;
+      return 200;
+    };
+    assert.is(Math.max(...pushForAnHour(500, oneIn30s).used), 0, `${status}`);
+  }
+});
+
+test('a request that was already open at a refusal does not show that the target works', () => {
+  const health = new TargetHealth();
+  judge(health, 'a', { status: 503 }, 10);
+  health.judge({ id: 'b', lease: 'b', attempt: 1 }, { status: 200 }, { now: start, steadyNow: 20 }, { sentAt: 5 });
+  for (const ms of [10_000, 20_000]) assert.equal(judge(health, 'a', { status: 503 }, ms), { release: ['a'] });
+});
+
+test('a redriven message is not blamed for the next outage', () => {
+  const health = new TargetHealth();
+  judge(health, 'a', { status: 503 });
+  judge(health, 'b', { status: 200 }, 1_000);
+  const isFree = (ms: number) => judge(health, 'a', { status: 503 }, ms).nack![0]!.temporary === true;
+  assert.equal([10_000, 20_000].map(isFree), [true, false]);
+  assert.equal(judge(health, 'a', { status: 503 }, 30_000), { release: ['a'] });
+});
+
+test("the body of a refusal is in the message's error, and not in the outage", () => {
+  const health = new TargetHealth();
+  assert.is(judge(health, 'a', { status: 502, body: 'no order 7' }).nack![0]!.error, 'HTTP 502: no order 7');
+  assert.is(health.outage?.error, 'HTTP 502');
 });
 
 test.run();

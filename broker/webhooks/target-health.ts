@@ -4,13 +4,15 @@ import type { Delivery, SettleRequest } from '../router/messages/message-types.t
 import type { Answer } from './webhook-client.ts';
 
 /** Statuses that blame the message. The target works. */
-const badMessageStatuses = [400, 409, 413, 415, 422];
-/** Statuses with which the target refuses every message for now. */
+const badMessageStatuses = [400, 409, 413, 415, 422, 431];
+/** Statuses with which the target usually refuses every message for now. */
 const unavailableStatuses = [410, 429, 503];
-/** Statuses of a proxy whose server failed. The target is probably down, but the message may be the cause. */
-const gatewayStatuses = [502, 504];
+/** All statuses of an outage. The added ones come from a proxy whose server failed, from 520 on from Cloudflare. */
+const outageStatuses = [...unavailableStatuses, 502, 504, 520, 521, 522, 523, 524, 525, 526, 530];
 /** The number of different messages that must fail in a row, with other errors, before the target counts as down. */
 const failedMessagesMax = 5;
+/** The most ready messages that take turns while a target is down, and the most refused ones that are remembered. */
+const [probedMax, refusalsMax] = [100, 1_000];
 
 /** The pause between two requests to a target that is down. It doubles each time. */
 const probePauseMs = { first: 1_000, max: 10_000 };
@@ -30,6 +32,9 @@ interface Moment {
   readonly now: number;
   readonly steadyNow: number;
 }
+type Settlement = Partial<SettleRequest>;
+type Pushed = Pick<Delivery, 'id' | 'lease' | 'attempt' | 'retryPauseMs'>;
+type Failure = { status: number; cause: string; error: string; askedMs: number; isDown: boolean };
 
 /** Tracks whether a webhook's target is down. Failures during an outage use no delivery attempts. */
 export class TargetHealth {
@@ -37,54 +42,83 @@ export class TargetHealth {
   outage: { readonly since: number; readonly error: string } | undefined;
   /** The monotonic time before which no request may start. */
   resumeAt = 0;
+  /** The number of ready messages that the next request passes over, because one of them may cause the outage. */
+  skipped = 0;
   #pauses = 0;
   /** The ids of the messages that failed since the target last worked. */
   readonly #failed = new Set<string>();
+  /** The messages that got a status of an outage, by id: the time of the first one, and the next attempt's number. */
+  readonly #refusals = new Map<string, { readonly at: number; attempt: number; repeats: number }>();
+  /** The monotonic time at which the newest accepted request was sent. */
+  #acceptedAt = Number.NEGATIVE_INFINITY;
 
-  /** Records the answer to a delivery, and returns how to settle it. */
-  judge(
-    delivery: Pick<Delivery, 'id' | 'lease' | 'attempt' | 'retryPauseMs'>,
-    answer: Answer,
-    at: Moment,
-  ): Partial<SettleRequest> {
-    const { id, lease, attempt } = delivery;
+  /** Records the answer to a delivery, and returns how to settle it. With `isLimited`, no message can be passed over. */
+  judge(delivery: Pushed, answer: Answer, at: Moment, { sentAt = at.steadyNow, isLimited = false } = {}): Settlement {
+    const { id, lease } = delivery;
     if ('isOutOfFiles' in answer) {
       this.resumeAt = Math.max(this.resumeAt, at.steadyNow + probePauseMs.first);
       return { release: [lease] };
     }
-    const { status = 0, retryAfter } = 'status' in answer ? answer : {};
-    const error = 'error' in answer ? answer.error : `HTTP ${status}`;
+    const { status = 0, retryAfter, body } = 'status' in answer ? answer : {};
+    const { error: cause, wasConnected } = 'error' in answer ? answer : { error: `HTTP ${status}`, wasConnected: true };
     const askedMs = retryAfterMs(retryAfter, at.now);
     if (status >= 200 && status < 300) {
       this.#works();
+      this.#acceptedAt = Math.max(this.#acceptedAt, sentAt);
+      this.#refusals.delete(id);
       return { ack: [lease] };
     }
-    if (unavailableStatuses.includes(status) || ('error' in answer && !answer.wasConnected)) {
-      this.#pause(error, askedMs, at);
-      return { release: [lease] };
-    }
+    const isDown = this.#meansOutage(delivery, status, at) || this.outage !== undefined;
+    const isProbe = this.outage !== undefined && sentAt >= this.resumeAt;
+    const keepsPlace = isDown && unavailableStatuses.includes(status) && !(isProbe && (isLimited || status === 410));
+    // The body may quote the message. So it stays out of the outage, which logs and other users see.
+    const error = body ? `${cause}: ${body}` : cause;
+    if (wasConnected && !keepsPlace) return this.#nack(delivery, { status, cause, error, askedMs, isDown }, at);
+    this.skipped = keepsPlace && isProbe ? (this.skipped + 1) % probedMax : 0;
+    this.#pause(cause, askedMs, at);
+    return { release: [lease] };
+  }
+
+  /** Records a refusal. It means an outage, unless the target has accepted a request since it first refused this message. */
+  #meansOutage({ id, attempt }: Pushed, status: number, { steadyNow }: Moment): boolean {
+    if (!outageStatuses.includes(status)) return false;
+    // A redrive lowers the attempt, and gives the message a new start.
+    if (attempt < (this.#refusals.get(id)?.attempt ?? Number.POSITIVE_INFINITY))
+      this.#refusals.set(id, { at: steadyNow, attempt, repeats: 0 });
+    if (this.#refusals.size > refusalsMax) this.#refusals.delete(this.#refusals.keys().next().value!);
+    return this.#refusals.get(id)!.at >= this.#acceptedAt;
+  }
+
+  #nack(delivery: Pushed, { status, cause, error, askedMs, isDown }: Failure, at: Moment): Settlement {
+    const { id, lease, attempt } = delivery;
     const isFirstFailure = !this.#failed.has(id);
     if (badMessageStatuses.includes(status)) this.#works();
-    else if (this.outage || gatewayStatuses.includes(status) || this.#failed.add(id).size >= failedMessagesMax) {
-      const since = this.#pause(error, askedMs, at);
+    else if (isDown || this.#failed.add(id).size >= failedMessagesMax) {
+      const since = this.#pause(cause, askedMs, at);
       // The message is delayed for as long as the outage has lasted, so the next requests try other messages.
       // Otherwise a few messages that always fail could keep a working target down.
       const delayMs = Math.min(delayMsMax, Math.max(0, Math.ceil(at.now - since)) + 2 * probePauseMs.first);
       return { nack: [{ lease, delayMs, error, temporary: true }] };
     }
-    const delayMs = Math.max(
-      askedMs,
-      delivery.retryPauseMs ?? backoffMs(retryPauseMs.first, attempt - 1, retryPauseMs.max),
-    );
+    let pauseMs = delivery.retryPauseMs ?? backoffMs(retryPauseMs.first, attempt - 1, retryPauseMs.max);
     // Another message has just failed too, so an outage may be starting. This failure uses no attempt, but the next does.
-    const isSpared = isFirstFailure && this.#failed.size > 1;
-    return { nack: [{ lease, delayMs, error, ...(isSpared && { temporary: true }) }] };
+    let isSpared = isFirstFailure && this.#failed.size > 1;
+    if (outageStatuses.includes(status)) {
+      // A first repeat may begin another outage. A target that limits its load refuses requests right after a pause.
+      const refusal = this.#refusals.get(id)!;
+      const mayBeLoad = status === 429 || at.steadyNow < this.resumeAt + 2 * probePauseMs.first;
+      isSpared = refusal.repeats++ === 0 || mayBeLoad || this.#failed.size > 1;
+      if (isSpared) pauseMs = Math.min(pauseMs, retryPauseMs.first);
+      else refusal.attempt++;
+    }
+    return { nack: [{ lease, delayMs: Math.max(askedMs, pauseMs), error, ...(isSpared && { temporary: true }) }] };
   }
 
   /** Ends an outage. The current pause goes on, because the success of an older request does not cancel `Retry-After`. */
   #works(): void {
     this.outage = undefined;
     this.#pauses = 0;
+    this.skipped = 0;
     this.#failed.clear();
   }
 

@@ -21,15 +21,17 @@ interface Post {
   readonly signal: AbortSignal;
 }
 
-/** The result of a request. `error` never contains the URL or text from the target. */
+/** The result of a request. `error` never contains the URL or text from the target. `body` is a refusal's start. */
 export type Answer =
-  | { readonly status: number; readonly retryAfter?: string | undefined }
+  | { readonly status: number; readonly retryAfter?: string | undefined; readonly body?: string }
   | { readonly error: string; readonly wasConnected: boolean }
   /** The node could not open a connection. That says nothing about the target. */
   | { readonly isOutOfFiles: true };
 
 /** An idle connection is closed after this time. Many servers close theirs after 5 s. */
 const idleMs = 4_000;
+/** The part of a refusal's body that is kept. It has room for a whole repeated secret, which can then be hidden. */
+const keptBytesMax = 2 * limits.webhookHeaderBytesMax;
 
 const errorTexts: Readonly<Record<string, string>> = {
   FORBIDDEN_ADDRESS: 'its address is not public, and --webhook-allow does not list it',
@@ -141,9 +143,10 @@ export class WebhookClient {
 }
 
 /** Sends the body, and resolves when the request has ended. The status counts even if the response is cut off. */
-function exchange(request: http.ClientRequest, body: Uint8Array): Promise<Answer> {
+async function exchange(request: http.ClientRequest, body: Uint8Array): Promise<Answer> {
   let answer: Answer | undefined;
   let wasConnected = false;
+  const kept: Buffer[] = [];
   request.on('socket', (socket) => {
     wasConnected = request.reusedSocket;
     if (wasConnected) return;
@@ -157,11 +160,13 @@ function exchange(request: http.ClientRequest, body: Uint8Array): Promise<Answer
   request.on('response', (response) => {
     answer = { status: response.statusCode!, retryAfter: response.headers['retry-after'] };
     let bytes = 0;
-    response.on('data', ({ length }: Buffer) => {
-      bytes += length;
+    response.on('data', (chunk: Buffer) => {
+      if (response.statusCode! >= 300 && bytes < keptBytesMax) kept.push(chunk.subarray(0, keptBytesMax - bytes));
+      bytes += chunk.length;
       if (bytes > limits.webhookResponseBytesMax) request.destroy();
     });
   });
   request.end(body);
-  return new Promise((resolve) => request.on('close', () => resolve(answer ?? failure('ECONNRESET', wasConnected))));
+  await new Promise((resolve) => request.on('close', resolve));
+  return { ...(answer ?? failure('ECONNRESET', wasConnected)), ...(kept[0] && { body: String(Buffer.concat(kept)) }) };
 }

@@ -17,7 +17,7 @@ function startDocumentedTarget() {
   return spawn(process.execPath, ['--input-type=module', '-e', program + printPort], { env });
 }
 
-test('the target from the manual gets a message, with the secret read from a file', () =>
+test('the target from the manual gets JSON and text, with the secret read from a file', () =>
   withCommands(
     async ({ run, folder }) => {
       using target = startDocumentedTarget();
@@ -27,10 +27,12 @@ test('the target from the manual gets a message, with the secret read from a fil
       assert.match((await run(create)).err, 'no such file');
       writeFileSync(file, `${secret}\n`);
       assert.is((await run(create)).exitCode, 0);
-      const printed = once(target.stdout, 'data');
-      await run('queue send q {"n":1}');
-      assert.is(String((await printed)[0]), '{ n: 1 }\n');
-      await waitUntil('it is acked', async () => (await run('queue info q')).rows[0].counts.acked === 1);
+      for (const payload of ['{"n":1}', 'ping']) {
+        const printed = once(target.stdout, 'data');
+        await run(`queue send q ${payload}`);
+        assert.match(String((await printed)[0]), payload);
+      }
+      await waitUntil('both are acked', async () => (await run('queue info q')).rows[0].counts.acked === 2);
     },
     { webhookAllow: ['127.0.0.1'] },
   ));

@@ -1,16 +1,25 @@
+import type { Item } from './sections.ts';
+
 /** The value of a secret option. It shows as `(secret)` wherever a change is printed or logged. */
 export class Secret {
-  readonly #text: string;
+  readonly #value: unknown;
 
-  constructor(text: string) {
-    this.#text = text;
+  constructor(value: unknown) {
+    this.#value = value;
   }
 
-  reveal(): string {
-    return this.#text;
+  reveal(): unknown {
+    return this.#value;
   }
 
   toJSON(): string {
     return '(secret)';
   }
+}
+
+/** Whether an update sends a secret field. Its value cannot be compared, but the URL and the headers' names can. */
+export function isSecretSent(field: string, before: Item, after: Item): boolean {
+  if (!after[field] || field !== 'webhookHeaders') return Boolean(after[field]) && !before.webhook;
+  const [had, wanted] = [(before.webhookHeaderNames ?? []) as string[], Object.keys(after[field])];
+  return before.webhook !== after.webhook || String(had.toSorted()) !== String(wanted.toSorted());
 }

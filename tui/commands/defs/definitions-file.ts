@@ -3,8 +3,9 @@
 import { isUtf8 } from 'node:buffer';
 import { Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit, type YAMLError } from 'yaml';
 import { escapeBare } from '../../../proto/escape-bare.ts';
-import type { DefinitionSet } from '../../client/client.ts';
-import { checkDefinitions } from '../../client/definitions/check-definitions.ts';
+import type { DefinitionSet, Issue } from '../../client/client.ts';
+import { checkDefinitions, isMapping } from '../../client/definitions/check-definitions.ts';
+import { fieldsOf } from '../../client/definitions/sections.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { decodeText } from '../parse/decode-text.ts';
@@ -53,9 +54,11 @@ function definitionsOf(name: string, text: string, context: CommandContext, acl?
   const inFile = (path: string) => `${name}:${lineOf(path)}`;
   const converted = isRabbitMq(value) ? fromRabbitMq(value) : acl;
   const placeOf = (path: string) => inFile(converted?.originOf(path) ?? path);
-  const { definitions, issues } = checkDefinitions(converted?.definitions ?? value);
+  const unset: Issue[] = [];
+  const filled = converted?.definitions ?? withVariables(value, context.shell.env, unset);
+  const { definitions, issues } = checkDefinitions(filled);
   const mistakes = [
-    ...(converted?.issues ?? []).map(({ path, message }) => invalid(inFile(path), message)),
+    ...(converted?.issues ?? unset).map(({ path, message }) => invalid(inFile(path), message)),
     ...issues.slice(0, mistakesShownMax).map(({ path, message }) => invalid(placeOf(path), message)),
   ].slice(0, mistakesShownMax);
   const last = mistakes.pop();
@@ -63,6 +66,23 @@ function definitionsOf(name: string, text: string, context: CommandContext, acl?
   if (last !== undefined) throw last;
   const skipped = (converted?.skipped ?? []).map(({ path, ...rest }) => ({ ...rest, at: inFile(path) }));
   return { definitions, skipped, placeOf };
+}
+
+/** Copies parsed definitions, and replaces `${NAME}` in their secret fields. Adds the mistakes to `issues`. */
+function withVariables(value: unknown, env: NodeJS.ProcessEnv, issues: Issue[], path = ''): unknown {
+  // Only paths such as /queues/0/field/header, and their beginnings, can lead to a secret.
+  const [matched, field] = /^(?:\/(?:queue|subscription)s(?:\/\d+(?:\/(\w+)(?:\/[^/]*)?)?)?)?$/.exec(path) ?? [];
+  if (matched === undefined || (field && !fieldsOf.queue[field]?.secret)) return value;
+  const inner = (one: unknown, step: string | number) => withVariables(one, env, issues, `${path}/${step}`);
+  if (Array.isArray(value)) return value.map(inner);
+  if (isMapping(value)) return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, inner(one, key)]));
+  if (!field || typeof value !== 'string') return value;
+  return value.replace(/\$\$\{|\$\{(?:(\w+)\})?/g, (found, name?: string) => {
+    const text = found === '$${' ? '${' : name && Object.hasOwn(env, name) && env[name]?.trim();
+    const cause = name ? `the variable ${name}, which is unset or empty` : `\${NAME} for a variable, or $\${ for \${`;
+    if (!text) issues.push({ path, message: `${field} needs ${cause}.` });
+    return text || found;
+  });
 }
 
 export function toYaml(value: unknown): string {

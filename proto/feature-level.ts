@@ -48,7 +48,7 @@ function hasTeamsField(entry: IEntry): boolean {
     grantDefined?.owner || grantDefined?.user === everyUser,
     topicDefined?.firstUser || entry.topicRemoved?.keepsPrivate,
     scheduleDefined?.queueId || scheduleDefined?.token,
-    entry.groupDefined?.options?.webhook?.setBy,
+    entry.groupDefined?.options?.webhook?.setBy || entry.groupDefined?.options?.webhook?.headers?.length,
     entry.clientAttached?.token,
   ].some(Boolean);
 }

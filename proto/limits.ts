@@ -172,6 +172,8 @@ export const limits = {
   /** Messages that wait for all MQTT sessions of a partition. Beyond this, no session grows past an equal share. */
   partitionInboxMessagesMax: 2_000_000,
   webhookUrlLengthMax: 2_000,
+  /** The headers of a webhook together. The encoded headers of a message have the same limit in a request. */
+  webhookHeaderBytesMax: 4 * 1024,
   /** Open requests of one webhook. The last limit is for the sum over all webhooks of the cluster. */
   webhookConcurrencyDefault: 4,
   webhookConcurrencyMax: 100,

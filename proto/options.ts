@@ -195,6 +195,13 @@ export const groupOptions = {
     summary: 'Signs the requests: whsec_ and base64',
     details: 'Never shown again. To change it without a gap, give the old and the new one with a space between them',
   },
+  webhookHeaders: {
+    type: 'headers',
+    level: 5,
+    secret: true,
+    summary: 'Request headers, such as Authorization',
+    details: 'The values are never shown again. They replace all earlier headers. A new URL needs them again',
+  },
   webhookConcurrency: {
     type: 'integer',
     min: 0,

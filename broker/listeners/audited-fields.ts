@@ -13,7 +13,7 @@ export function auditedFields(input: unknown, known: readonly string[]): Record<
 
 function shownField(name: string, value: unknown): unknown {
   if (value === undefined) return undefined;
-  if (/password|secret/i.test(name)) return 'changed';
+  if (/password|secret|webhookHeaders/i.test(name)) return 'changed';
   // The rest of a webhook's URL may be a token.
   if (name === 'webhook') return typeof value === 'string' ? shownValue(URL.parse(value)?.origin) : undefined;
   if (!Array.isArray(value)) return shownValue(value);

@@ -27,7 +27,7 @@ export function toGroupOptions(
   before?: LoggedOptions,
 ): LoggedOptions {
   const checked = checkFields(QueueOptionsPatch, patch);
-  const { expiredTo, overflow, webhook, webhookSecret, webhookConcurrency, ...same } = checked;
+  const { expiredTo, overflow, webhook, webhookSecret, webhookConcurrency, webhookHeaders, ...same } = checked;
   const merged = decodeGroupOptions({
     ...(before ?? defaultGroupOptions),
     ...(same.retryDelayMs === 0 && { retryMaxDelayMs: 0, retryJitter: 0 }),
@@ -37,7 +37,7 @@ export function toGroupOptions(
     ...(same.rate === '0' && { rate: '' }),
     ...(expiredTo !== undefined && { deadOnExpiry: expiredTo === 'dead' }),
     ...(overflow !== undefined && { dropOldest: overflow === 'drop-oldest' }),
-    webhook: toWebhook({ webhook, webhookSecret, webhookConcurrency }, before?.webhook) ?? null,
+    webhook: toWebhook({ webhook, webhookSecret, webhookConcurrency, webhookHeaders }, before?.webhook) ?? null,
   });
   if (merged.rate !== undefined && parseRate(merged.rate) === undefined) {
     throw invalidField('rate', 'is not a rate such as 10/s, 30/m or 5/h, or 0 for no limit');

@@ -69,6 +69,7 @@ export const groupView = {
   paused: Type.Boolean({ description: 'Delivery is paused. Existing leases can still be settled' }),
   pending: Type.Boolean(),
   webhookSetBy: optionalString({ description: 'The user who set the URL of the webhook' }),
+  webhookHeaderNames: Type.Optional(Type.Array(Type.String(), { description: 'Only if you may set the webhook' })),
   webhookStopped: Type.Optional(
     exact(
       { owner: Type.String(), setBy: optionalString(), endedToken: optionalString() },

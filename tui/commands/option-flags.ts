@@ -18,14 +18,14 @@ import { bytesText, durationText, sizeText } from './print/units.ts';
 import type { Column } from './print/view.ts';
 
 type Values = Readonly<Record<string, unknown>>;
-type FlagKey<Name> = Name extends `${infer Key}Ms` ? Key : Name extends 'headers' ? 'header' : Name;
+type FlagKey<Name> = Name extends `${infer Key}Ms` ? Key : Name extends `${infer Key}eaders` ? `${Key}eader` : Name;
 type Flags<T extends OptionTable> = {
   readonly [K in keyof T as FlagKey<K>]: Option<
-    K extends 'headers' ? readonly string[] : OptionValue<T[K]> | undefined
+    T[K]['type'] extends 'headers' ? readonly string[] : OptionValue<T[K]> | undefined
   >;
 };
 
-const flagKey = (name: string): string => (name === 'headers' ? 'header' : name.replace(/Ms$/, ''));
+const flagKey = (name: string): string => name.replace(/Ms$|(?<=[hH]eader)s$/, '');
 export const flagName = (name: string): string => `--${optionName(flagKey(name))}`;
 export const optionLabel = (name: string, { label }: OptionSpec): string =>
   label ?? optionName(flagKey(name)).replaceAll('-', ' ');
@@ -44,7 +44,7 @@ export function forUpdate(table: OptionTable, flags: Readonly<Record<string, Opt
   const changed = Object.entries(table).map(([name, spec]): [string, Option<unknown>] => {
     const flag = flags[flagKey(name)]!;
     if (spec.fixed) return [flagKey(name), { ...flag, shellOnly: true }];
-    const isRemovable = spec.default === undefined && spec.type !== 'text';
+    const isRemovable = spec.default === undefined && spec.type !== 'text' && !spec.secret;
     return [flagKey(name), isRemovable ? { ...flag, parse: (typed) => flag.parse(typed || '0') } : flag];
   });
   return { ...flags, ...Object.fromEntries(changed) };
@@ -58,8 +58,8 @@ const formHints = (name: string, spec: OptionSpec): FormHints => ({
   hint: optionHint(spec, (value) => typedText(spec, value)),
   initial: typedText(spec, spec.default),
   rare: !everyday.includes(name) || spec === deliveryOptions.maxAttempts,
-  ...(spec.secret && { secret: true }),
-  ...(spec.type === 'headers' && { label: 'headers', hint: 'One name=value per line', fromForm: headerPairs }),
+  ...(spec.secret && { secret: true, fromForm: (typed: string) => [typed.trim()] }),
+  ...(name === 'headers' && { label: 'headers', hint: 'One name=value per line', fromForm: headerPairs }),
 });
 
 /** Formats a resource's options as text, to prefill a form in the terminal UI. */
@@ -88,18 +88,28 @@ export function flagOf(spec: OptionSpec): Option<unknown> {
       if (spec.secret) return { ...text('secret', `${help}. @FILE reads it from a file`), parse: readSecret };
       return { ...text(spec.placeholder ?? 'text', help), parse: (typed) => checkLength(typed, spec.max) };
     case 'headers':
+      if (spec.secret)
+        return repeated('name:value', `${help}. Repeatable. @FILE reads one from each line, and none removes all`);
       return repeated('name=value', `${help}; repeatable`);
   }
 }
 
 /** Returns the secret itself, or the content of the file after an `@`. Other users of a machine can see arguments. */
-function readSecret(typed: string): string {
+function readSecret(typed: string, spaces = /\s+/g): string {
   if (!typed.startsWith('@')) return typed;
   try {
-    return readFileSync(typed.slice(1), 'utf8').trim().replace(/\s+/g, ' ');
+    return readFileSync(typed.slice(1), 'utf8').trim().replace(spaces, ' ');
   } catch (error) {
     throw new CommandError('usage', (error as Error).message);
   }
+}
+
+/** Parses secret headers, each as `name: value` or `name=value`. An error never repeats them. */
+function readSecretHeaders(typed: readonly string[]): Record<string, string> | undefined {
+  const lines = typed.flatMap((one) => (one === 'none' ? [] : (readSecret(one, /\r/g).match(/\S.*/g) ?? [])));
+  const headers = Object.fromEntries(lines.map((line) => /^(.+?)\s*[:=]\s*(.*?)\s*$/.exec(line)?.slice(1) ?? []));
+  if (Object.values(headers).filter(Boolean).length === lines.length) return typed.length > 0 ? headers : undefined;
+  throw new CommandError('usage', "Write each header as 'Name: value', and each name only once.");
 }
 
 function checkLength(typed: string, max: number): string {
@@ -110,9 +120,9 @@ function checkLength(typed: string, max: number): string {
 
 /** Converts parsed command-line flags to resource or message options under their REST names. */
 export function readFlags<T extends OptionTable>(table: T, flags: Values): OptionPatch<T> {
-  return mapOptions(table, ({ type }, name) => {
+  return mapOptions(table, ({ type, secret }, name) => {
     const value = flags[flagKey(name)];
-    return type === 'headers' ? parseHeaders(value as readonly string[]) : value;
+    return type === 'headers' ? (secret ? readSecretHeaders : parseHeaders)(value as readonly string[]) : value;
   }) as OptionPatch<T>;
 }
 

@@ -141,7 +141,7 @@ function fieldOf(name: string, input: Input): Field {
     name,
     label: label[0]!.toUpperCase() + label.slice(1),
     hint,
-    kind: choices ? 'choice' : input.multiline || isList(input) ? 'multiline' : input.secret ? 'secret' : 'text',
+    kind: choices ? 'choice' : input.secret ? 'secret' : input.multiline || isList(input) ? 'multiline' : 'text',
     choices,
     initial: input.initial ?? (isFlag(input) ? 'no' : ''),
     required: input.required ?? ('arity' in input && (input.arity === 'one' || input.arity === 'many')),

@@ -2,7 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { IGroupOptions } from '../../../proto/log-messages.ts';
 import { decodeOptions, groupOptions, type OptionValues, withDefaults } from '../../../proto/options.ts';
 
-const { expiredTo: _expiredTo, overflow: _overflow, ...others } = groupOptions;
+const { expiredTo: _expiredTo, overflow: _overflow, webhookHeaders: _headers, ...others } = groupOptions;
 const { webhook: _url, webhookSecret: _secret, webhookConcurrency: _concurrency, ...storedByName } = others;
 
 /** The target to which `broker/webhooks/` pushes the messages. The core only stores it. */
@@ -10,6 +10,7 @@ export interface Webhook {
   readonly url: string;
   readonly secret: string;
   readonly concurrency?: number;
+  readonly headers?: { readonly name: string; readonly value: string }[];
   /** The user who set the URL. Absent if that happened below feature level 5. */
   readonly setBy?: string;
   /** The id of the token with which the URL was set. */
@@ -33,13 +34,14 @@ export interface GroupOptions extends OptionValues<typeof storedByName> {
 
 export function decodeGroupOptions(options: IGroupOptions | null | undefined): GroupOptions {
   const { url, secret, concurrency, setBy, token } = options?.webhook ?? {};
+  const headers = options?.webhook?.headers?.map(({ name, value }) => ({ name: name!, value: value! }));
   const ifSet = { ...(concurrency && { concurrency }), ...(setBy && { setBy }), ...(token && { token }) };
   return {
     ...decodeOptions(storedByName, options),
     deadOnExpiry: options?.deadOnExpiry ?? false,
     dropOldest: options?.dropOldest ?? false,
     paused: options?.paused ?? false,
-    ...(url && secret && { webhook: { url, secret, ...ifSet } }),
+    ...(url && secret && { webhook: { url, secret, ...ifSet, ...(headers?.[0] && { headers }) } }),
   };
 }
 

@@ -23,6 +23,7 @@ export interface GroupView extends ResourceView {
   /** `true` while the newest settings of the queue or subscription have not reached all of its partitions. */
   readonly pending: boolean;
   readonly webhookSetBy?: string;
+  readonly webhookHeaderNames?: string[];
   readonly webhookStopped?: WebhookStop;
   /** When the oldest unsettled message was published. Lists of queues or subscriptions include it only on request. */
   readonly oldestAt?: number | undefined;

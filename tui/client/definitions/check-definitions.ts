@@ -7,6 +7,7 @@ import { retryContradiction } from '../../../proto/retry-options.ts';
 import { parseRate } from '../../../proto/typed-rate.ts';
 import { sizeOf } from '../../../proto/typed-size.ts';
 import { durationOf } from '../../../proto/typed-time.ts';
+import { webhookHeadersFault } from '../../../proto/webhook-headers.ts';
 import type { Issue } from '../chasqui-error.ts';
 import { canonicalMessage, isExactJson } from './schedule-message.ts';
 import {
@@ -101,6 +102,8 @@ function checkTogether(kind: Kind, item: Record<string, unknown>, report: Report
   if (item.rate === '0') item.rate = '';
   if (item.rate && parseRate(String(item.rate)) === undefined)
     report('rate', `rate must be a rate such as 10/s, 30/m or 5/h, not ${quote(item.rate)}.`);
+  const headersFault = webhookHeadersFault(item.webhookHeaders as Record<string, string>);
+  if (headersFault) report('webhookHeaders', `webhookHeaders ${headersFault}.`);
   const contradiction = retryContradiction(item);
   if (contradiction !== undefined) report('', contradiction);
   const fault = kind === 'grant' && patternFault(String(item.pattern));

@@ -55,9 +55,9 @@ function topicContent({ pending, kept, retained }: Topic): string | undefined {
 }
 
 function foundGroup(group: Queue | Subscription): Found {
-  const { name, owner, options, webhookStopped } = group;
+  const { name, owner, options, webhookStopped, webhookHeaderNames } = group;
   const item = { name, owner, webhookStopped, ...('filter' in group && { filter: group.filter }), ...options };
-  return { item, whyNotEmpty: groupContent(group) };
+  return { item: { ...item, webhookHeaderNames }, whyNotEmpty: groupContent(group) };
 }
 
 function foundTopic(topic: Topic): Found {

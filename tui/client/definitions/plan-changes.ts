@@ -2,7 +2,7 @@
 import { everyUser, nameOfPattern } from '../../../proto/address-pattern.ts';
 import { firstLevel, reservedTopic } from '../../../proto/mqtt-names.ts';
 import { restartsOf } from './restarts.ts';
-import { Secret } from './secret.ts';
+import { isSecretSent, Secret } from './secret.ts';
 import {
   type DefinitionSet,
   entriesOf,
@@ -113,7 +113,7 @@ function compare(kind: Kind, given: Item, state: BrokerState, find: Lookup): Cha
 function creationFields(kind: Kind, item: Item, { isClosed }: BrokerState): FieldChange[] {
   const set = withoutDefaults(kind, item, isClosed);
   return entriesOf(kind).flatMap(([field, spec]) =>
-    spec.inName || !(field in set) ? [] : [{ field, to: spec.secret ? new Secret(String(set[field])) : set[field] }],
+    spec.inName || !(field in set) ? [] : [{ field, to: spec.secret ? new Secret(set[field]) : set[field] }],
   );
 }
 
@@ -121,9 +121,7 @@ function differencesOf(kind: Kind, before: Item, after: Item): FieldChange[] {
   return entriesOf(kind).flatMap(([field, spec]): FieldChange[] => {
     const isIgnored = spec.inName || spec.onlyAtCreation || (spec.keptIfAbsent && after[field] === undefined);
     if (isIgnored || !isInEffect(spec, after)) return [];
-    // A secret cannot be compared, so it is set only where the broker has none.
-    if (spec.secret)
-      return after[field] && !isInEffect(spec, before) ? [{ field, to: new Secret(String(after[field])) }] : [];
+    if (spec.secret) return isSecretSent(field, before, after) ? [{ field, to: new Secret(after[field]) }] : [];
     const [from, to] = [before[field] ?? unsetValue(spec), after[field] ?? unsetValue(spec)];
     return isSame(field, from, to) ? [] : [{ field, from, to }];
   });
@@ -160,6 +158,7 @@ function conflictOf(change: Change, item: Item, state: BrokerState, find: Lookup
   const missing = referencesOf(item).find(
     ([other, named]) => (other !== 'user' || state.isAdmin) && !find(other, named),
   );
+  const hasHeaders = existingItem(state, kind, name)?.webhookHeaderNames;
   const conflicts: [applies: unknown, reason: string][] = [
     [
       action === 'update' && fixed.length > 0,
@@ -182,6 +181,10 @@ function conflictOf(change: Change, item: Item, state: BrokerState, find: Lookup
     [
       changed('webhook')?.to && !changed('webhook')?.from && !item.webhookSecret,
       'A new webhook needs a webhookSecret. Add it to the definition, or set the webhook with a command first.',
+    ],
+    [
+      changed('webhook')?.to !== changed('webhook')?.from && item.webhook && hasHeaders && !item.webhookHeaders,
+      'A new URL does not get the old webhookHeaders. Add them to the definition, or write webhookHeaders: {}.',
     ],
     [missing, `There is no ${missing?.join(' ')}. Define it too.`],
   ];

@@ -99,6 +99,7 @@ const groupFields = {
   ...groupOptions,
   webhook: { ...groupOptions.webhook, keptIfAbsent: true },
   webhookSecret: { ...groupOptions.webhookSecret, needs: ['webhook'] },
+  webhookHeaders: { ...groupOptions.webhookHeaders, needs: ['webhook'] },
   webhookConcurrency: { ...groupOptions.webhookConcurrency, needs: ['webhook'] },
 } satisfies Fields;
 

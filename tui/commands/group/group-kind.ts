@@ -72,6 +72,7 @@ export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]
     ['created', view.createdAt],
     ...own,
     ...optionDetails(groupOptions, view.options),
+    ['webhook headers', view.webhookHeaderNames?.join(', ')],
     ['webhook set by', view.webhookSetBy],
     ['webhook stopped', view.webhookStopped && webhookStopText(view.webhookStopped)],
     ['paused', view.paused ? 'yes' : undefined],

@@ -332,16 +332,9 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   const open = await openListeners(node.listeners, context, mqttContext, certificates);
   addresses.push(...open.map(({ address }) => address));
   const { id: cluster } = runtime.cluster;
-  const note = {
-    address: addresses[0]!,
-    addresses,
-    ca: node.files.ca,
-    cluster,
-    pid: process.pid,
-    startedAt: clock.now(),
-  };
+  const note = { address: addresses[0]!, addresses, ca: node.files.ca, cluster, pid: process.pid };
   // Local commands find the node by this file. The cluster id stays when the address changes.
-  await writeNodeFile(data, 'node.json', JSON.stringify(note));
+  await writeNodeFile(data, 'node.json', JSON.stringify({ ...note, startedAt: clock.now() }));
   const stopHousekeeping = removeExpiredSessions(auth, clock, log);
   const webhooks = new Webhooks({
     runtime,

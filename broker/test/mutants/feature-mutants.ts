@@ -228,4 +228,22 @@ export const featureMutants: readonly Mutant[] = [
     replace: 'liveBytes',
     killer: { test: 'user-quotas.test' },
   },
+  {
+    name: 'webhooks: one refused message stops the others',
+    find: 'const isProbe = this.outage !== undefined && sentAt >= this.resumeAt;',
+    replace: 'const isProbe = false;',
+    killer: { test: '/target-health.test' },
+  },
+  {
+    name: 'webhooks: a pause uses up the rate',
+    find: 'if (runtime.steadyNow < health.resumeAt) this.#wait.abort();',
+    replace: '',
+    killer: { test: 'webhooks/pusher.test' },
+  },
+  {
+    name: 'webhooks: a new URL gets the old headers',
+    find: '!url || url === before.url',
+    replace: 'true',
+    killer: { test: 'webhooks/secret-headers.test' },
+  },
 ];

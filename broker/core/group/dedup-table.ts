@@ -1,6 +1,4 @@
-import type { IDedupState } from '../../../proto/log-messages.ts';
-
-interface Known {
+export interface KnownId {
   readonly stream: number;
   readonly id: string;
   readonly offset: number;
@@ -9,11 +7,11 @@ interface Known {
 }
 
 /**
- * Maps dedup ids to offsets while their windows last. A full table evicts the oldest id. It is part of the replicated
- * state, so all replicas evict the same ids.
+ * Maps dedup ids to offsets while their windows last. A full table evicts the oldest id. It holds a partition's ids
+ * until the switch to `PackedDedupIds`, and a leader's uncommitted ones.
  */
 export class DedupTable {
-  readonly #known = new Map<string, Known>(); // oldest first
+  readonly #known = new Map<string, KnownId>(); // oldest first
   readonly #max: number;
 
   constructor(max: number) {
@@ -26,39 +24,32 @@ export class DedupTable {
 
   /** The offset of the message with this dedup id in a queue or topic (`stream`), while its dedup window lasts. */
   find(stream: number, id: string, now: number): number | undefined {
-    const known = this.#known.get(keyOf(stream, id));
+    const known = this.#known.get(`${stream}/${id}`);
     return known !== undefined && known.until > now ? known.offset : undefined;
   }
 
   /** Remembers the dedup id of a message accepted at time `at`, and evicts ids that had expired by then. */
-  record({ stream, id, offset, until }: Known, at: number): void {
-    const key = keyOf(stream, id);
+  record({ stream, id, offset, until }: KnownId, at: number): void {
+    const key = `${stream}/${id}`;
     this.#known.delete(key);
     this.#known.set(key, { stream, id, offset, until });
     this.forget((oldest) => this.#known.size > this.#max || oldest.until <= at);
   }
 
   /** Evicts the oldest dedup ids for as long as `isOver` holds. */
-  forget(isOver: (oldest: Known) => boolean): void {
+  forget(isOver: (oldest: KnownId) => boolean): void {
     for (const [key, known] of this.#known) {
       if (!isOver(known)) return;
       this.#known.delete(key);
     }
   }
 
-  encode(): IDedupState[] {
+  encode(): KnownId[] {
     return [...this.#known.values()];
   }
 
-  restore(states: readonly IDedupState[]): void {
+  restore(states: readonly KnownId[]): void {
     this.#known.clear();
-    for (const state of states) {
-      const [stream, id] = [state.stream ?? 0, state.id ?? ''];
-      this.#known.set(keyOf(stream, id), { stream, id, offset: state.offset ?? 0, until: state.until ?? 0 });
-    }
+    for (const state of states) this.record(state, Number.NEGATIVE_INFINITY);
   }
-}
-
-function keyOf(stream: number, id: string): string {
-  return `${stream}/${id}`;
 }

@@ -1,6 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import {
   GroupFoldState,
+  type IDedupRule,
   type IEntry,
   type IFilled,
   type IGroupDefined,
@@ -19,7 +20,7 @@ import { FilterTrie } from '../routing/filter-trie.ts';
 import { scheduleOf } from '../schedule/schedule-record.ts';
 import { ScheduleTable } from '../schedule/schedule-table.ts';
 import { Inboxes } from '../session/inboxes.ts';
-import { DedupTable } from './dedup-table.ts';
+import { DedupTable, type KnownId } from './dedup-table.ts';
 import { DeliveryGroup } from './delivery-group.ts';
 import { type EndObserver, Garbage } from './garbage.ts';
 import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
@@ -27,6 +28,7 @@ import { advanceSeek, beginSeek } from './group-seek.ts';
 import { decodeGroupState, encodeGroupState } from './group-state.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './indexed-messages.ts';
 import { KnownMatches, type MatchBlock } from './known-matches.ts';
+import { PackedDedupIds } from './packed-dedup-ids.ts';
 import { ProducerTable } from './producer-table.ts';
 import { RetainedIndex } from './retained-addresses.ts';
 import { decodeTopicDefinition, TopicStream } from './topic-stream.ts';
@@ -55,6 +57,7 @@ export class GroupFold implements Fold {
   /** Detects retried publishes by Idempotency-Key. Kept apart from producers, so that many keys cannot evict them. */
   readonly oneShots = new ProducerTable(limits.oneShotKeysMax);
   readonly dedup = new DedupTable(limits.dedupIdsMax);
+  packedIds: PackedDedupIds | undefined; // replaces `dedup` once a log entry has switched it on
   readonly garbage = new Garbage();
   readonly retained = new RetainedIndex({
     changed: (part) => this.#dirty.add(part),
@@ -98,12 +101,20 @@ export class GroupFold implements Fold {
     else if (topicRemoved) this.#remove(topicRemoved);
     else if (topicTrimmed) this.#trimTopic(topicTrimmed, entry.timestamp ?? 0);
     else if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
+    else if (entry.dedupRule) this.#applyDedupRule(entry.dedupRule, entry.timestamp ?? 0);
     else if (entry.leases) this.#handOver(entry.leases);
     else if (entry.epochStart) this.#takeOverLeases();
     else if (entry.inboxDefined) {
       this.#applied(entry.inboxDefined.catalogApplied);
       this.inboxes.define(entry.inboxDefined);
     } else this.#applyToSchedule(offset, entry);
+  }
+
+  #applyDedupRule(rule: IDedupRule, at: number): void {
+    this.packedIds ??= new PackedDedupIds(rule, this.#dirty);
+    for (const known of this.dedup.encode()) this.packedIds.record(known, at);
+    this.dedup.restore([]);
+    this.packedIds.expire(at);
   }
 
   #applyToSchedule(offset: number, { runSkipped, scheduleRemoved, scheduleDefined, timestamp }: IEntry): void {
@@ -187,6 +198,7 @@ export class GroupFold implements Fold {
       producers: this.producers.encode(),
       oneShots: this.oneShots.encode(),
       dedup: this.dedup.encode(),
+      dedupRule: this.packedIds?.rule ?? null,
       orderBlocks: this.orderIndexes.created || null,
       qos0Rule: this.inboxes.qos0Rule || null,
     }).finish();
@@ -200,19 +212,22 @@ export class GroupFold implements Fold {
     this.trimmed = state.trimmed;
     this.producers.restore(state.producers);
     this.oneShots.restore(state.oneShots);
-    this.dedup.restore(state.dedup);
+    this.dedup.restore(state.dedup as KnownId[]);
+    if (state.dedupRule) this.#applyDedupRule(state.dedupRule, 0);
     this.orderIndexes.created = state.orderBlocks;
     this.inboxes.qos0Rule = state.qos0Rule;
     for (const part of parts) this.#restorePart(part.group, part.state);
     this.orderIndexes.attach(this.groups);
+    this.packedIds?.attach();
   }
 
   #restorePart(id: number, state: Uint8Array): void {
-    const { topic, group, retained, inbox, order, schedule } = PartState.decode(state);
+    const { topic, group, retained, inbox, order, schedule, dedup } = PartState.decode(state);
     if (inbox) this.inboxes.restore(id, inbox);
     else if (retained) this.retained.restore(id, retained);
     else if (schedule) this.schedules.restore(schedule);
     else if (order) this.orderIndexes.restore(id, order);
+    else if (dedup?.length) this.packedIds!.restorePart(id, dedup);
     else {
       const decoded = topic ? TopicStream.decode(topic) : decodeGroupState(group ?? new Uint8Array(), this.#observerOf);
       if ('topic' in decoded) this.topics.set(decoded.topic.id, decoded.topic);
@@ -230,6 +245,7 @@ export class GroupFold implements Fold {
       ...this.schedules.byId.keys(),
       ...this.retained.parts.keys(),
       ...this.orderIndexes.parts.keys(),
+      ...(this.packedIds?.parts.keys() ?? []),
     ].sort((a, b) => a - b)) {
       const state = this.#encodePart(id, 0)!;
       // The key and length are included, so that moving bytes from one part to another changes the hash.
@@ -249,6 +265,8 @@ export class GroupFold implements Fold {
     if (schedule !== undefined) return PartState.encode({ schedule }).finish();
     const order = this.orderIndexes.encode(id);
     if (order !== undefined) return PartState.encode({ order }).finish();
+    const dedup = this.packedIds?.parts.get(id)?.encode();
+    if (dedup !== undefined) return PartState.encode({ dedup }).finish();
     const topic = this.topics.get(id);
     return topic && PartState.encode({ topic: topic.encode(storedUntil) }).finish();
   }
@@ -264,7 +282,7 @@ export class GroupFold implements Fold {
 
   #accept(offset: number, message: IMessage, timestamp: number): void {
     if (message.producer) (message.oneShot ? this.oneShots : this.producers).record(offset, message);
-    if (message.dedupId) this.recordDedupId(this.dedup, offset, message, timestamp);
+    if (message.dedupId) this.recordDedupId(this.packedIds ?? this.dedup, offset, message, timestamp);
     if (message.retain && message.address) this.retained.retain(offset, message);
     const size = messageSize(message);
     if (message.address) this.inboxes.accept(offset, message, size);
@@ -284,7 +302,7 @@ export class GroupFold implements Fold {
   }
 
   /** Records a message's dedup id in `table`, for the window of its queue or topic. */
-  recordDedupId(table: DedupTable, offset: number, { stream, dedupId }: IMessage, at: number): void {
+  recordDedupId(table: Pick<DedupTable, 'record'>, offset: number, { stream, dedupId }: IMessage, at: number): void {
     const windowMs = this.groups.get(stream ?? 0)?.definition.dedupWindowMs ?? limits.dedupWindowMsDefault;
     table.record({ stream: stream ?? 0, id: dedupId!, offset, until: at + windowMs }, at);
   }

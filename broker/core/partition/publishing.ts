@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { IMessage } from '../../../proto/log-messages.ts';
+import type { IDedupRule, IMessage } from '../../../proto/log-messages.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { DedupTable } from '../group/dedup-table.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
@@ -49,9 +49,12 @@ const isNew: SequenceVerdict = { kind: 'new' };
 
 /** How long publishes are refused after the store refused a write. */
 const storageRetryMs = 1_000;
+/** The pause between checks for expired dedup ids. They also stay this long, so that few log entries drop them. */
+const dedupSweepMs = 5_000;
 
 /** Handles publish requests: detects duplicates, checks limits, appends, and answers for each message after the commit. */
 export class Publishing extends PartitionPart {
+  protected override tickAt = 0;
   readonly #overflow: Overflow;
   readonly #inboxes: InboxOperations;
   /** Producers' sequence numbers, including uncommitted ones, so that a retry also finds an uncommitted first try. */
@@ -83,12 +86,33 @@ export class Publishing extends PartitionPart {
     }
   }
 
+  override get next(): number {
+    return this.leader.fold.packedIds?.size || this.#dueRule() ? this.tickAt : Number.POSITIVE_INFINITY;
+  }
+
+  /** Switches to packed dedup ids when the partition has many, and then drops the expired ones. */
+  override tick(): void {
+    const { fold, now, pending } = this.leader;
+    if (now < this.next) return;
+    const dedupRule = fold.packedIds?.expired(now - dedupSweepMs).next().value ? {} : this.#dueRule();
+    // A commit ends the pause. If the entry is not committed within it, a second one does no harm.
+    this.tickAt = now + dedupSweepMs;
+    const endPause = () => (this.tickAt = 0);
+    if (dedupRule) pending.add(this.leader.append({ dedupRule }), endPause, () => {});
+  }
+
+  #dueRule(): IDedupRule | undefined {
+    const { packedIds, dedup } = this.leader.fold;
+    return packedIds ? undefined : this.leader.dedupRule(Math.max(dedup.size, this.#dedup.size));
+  }
+
   storageRefused(code: ErrorCode): void {
     this.#storageRefusal = { code, until: this.leader.now + storageRetryMs };
     this.restore();
   }
 
   override clockSet(byMs: number): void {
+    super.clockSet(byMs);
     if (this.#storageRefusal !== undefined) this.#storageRefusal.until += byMs;
   }
 
@@ -158,6 +182,7 @@ export class Publishing extends PartitionPart {
   /** Appends the messages that are new and allowed. Returns one outcome per message. */
   #appendAll(messages: readonly PublishMessage[], producer: Producer | undefined): PublishOutcome[] {
     const { log, now } = this.leader;
+    if (this.#dedup.size > 0) this.tick(); // The switch must come before the unpacked table overflows.
     this.#dedup.forget(({ offset }) => offset < log.highWatermark);
     const judge = producer && this.#sequenceJudge(producer);
     const start = log.logEnd;
@@ -220,7 +245,8 @@ export class Publishing extends PartitionPart {
   /** The offset of an earlier message with the same dedup id, if its window is still open. */
   #findDuplicate({ stream, dedupId }: IMessage, now: number): number | undefined {
     if (!dedupId) return undefined;
-    return this.#dedup.find(stream ?? 0, dedupId, now) ?? this.leader.fold.dedup.find(stream ?? 0, dedupId, now);
+    const { dedup, packedIds } = this.leader.fold;
+    return this.#dedup.find(stream ?? 0, dedupId, now) ?? (packedIds ?? dedup).find(stream ?? 0, dedupId, now);
   }
 
   /** Records the sequence number and the dedup id of an appended message. */

@@ -21,6 +21,8 @@ export const openRequestsFeatureLevel = 4;
 export const keyReplacementFeatureLevel = 5;
 /** The feature level of the first release that checks a cluster's history. Older ones cannot join after a recovery. */
 export const recoveryFeatureLevel = 5;
+/** The feature level from which a partition may pack its dedup ids, and so remember a million. */
+export const packedDedupFeatureLevel = 5;
 /** The feature level of address grants, quotas, cluster settings, and rights that belong to a thing and not its name. */
 export const teamsFeatureLevel = 5;
 

@@ -106,6 +106,8 @@ export const limits = {
   earlyRequestMs: 1_000,
   earlyRequestsMax: 1_000,
   dedupIdsMax: 50_000,
+  /** A partition packs its dedup ids once it has `from`. Then `max` replaces `dedupIdsMax`: 48 MiB at most. */
+  packedDedupIds: { from: 1_000, max: 2 ** 20 },
   /** Bytes appended and not yet durable, per node; beyond it sends are refused with Retry-After. */
   inFlightBytesMax: 64 * 1024 * 1024,
   /** Uncommitted bytes per partition, so that a slow partition cannot use up `inFlightBytesMax`. */

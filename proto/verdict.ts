@@ -26,6 +26,8 @@ export interface Symptoms {
   held?: { readonly consumer: string; readonly message: string; readonly since: number };
   /** A failed message that holds back `blocks` later messages of its key. */
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
+  /** Dedup ids were last forgotten at `since`, `earlyMs` before their window ended. */
+  forgetsIds?: { readonly partition: number; readonly since: number; readonly earlyMs: number };
   /** The newest dead letter. `error` is empty if the caller may not read messages. */
   lastDead?: { readonly since: number; readonly error: string };
   lastSend?: { readonly since: number };
@@ -207,6 +209,15 @@ const rules = [
       facts: { ready, ...rates },
       sentence: `Falling behind: in ${rate(rates.inPerSecond)}, out ${rate(rates.outPerSecond)}${limitNote(options)}.`,
     }),
+  },
+  {
+    cause: 'dedup_full',
+    applies: ({ symptoms }) => symptoms.forgetsIds !== undefined,
+    explain({ symptoms }) {
+      const { since, ...facts } = symptoms.forgetsIds!;
+      const sentence = `Too many dedup ids: they are forgotten ${age(facts.earlyMs)} early. Shorten --dedup-window.`;
+      return { since, facts, sentence };
+    },
   },
   {
     cause: 'dead_letters',

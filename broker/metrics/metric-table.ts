@@ -41,6 +41,7 @@ export const nodeMetricTable = {
     help: 'Messages that became dead letters, expired or were dropped. Purges and deletions do not count.',
     labels: ['outcome'],
   },
+  chasqui_dedup_ids_forgotten_total: { type: 'counter', help: 'Dedup ids that a full partition forgot too early.' },
   chasqui_schedule_runs_sent_total: { type: 'counter', help: 'Due runs of schedules that sent their message.' },
   chasqui_schedule_runs_skipped_total: {
     type: 'counter',
@@ -71,7 +72,7 @@ export const nodeMetricTable = {
     help: 'Records in memory for all replicas on this node: groups, exceptions (returned, scheduled and dead messages), intervals of settled messages, deadlines and senders.',
     labels: ['kind'],
   },
-  chasqui_fold_bytes: { type: 'gauge', help: 'Memory used by exceptions, intervals and deadlines.' },
+  chasqui_fold_bytes: { type: 'gauge', help: 'Memory used by exceptions, intervals, deadlines and packed dedup ids.' },
   chasqui_journal_write_seconds: {
     type: 'histogram',
     help: 'Duration of a store transaction, including fsync. One transaction takes all waiting writes.',

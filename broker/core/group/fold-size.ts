@@ -9,7 +9,7 @@ export interface FoldSize {
   deadlines: number;
   /** Producers, idempotency keys and dedup ids that are remembered to detect duplicates. */
   senders: number;
-  /** Bytes of the typed arrays that track offset ranges, expiry times, and requeued, scheduled and dead messages. */
+  /** Bytes of the typed arrays that track offset ranges, expiry times, dedup ids, and requeued, scheduled and dead messages. */
   packedBytes: number;
 }
 
@@ -18,12 +18,14 @@ export const noFold: Readonly<FoldSize> = {
 };
 
 type MeasuredFold = Record<'producers' | 'oneShots' | 'dedup', { readonly size: number }> & {
+  readonly packedIds: { readonly size: number; readonly memoryBytes: number } | undefined;
   readonly groups: ReadonlyMap<number, { addSize(size: FoldSize): void }>;
 };
 
 /** Adds the memory use of one partition's state to `size`. Visits every group. */
-export function addFoldSize(size: FoldSize, { groups, producers, oneShots, dedup }: MeasuredFold): void {
+export function addFoldSize(size: FoldSize, { groups, producers, oneShots, dedup, packedIds }: MeasuredFold): void {
   size.groups += groups.size;
-  size.senders += producers.size + oneShots.size + dedup.size;
+  size.senders += producers.size + oneShots.size + (packedIds ?? dedup).size;
+  size.packedBytes += packedIds?.memoryBytes ?? 0;
   for (const group of groups.values()) group.addSize(size);
 }

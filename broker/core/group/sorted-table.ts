@@ -73,6 +73,7 @@ class Column {
 
   remove(index: number, count: number): void {
     this.#cells?.copyWithin(index, index + 1, count);
+    if ((this.#cells?.length ?? 0) > count + 2 * spareRows) this.#cells = this.#cells!.slice(0, count + spareRows);
   }
 
   get memoryBytes(): number {

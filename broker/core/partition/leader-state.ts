@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
+import { type IDedupRule, type IEntry, Outcome } from '../../../proto/log-messages.ts';
 import { Deadlines } from '../dispatch/deadlines.ts';
 import {
   type DispatchHost,
@@ -25,6 +25,8 @@ export interface PartitionSizes {
   readonly deadMax: number;
   /** The most messages in one batch of bulk work, such as expiry. It keeps a batch at about a millisecond. */
   readonly sliceMax: number;
+  /** Returns the entry that switches to packed dedup ids, if a partition with this many should switch now. */
+  readonly dedupRule?: (ids: number) => IDedupRule | undefined;
 }
 
 /**
@@ -50,6 +52,7 @@ export class LeaderState implements DispatchHost {
    * client requests be served in between.
    */
   sliceBudget: number;
+  readonly dedupRule: NonNullable<PartitionSizes['dedupRule']>;
   readonly limited: LimitedGroups;
   readonly lastEnds = new LastEnds();
   readonly rateLimits = new RateLimits();
@@ -75,10 +78,11 @@ export class LeaderState implements DispatchHost {
   #effects: PartitionEffect[] = [];
   #nonce = 0;
 
-  constructor(log: PartitionLog<GroupFold>, { deadMax, sliceMax }: PartitionSizes) {
+  constructor(log: PartitionLog<GroupFold>, { deadMax, sliceMax, dedupRule = () => undefined }: PartitionSizes) {
     this.log = log;
     this.leaderEpoch = log.leaderEpoch;
     this.limited = new LimitedGroups(log);
+    this.dedupRule = dedupRule;
     this.#deadMax = deadMax;
     this.sliceMax = sliceMax;
     this.sliceBudget = sliceMax;

@@ -70,6 +70,7 @@ export class QueuePartition {
     out: new RateMeter(),
     failures: { dead: 0, expired: 0, dropped: 0 },
     sessionDrops: 0,
+    forgottenIds: 0,
   };
   readonly activity = new Activity();
   readonly #leader: LeaderState;
@@ -256,7 +257,8 @@ export class QueuePartition {
     if (groups.length > 0 || isAddressed) this.#leader.emit({ type: 'accepted', offset, entry, groups });
   }
 
-  #messageCommitted(offset: number, { stream, address, dueAt, expiresAt }: IMessage, publishedAt: number): void {
+  #messageCommitted(offset: number, { stream, address, dueAt, expiresAt, dedupId }: IMessage, at: number): void {
+    if (dedupId) this.totals.forgottenIds += this.#leader.fold.packedIds?.displaced ?? 0;
     this.totals.in.add(1, this.#leader.now);
     if (address) {
       this.activity.of(stream ?? 0).in.add(1, this.#leader.now);
@@ -268,7 +270,7 @@ export class QueuePartition {
       this.activity.of(id).in.add(1, this.#leader.now);
       if (dueAt) this.#parts.dueMessages.add(dueAt, id, offset);
       else this.#wakeGroup(id);
-      this.#parts.expiry.accepted(group, publishedAt, expiresAt ?? 0);
+      this.#parts.expiry.accepted(group, at, expiresAt ?? 0);
     }
   }
 

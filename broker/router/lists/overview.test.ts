@@ -269,4 +269,22 @@ scenario(
   },
 );
 
+test('why tells of forgotten dedup ids until their window has ended, and only for their queue', () =>
+  withRuntime(async (rig) => {
+    const { queue, why, names, ack } = tools(rig);
+    for (const name of ['a', 'busy']) await queue(name, 0);
+    // A small budget saves the test from sending a million messages.
+    const dedupRule = { key: new Uint8Array(32), idsMax: 10 };
+    for (const { log } of rig.runtime.queueRunners) log.fold.apply(0, { dedupRule });
+    const sent = messages(11, { queue: 'busy' }).map((message) => ({ ...message, dedupId: message.key }));
+    await rig.router.send(ann, sent, {});
+    await ack('busy', 11);
+    const sentence = 'Too many dedup ids: they are forgotten 5m early. Shorten --dedup-window.';
+    assert.equal([await why('a'), await why('busy')], [['keeping_up: Keeps up.'], [`dedup_full: ${sentence}`]]);
+    assert.is(await names({ sort: 'trouble' }), 'busy a');
+    assert.is(rig.runtime.figures.forgottenIds, 2);
+    rig.clock.tick(300_000);
+    assert.equal(await why('busy'), ['keeping_up: Keeps up.']);
+  }));
+
 test.run();

@@ -35,6 +35,7 @@ export function partitionFigures(hosted: HostedPartitions) {
     acked: sum(totals, (one) => one.out.total),
     delivered: sum(data, (one) => one.delivered),
     redelivered: sum(data, (one) => one.redelivered.total),
+    forgottenIds: sum(totals, (one) => one.forgottenIds),
     /** Messages that full MQTT sessions dropped. */
     sessionDrops: sum(totals, (one) => one.sessionDrops),
     failures: {

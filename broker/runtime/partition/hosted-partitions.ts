@@ -1,3 +1,6 @@
+import { createHmac } from 'node:crypto';
+import { packedDedupFeatureLevel } from '../../../proto/feature-level.ts';
+import { limits } from '../../../proto/limits.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
@@ -144,10 +147,15 @@ export class HostedPartitions {
   }
 
   #newDataRunner(partition: number): QueueRunner {
+    const dedupRule = (ids: number) => {
+      const [{ featureLevel, cluster }, { from, max }] = [this.catalog.log.fold, limits.packedDedupIds];
+      if (ids < from || featureLevel < packedDedupFeatureLevel || cluster === undefined) return undefined;
+      return { key: createHmac('sha256', cluster.leaseSecret).update('chasqui dedup ids').digest(), idsMax: max };
+    };
     const factory = {
       newLog: (stored: StoredLog) => this.#newLog(new GroupFold(), stored),
       newMachine: (log: PartitionLog<GroupFold>) => {
-        const machine = new QueuePartition(log);
+        const machine = new QueuePartition(log, { dedupRule });
         this.totals.push(machine.totals);
         return machine;
       },

@@ -40,7 +40,8 @@ function firstLine(text: string): string {
 }
 
 /** Whether a group is plainly healthy: it is empty, and its partition lacks no replicas or disk. */
-export function isCalm({ leader }: QuerySource, { live, dead }: DeliveryGroup): boolean {
+export function isCalm({ leader, log }: QuerySource, { id, live, dead }: DeliveryGroup): boolean {
+  if (log.fold.packedIds?.cuts.has(id)) return false;
   return live + dead.count === 0 && (leader?.activity.lacksCopiesSince ?? leader?.activity.diskFullSince) === undefined;
 }
 
@@ -66,6 +67,8 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   if (lastDead) symptoms.lastDead = lastDead;
   if (meters?.in.lastAt) symptoms.lastSend = { since: meters.in.lastAt };
   if (meters?.out.lastAt) symptoms.lastAck = { since: meters.out.lastAt };
+  const cut = source.log.fold.packedIds?.cuts.get(group.id);
+  if (cut && cut.until > source.now) symptoms.forgetsIds = { partition, since: cut.at, earlyMs: cut.until - cut.at };
   const blocked = blockedKey(partition, group);
   if (blocked) symptoms.blocked = blocked;
   if (lease) {

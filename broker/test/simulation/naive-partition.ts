@@ -40,6 +40,8 @@ type Returned = NonNullable<IEntry['returned']>;
  */
 
 export class NaivePartition {
+  /** The number of entries about packed dedup ids. They change nothing here: each id counts for its whole window. */
+  dedupEntries = 0;
   readonly queues = new Map<number, NaiveQueue>();
   readonly inboxes = new NaiveInboxes();
   readonly schedules = new NaiveSchedules();
@@ -138,13 +140,15 @@ export class NaivePartition {
     return true;
   }
 
-  #applyToPartition({ groupDefined, groupSealed, groupRemoved, trimmed, leases, epochStart }: IEntry): boolean {
+  #applyToPartition(entry: IEntry): boolean {
+    const { groupDefined, groupSealed, groupRemoved, trimmed, leases, epochStart } = entry;
     if (groupDefined) this.#define(groupDefined);
     else if (groupSealed) this.#seal(groupSealed);
     else if (leases) this.#leave(leases);
     else if (epochStart) this.#adopt();
     else if (groupRemoved) this.#remove(groupRemoved.id ?? 0);
     else if (trimmed) this.#trim(trimmed.below ?? 0);
+    else if (entry.dedupRule) this.dedupEntries += 1;
     else return false;
     return true;
   }

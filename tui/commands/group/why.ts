@@ -61,6 +61,7 @@ function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]
     held_too_long: ['message', 'status', String(facts.message)],
     blocked_key: own('browse', '--state', 'blocking'),
     falling_behind: own('consumers'),
+    dedup_full: own('info'),
     dead_letters: own('redrive'),
     keeping_up: undefined,
   };

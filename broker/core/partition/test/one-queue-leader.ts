@@ -2,6 +2,7 @@ import type { IRetry } from '../../../../proto/log-messages.ts';
 import { hashText } from '../../../../proto/partition-hash.ts';
 import type { Grant } from '../../dispatch/group-dispatcher.ts';
 import { defaultGroupOptions, type GroupOptions } from '../../group/group-options.ts';
+import type { PartitionSizes } from '../leader-state.ts';
 import type { PublishMessage, ReplyValue, SettleAction } from '../partition-input.ts';
 import { applyOne, TestLeader } from './test-leader.ts';
 
@@ -11,9 +12,9 @@ const group = 1;
 export class OneQueueLeader extends TestLeader {
   #definitions = 0;
 
-  constructor(options: Partial<GroupOptions> & { readonly deadMax?: number; readonly sliceMax?: number } = {}) {
-    const { deadMax = 10, sliceMax, ...rest } = options;
-    super({ deadMax, ...(sliceMax && { sliceMax }) });
+  constructor(options: Partial<GroupOptions & PartitionSizes> = {}) {
+    const { deadMax = 10, sliceMax, dedupRule, ...rest } = options;
+    super({ deadMax, ...(sliceMax && { sliceMax }), ...(dedupRule && { dedupRule }) });
     this.define(rest);
   }
 

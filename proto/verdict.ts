@@ -31,6 +31,8 @@ export interface Symptoms {
   /** For each partition: the recent rates of failed and acked tries, whether a failed message is ready, some errors. */
   tries?: readonly { failed: number; acked: number; isReturned: boolean; errors: readonly string[] }[];
   rateUsedUp?: true;
+  /** Dedup ids were last forgotten at `since`, `earlyMs` before their window ended. */
+  forgetsIds?: { readonly partition: number; readonly since: number; readonly earlyMs: number };
   /** The newest dead letter. `error` is empty if the caller may not read messages. */
   lastDead?: { readonly since: number; readonly error: string };
   lastSend?: { readonly since: number };
@@ -248,6 +250,15 @@ const rules = [
       facts: { ready, ...rates },
       sentence: `Falling behind: in ${rate(rates.inPerSecond)}, out ${rate(rates.outPerSecond)}${limitNote(options)}.`,
     }),
+  },
+  {
+    cause: 'dedup_full',
+    applies: ({ symptoms }) => symptoms.forgetsIds !== undefined,
+    explain({ symptoms }) {
+      const { since, ...facts } = symptoms.forgetsIds!;
+      const sentence = `Too many dedup ids: they are forgotten ${age(facts.earlyMs)} early. Shorten --dedup-window.`;
+      return { since, facts, sentence };
+    },
   },
   {
     cause: 'dead_letters',

@@ -63,6 +63,7 @@ function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]
     failing: facts.retrying ? own('retry') : own('consumers'),
     rate_limited: own('info'),
     falling_behind: own('consumers'),
+    dedup_full: own('info'),
     dead_letters: own('redrive'),
     keeping_up: undefined,
   };

@@ -114,6 +114,14 @@ export const groupOptions = {
     default: 'drop',
     summary: 'Drop expired messages, or keep them as dead',
   },
+  deadTo: {
+    type: 'text',
+    max: limits.nameLengthMax,
+    level: 5,
+    placeholder: 'queue',
+    summary: 'Move dead letters to this queue',
+    details: 'The queue must exist. Headers tell why a message died. An empty text keeps dead letters here',
+  },
   dedupWindowMs: {
     type: 'duration',
     min: 0,
@@ -205,6 +213,17 @@ export const groupOptions = {
     details: 'Counted over the whole cluster. 0 restores the default',
   },
 } as const satisfies OptionTable;
+
+/** The beginning of the names of the headers that `deadTo` adds to a dead letter. */
+export const deadHeaderPrefix = 'chasqui-dead-';
+
+/** The names of all queues that dead letters can reach from a queue or subscription with these options. */
+export function deadChainOf(options: DeadTo, optionsOf: (queue: string) => DeadTo): Set<unknown> {
+  const chain = new Set(options?.deadTo ? [options.deadTo] : []);
+  for (const name of chain) chain.add(optionsOf(String(name))?.deadTo || name);
+  return chain;
+}
+type DeadTo = { readonly deadTo?: unknown } | undefined;
 
 /** Options of topics that can be changed later. */
 export const changeableTopicOptions = {

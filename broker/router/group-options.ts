@@ -4,14 +4,15 @@ import { type GroupOptions, groupOptions, type OptionSpec } from '../../proto/op
 import { retryContradiction } from '../../proto/retry-options.ts';
 import { parseRate } from '../../proto/typed-rate.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { GroupRecord } from '../core/catalog/catalog-record.ts';
+import { type GroupRecord, groupOf } from '../core/catalog/catalog-record.ts';
+import { deadTargetOf } from '../core/catalog/dead-to-rights.ts';
 import {
   decodeGroupOptions,
   defaultGroupOptions,
   type GroupOptions as LoggedOptions,
 } from '../core/group/group-options.ts';
 import { checkFields, invalidField } from './input-checks.ts';
-import { toWebhook } from './webhook-options.ts';
+import { toWebhook, withCheckedWebhook } from './webhook-options.ts';
 
 export type GroupPatch = Partial<GroupOptions>;
 type GroupKind = GroupRecord['kind'];
@@ -50,6 +51,21 @@ export function toGroupOptions(
   if (detail !== undefined) throw new BrokerError('invalid_options', { detail });
   return merged;
 }
+
+/** Checks a new definition's webhook and `deadTo`, and records who set them. The same `deadTo` again takes it over. */
+export const withCheckedTargets: typeof withCheckedWebhook = (directory, actor, defined, patch, before) => {
+  const checked = withCheckedWebhook(directory, actor, defined, patch, before);
+  if (!patch?.deadTo) return checked;
+  const queueId = directory.catalog.queues.get(patch.deadTo)?.id ?? 0;
+  const options = { ...checked.options, deadRoute: { queueId, setBy: actor.user, token: actor.token?.id ?? null } };
+  // The caller has checked the token's expiry. The owner may get the rights later, as in a definitions file.
+  const fault = deadTargetOf(directory.catalog, groupOf({ ...checked, options }, 0, 0), 0);
+  if (fault === 'cycle') throw invalidField('deadTo', `makes a cycle: dead letters would return to ${checked.name}`);
+  if (fault === 'queue_not_found') throw invalidField('deadTo', 'is not the name of a queue. Create that queue first');
+  const detail = `deadTo needs the rights to consume ${checked.name} and to publish to ${patch.deadTo}.`;
+  if (fault === 'setter_has_no_right') throw new BrokerError('forbidden', { detail });
+  return { ...checked, options };
+};
 
 function overflowFault(kind: GroupKind, overflow: string, { maxLength, maxBytes }: LoggedOptions): string | undefined {
   if (kind === 'subscription' && overflow === 'reject') {

@@ -1,5 +1,6 @@
 import type { Symptoms } from '../../proto/verdict.ts';
 import type { ClientsQuestion, NewConnection, PeerCall } from '../cluster/peer-network.ts';
+import type { QueueRunner } from './partition/partition-runner.ts';
 
 /**
  * All calls that the runtime makes into the router and the webhooks, which it may not import. They start after the
@@ -14,6 +15,8 @@ export interface NodeHooks {
   takeOver?(connections: readonly NewConnection[]): Promise<readonly number[]>;
   /** Runs the timers of MQTT sessions. It is called at each tick while the node serves. */
   tickSessions?(): void;
+  /** Moves dead letters to the queues that `deadTo` names. It is called at each tick for each partition led here. */
+  moveDeadLetters?(runner: QueueRunner): void;
   /** Returns the problems of a group's webhook, if this node pushes it. */
   webhookSymptoms?(group: number): Symptoms | undefined;
 }

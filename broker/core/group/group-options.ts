@@ -29,6 +29,7 @@ export interface GroupOptions extends OptionValues<typeof storedByName> {
   /** Delivery is paused. Existing leases can still be settled. */
   readonly paused: boolean;
   readonly webhook?: Webhook;
+  readonly deadRoute?: NonNullable<IGroupOptions['deadRoute']>;
 }
 
 export function decodeGroupOptions(options: IGroupOptions | null | undefined): GroupOptions {
@@ -40,6 +41,7 @@ export function decodeGroupOptions(options: IGroupOptions | null | undefined): G
     dropOldest: options?.dropOldest ?? false,
     paused: options?.paused ?? false,
     ...(url && secret && { webhook: { url, secret, ...ifSet } }),
+    ...(options?.deadTo && { deadRoute: { ...options.deadRoute } }),
   };
 }
 

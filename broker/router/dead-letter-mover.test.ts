@@ -1,0 +1,187 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { limits } from '../../proto/limits.ts';
+import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
+import type { ReplyValue } from '../core/partition/partition-input.ts';
+import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
+import { waitUntil } from '../test/rig/wait-until.ts';
+import type { OutgoingMessage } from './messages/message-types.ts';
+
+const ana = { user: 'ana', admin: false };
+const forever = new AbortController().signal;
+const none = { ack: [], nack: [], reject: [], extend: [], release: [] };
+
+async function send({ router }: RuntimeRig, text: string, more: Partial<OutgoingMessage> = {}): Promise<void> {
+  const content = { payload: Buffer.from(text), contentType: 'text/plain', headers: [], key: '' };
+  const [result] = await router.send(ana, [{ queue: 'q', ...content, dueAt: 0, sequence: undefined, ...more }]);
+  assert.ok('id' in result!);
+}
+
+/** Rejects all ready messages of a queue. */
+async function kill({ router }: RuntimeRig, queue = 'q', reason = 'bad'): Promise<void> {
+  const taken = await router.queues.receive(
+    ana,
+    queue,
+    { max: 500, waitMs: 0, leaseMs: undefined, consumer: '' },
+    forever,
+  );
+  await router.queues.settle(ana, queue, { ...none, reject: taken.map(({ lease }) => ({ lease, reason })) });
+}
+
+const ready = async ({ router }: RuntimeRig, queue = 'dlq') =>
+  (await router.queues.browse(ana, queue, { state: 'ready', limit: 500 })).items;
+const texts = async (rig: RuntimeRig) => (await ready(rig)).map(({ payload }) => Buffer.from(payload).toString());
+
+function tickUntil({ clock }: RuntimeRig, what: string, isDone: () => boolean | Promise<boolean>) {
+  return waitUntil(what, () => {
+    clock.tick(500);
+    return isDone();
+  });
+}
+
+const deadAre = (rig: RuntimeRig, count: number, queue = 'q') =>
+  tickUntil(rig, `${count} letters stay`, async () => (await rig.router.getQueue(ana, queue)).counts.dead === count);
+
+const obstacleIs = (rig: RuntimeRig, reason: string) =>
+  tickUntil(rig, `the verdict says ${reason}`, async () => {
+    const reasons = await rig.router.overview.why(ana, 'queue', 'q');
+    return reasons.some(({ cause, facts }) => cause === 'dead_not_moved' && facts.reason === reason);
+  });
+
+async function createQueues({ router }: RuntimeRig, targetOptions = {}): Promise<void> {
+  await router.createQueue(ana, 'dlq', targetOptions);
+  await router.createQueue(ana, 'q', { deadTo: 'dlq' });
+}
+
+/** Runs `before` ahead of the next deletion of moved letters. A reply that it returns replaces the deletion. */
+function interceptDeletion({ runtime }: RuntimeRig, before: () => Promise<ReplyValue | undefined>): void {
+  let isUsed = false;
+  for (const runner of runtime.queueRunners) {
+    const request = runner.request.bind(runner);
+    runner.request = (input, begun) => {
+      if (input.type !== 'dropMoved' || isUsed) return request(input, begun);
+      isUsed = true;
+      return before().then((reply) => reply ?? request(input, begun));
+    };
+  }
+}
+
+test('a dead letter moves with its key, headers and options, and the next death replaces its reason', () =>
+  withRuntime(async (rig) => {
+    await rig.router.createQueue(ana, 'last', {});
+    await createQueues(rig, { deadTo: 'last' });
+    await send(rig, 'a', { key: 'k', headers: [{ name: 'own', value: '1' }], priority: 3, maxAttempts: 7 });
+    const facts = (queue: string, id: string) => ({
+      own: '1',
+      'chasqui-dead-queue': queue,
+      'chasqui-dead-id': id,
+      'chasqui-dead-reason': 'rejected',
+      'chasqui-dead-attempts': '1',
+    });
+    const headersIn = async (queue: string) =>
+      Object.fromEntries((await ready(rig, queue))[0]!.headers.map(({ name, value }) => [name, value]));
+    const [original] = await ready(rig, 'q');
+    await kill(rig);
+    await deadAre(rig, 0);
+    const [copy] = await ready(rig);
+    assert.equal([copy!.key, copy!.contentType, copy!.options], ['k', 'text/plain', { priority: 3, maxAttempts: 7 }]);
+    assert.equal(await headersIn('dlq'), { ...facts('q', original!.id), 'chasqui-dead-error': 'bad' });
+    await kill(rig, 'dlq', '');
+    await deadAre(rig, 0, 'dlq');
+    assert.equal(await headersIn('last'), facts('dlq', copy!.id));
+  }));
+
+test('a restart between the copy and the deletion makes no duplicate', async () => {
+  const storage = new MemoryStorageAdapter();
+  await withRuntime(
+    async (rig) => {
+      await createQueues(rig, { dedupWindowMs: 0 });
+      interceptDeletion(rig, () => new Promise(() => {}));
+      await send(rig, 'a');
+      await kill(rig);
+      await tickUntil(rig, 'the copy arrives', async () => (await ready(rig)).length === 1);
+      await deadAre(rig, 1);
+    },
+    { storage },
+  );
+  await withRuntime(
+    async (rig) => {
+      await deadAre(rig, 0);
+      assert.equal(await texts(rig), ['a']);
+    },
+    { storage },
+  );
+});
+
+test('a letter that is redriven during its move and dies again is moved again', () =>
+  withRuntime(async (rig) => {
+    await createQueues(rig);
+    interceptDeletion(rig, async () => {
+      await rig.router.queues.redrive(ana, 'q', undefined);
+      await kill(rig);
+      return undefined;
+    });
+    await send(rig, 'a');
+    await kill(rig);
+    await tickUntil(rig, 'both deaths arrive', async () => (await ready(rig)).length === 2);
+    await deadAre(rig, 0);
+  }));
+
+test('letters wait for a full target, and a small one does not overtake a large one of its key', () =>
+  withRuntime(async (rig) => {
+    await createQueues(rig, { maxBytes: 1_000 });
+    const all = ['a'.repeat(500), 'b'.repeat(500), 'c'];
+    for (const text of all) await send(rig, text, { key: 'k' });
+    await kill(rig);
+    await obstacleIs(rig, 'queue_full');
+    assert.equal(await texts(rig), all.slice(0, 1));
+    await rig.router.updateQueue(ana, 'dlq', { maxBytes: 0 });
+    await deadAre(rig, 0);
+    assert.equal(await texts(rig), all);
+  }));
+
+test('more than a page of letters that can never fit hold up no other letter', () =>
+  withRuntime(async (rig) => {
+    await createQueues(rig, { maxBytes: 1_000 });
+    const headers = Array.from({ length: limits.headersMax }, (_, index) => ({ name: `h${index}`, value: '' }));
+    await Promise.all(Array.from({ length: 210 }, () => send(rig, 'crowded', { headers, key: 'k' })));
+    await send(rig, 'large'.repeat(500), { key: 'k' });
+    await send(rig, 'fits', { key: 'k' });
+    await kill(rig);
+    await obstacleIs(rig, 'too_many_headers');
+    await deadAre(rig, 211);
+    assert.equal(await texts(rig), ['fits']);
+  }));
+
+test("a deleted target's namesake gets letters only if it belongs to the owner of their queue", () =>
+  withRuntime(async (rig) => {
+    const { router } = rig;
+    const bob = { user: 'bob', admin: false };
+    await createQueues(rig);
+    await router.deleteQueue(ana, 'dlq');
+    await router.createQueue(bob, 'dlq', {});
+    await router.updateQueue(ana, 'q', { leaseMs: 5_000 });
+    await send(rig, 'a');
+    await kill(rig);
+    await obstacleIs(rig, 'queue_not_found');
+    assert.equal(await texts(rig), []);
+    await router.deleteQueue(bob, 'dlq');
+    await router.createQueue(ana, 'dlq', {});
+    await deadAre(rig, 0);
+    assert.equal(await texts(rig), ['a']);
+  }));
+
+test('two halves of a cycle that are set at the same time move nothing', () =>
+  withRuntime(async (rig) => {
+    const { router } = rig;
+    for (const name of ['q', 'dlq']) await router.createQueue(ana, name, {});
+    await Promise.all([
+      router.updateQueue(ana, 'q', { deadTo: 'dlq' }),
+      router.updateQueue(ana, 'dlq', { deadTo: 'q' }),
+    ]);
+    await send(rig, 'a');
+    await kill(rig);
+    await obstacleIs(rig, 'cycle');
+  }));
+
+test.run();

@@ -41,6 +41,10 @@ export function messageValues(message: Partial<Message>): TypedValues {
   };
 }
 
+/** The key, priority and retry options that a copy of a message keeps. */
+export const keptFields = (message: Partial<Message>) =>
+  defined({ ...deliveryOptionsOf(message), key: message.key || undefined });
+
 export const resend = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} resend`,
@@ -82,8 +86,7 @@ export const resend = (kind: GroupKind) =>
       const scope = kind.noun === 'sub' ? `-${(await groups.info(name, context.call)).id}` : '';
       const message = {
         ...(letter.address === undefined ? { queue: name } : parseAddress(letter.address)),
-        ...defined({ ...deliveryOptionsOf(letter) }),
-        ...(letter.key && { key: letter.key }),
+        ...keptFields(letter),
         ...(options.header.length === 0 && letter.headers && { headers: letter.headers }),
         ...readFlags(changeable, { ...options, header: options.header.filter(Boolean) }),
         ...outgoingPayload(bytes, { raw: false, contentType: type }),

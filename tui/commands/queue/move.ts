@@ -1,0 +1,54 @@
+import { deadHeaderPrefix } from '../../../proto/options.ts';
+import type { Delivery } from '../../client/client.ts';
+import { payloadBytes } from '../../client/receive/payload-bytes.ts';
+import { defineCommand } from '../command.ts';
+import { usageError } from '../command-error.ts';
+import { keptFields } from '../group/resend.ts';
+import { integer, one } from '../option.ts';
+import { countText } from '../print/units.ts';
+import { text } from '../print/view.ts';
+
+type Moved = Readonly<{ from: string; to: string; moved: number; left: number }>;
+
+export const move = defineCommand({
+  name: 'queue move',
+  summary: 'Move the ready messages of a queue to another queue',
+  details:
+    'Key, headers, priority and retry options stay. An interruption loses nothing. A paused queue gives no messages.',
+  arguments: { from: one('Queue to take from', 'queue'), to: one('Queue to send to', 'queue') },
+  options: { count: integer('Most messages to move; default all that are ready now') },
+  examples: ['chasqui queue move orders-dead orders --count 10'],
+  client: true,
+  needs: ({ from }) => ({ action: 'receive', kind: 'queue', name: from }),
+  view: () => text(({ moved, left }: Moved) => `Moved ${countText(moved, 'message')}, ${left} left.`),
+  async run({ args: { from, to }, options: { count = Number.POSITIVE_INFINITY }, context: { client, call, note } }) {
+    if (from === to) throw usageError('Name two different queues.');
+    const [{ queues }, target] = [await client(), (await client()).queue(to)];
+    // Messages that die again may come back meanwhile, so the end is fixed now.
+    const total = Math.min(count, (await queues.info(from, call)).counts.ready);
+    let moved = 0;
+    while (moved < total) {
+      const request = { max: Math.min(100, total - moved), waitMs: 1_000, leaseMs: 30_000 };
+      const batch = await queues.messages.receive(from, request, call);
+      if (batch.length === 0) break;
+      const sent = await Promise.allSettled(batch.map((message) => target.send(copyOf(message, to), call)));
+      const leases = (status: string) => batch.filter((_, at) => sent[at]!.status === status).map(({ lease }) => lease);
+      await queues.messages.settle(from, { ack: leases('fulfilled'), release: leases('rejected') });
+      moved += leases('fulfilled').length;
+      const failure = sent.find((result) => result.status === 'rejected');
+      if (failure === undefined) continue;
+      note(`Moved ${countText(moved, 'message')}. The others stay in ${from}.`);
+      throw failure.reason;
+    }
+    const { ready, leased, scheduled } = (await queues.info(from, call)).counts;
+    return { from, to, moved, left: ready + leased + scheduled };
+  },
+});
+
+/** The copy of a message for the queue `to`. A dead letter that returns to its own queue loses the added headers. */
+function copyOf(message: Delivery, to: string) {
+  const { id, contentType, headers: all = {} } = message;
+  const isKept = (name: string) => all[`${deadHeaderPrefix}queue`] !== to || !name.startsWith(deadHeaderPrefix);
+  const headers = Object.fromEntries(Object.entries(all).filter(([name]) => isKept(name)));
+  return { ...keptFields(message), payload: payloadBytes(message), contentType, headers, dedupId: `moved-${id}` };
+}

@@ -127,6 +127,25 @@ test('a letter that is redriven during its move and dies again is moved again', 
     await deadAre(rig, 0);
   }));
 
+test('a letter that is purged after it was read is not moved', () =>
+  withRuntime(async (rig) => {
+    const { runtime, router } = rig;
+    await createQueues(rig);
+    await send(rig, 'a');
+    await kill(rig);
+    const query = runtime.query.bind(runtime);
+    runtime.query = async (runner, asked, signal) => {
+      const answer = await query(runner, asked, signal);
+      if (asked.type === 'browse' && asked.state === 'dead') await router.queues.purge(ana, 'q', 'dead');
+      return answer;
+    };
+    await new Promise<void>((resolve) => {
+      interceptDeletion(rig, async () => void resolve());
+      rig.clock.tick(500);
+    });
+    assert.equal(await texts(rig), []);
+  }));
+
 test('letters wait for a full target, and a small one does not overtake a large one of its key', () =>
   withRuntime(async (rig) => {
     await createQueues(rig, { maxBytes: 1_000 });

@@ -32,16 +32,16 @@ export function moveDeadLetters(directory: Directory, runner: QueueRunner): void
 }
 
 /** Moves a group's letters, and returns the refusal that ended this. `unfit` gets refusals that hold up no others. */
-async function sweep(directory: Directory, runner: QueueRunner, { id: group, dead }: DeliveryGroup, unfit: string[]) {
+async function sweep(directory: Directory, runner: QueueRunner, group: DeliveryGroup, unfit: string[]) {
   // Later deaths wait for the next sweep. They could overtake a letter of their key that died behind the page.
   const begun = runner.log.highWatermark;
   const letters: Exception[] = [];
   let refused: string | undefined;
   const sendInOrder = async (ofOneKey: readonly BrowsedRow[]) => {
     for (const row of ofOneKey) {
-      const letter = dead.get(row.offset);
+      const letter = group.dead.get(row.offset);
       if (refused !== undefined || letter === undefined || letter.at >= begun) continue;
-      const code = await sendCopy(directory, runner.partition, group, { ...row, ...letter });
+      const code = await sendCopy(directory, runner.partition, group.id, { ...row, ...letter });
       if (code === '') letters.push(letter);
       else if (code === 'too_many_headers' || code === 'payload_too_large') unfit.push(code);
       else refused = code;
@@ -50,11 +50,11 @@ async function sweep(directory: Directory, runner: QueueRunner, { id: group, dea
   for (let from: number | undefined = 0; from !== undefined && refused === undefined; ) {
     // A right may have ended through another node.
     await directory.catchUp();
-    const page: PageOf<BrowsedRow> = await directory.runtime.query(runner, { ...browsing, group, from });
+    const page: PageOf<BrowsedRow> = await directory.runtime.query(runner, { ...browsing, group: group.id, from });
     requireJournalCapacity(directory.runtime);
     const byKey = Map.groupBy(page.rows, (row) => messageOfRow(runner.partition, row).key || row.offset);
     await Promise.all(Array.from(byKey.values(), sendInOrder));
-    expectReply('done', await runner.request({ type: 'dropMoved', group, letters: letters.splice(0) }));
+    expectReply('done', await runner.request({ type: 'dropMoved', group: group.id, letters: letters.splice(0) }));
     from = page.next;
   }
   return refused;

@@ -28,6 +28,8 @@ export interface Symptoms {
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
   /** The newest dead letter. `error` is empty if the caller may not read messages. */
   lastDead?: { readonly since: number; readonly error: string };
+  /** Dead letters cannot move to the queue that `deadTo` names. `reason` is a code such as `queue_full`. */
+  notMoved?: { readonly target: string; readonly reason: string };
   lastSend?: { readonly since: number };
   lastAck?: { readonly since: number };
 }
@@ -167,6 +169,14 @@ const rules = [
       const sentence = `Webhook waits for a connection: all webhooks of ${node} share ${count(max)}. ${count(ready)} waiting.`;
       return { facts: { node, max, ready }, sentence };
     },
+  },
+  {
+    cause: 'dead_not_moved',
+    applies: ({ symptoms }) => symptoms.notMoved !== undefined,
+    explain: ({ symptoms: { notMoved: facts } }) => ({
+      facts: facts!,
+      sentence: `Dead letters cannot move to ${facts!.target}: ${facts!.reason.replaceAll('_', ' ')}.`,
+    }),
   },
   {
     cause: 'no_consumers',

@@ -232,7 +232,7 @@ function fromClaim(claim: ILeaseClaim): LeaseClaim {
 /** The requests forwarded to a partition's leader that have no protobuf schema and travel in a schemaless encoding. */
 type PlainInput = Exclude<
   Input,
-  { type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'applyDefinitions' | 'runSchedule' }
+  { type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'applyDefinitions' | 'runSchedule' | 'dropMoved' }
 >;
 
 type Check = (value: unknown) => boolean;

@@ -318,7 +318,7 @@ function headerFault(name: string, value: string): Fault {
   return textFault(name) ?? textFault(value);
 }
 
-function headersFault(headers: Message['headers']): Fault {
+export function headersFault(headers: Message['headers']): Fault {
   if (!Array.isArray(headers)) return 'is not a list of { name, value }';
   if (headers.length > limits.headersMax) return `has more than ${limits.headersMax} entries`;
   let bytes = 0;

@@ -14,11 +14,12 @@ import { RoutedClients } from './clients/routed-clients.ts';
 import { changeSettings, readSettings } from './cluster-settings.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { clusterView } from './cluster-view.ts';
+import { moveDeadLetters } from './dead-letter-mover.ts';
 import { Directory } from './directory.ts';
 import { explainRoute } from './explain/explain-route.ts';
 import type { EventsView } from './gather-events.ts';
 import { type EventSources, gatherEvents } from './gather-events.ts';
-import { type GroupPatch, toGroupOptions } from './group-options.ts';
+import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
 import type { GroupCalls, SubscriptionCalls } from './group-types.ts';
 import { checkSend } from './input-checks.ts';
 import type { ListPage, ListRequest, OverviewCalls, StatsQuery, StatsView } from './lists/list-types.ts';
@@ -46,7 +47,6 @@ import { ClientSessions } from './sessions/client-sessions.ts';
 import { SharedSubscriptions } from './shared-subscriptions.ts';
 import { AutomaticTopics } from './topics/automatic-topics.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
-import { withCheckedWebhook } from './webhook-options.ts';
 
 /** The router of one node. It passes each call to the leaders of the partitions involved, on this node or another. */
 export class NodeRouter implements Router {
@@ -85,6 +85,7 @@ export class NodeRouter implements Router {
       answerClients: (question) => this.clients.answer(question),
       takeOver: (connections) => this.sessions.takenOver(connections),
       tickSessions: () => this.sessions.tick(),
+      moveDeadLetters: (runner) => moveDeadLetters(this.#directory, runner),
     });
   }
 
@@ -93,7 +94,7 @@ export class NodeRouter implements Router {
     await directory.mustBeCreatable(actor, 'queue', name);
     const options = toGroupOptions('queue', directory.withDefaultPrivacy(patch));
     const defined = { name, owner: actor.user, createdAt: this.#runtime.now, options };
-    const groupDefined = withCheckedWebhook(directory, actor, defined, patch);
+    const groupDefined = withCheckedTargets(directory, actor, defined, patch);
     const record = await directory.create('queue', name, { groupDefined });
     return (await directory.viewCreated(record, groupViews)) ?? groupView(directory.ports, record, []);
   }

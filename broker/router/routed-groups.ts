@@ -14,7 +14,7 @@ import type { SettleAction, SettleItem } from '../core/partition/partition-input
 import { parseMessageId } from '../core/routing/message-id.ts';
 import { pause } from '../runtime/time/clock.ts';
 import type { Directory, Target } from './directory.ts';
-import { type GroupPatch, toGroupOptions } from './group-options.ts';
+import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
 import type { GroupCalls, PurgeScope } from './group-types.ts';
 import { checkFields, checkReceive, checkSettle } from './input-checks.ts';
 import type { SearchedPage } from './lists/list-types.ts';
@@ -33,7 +33,6 @@ import { type Granted, receiveMessages } from './messages/receive-messages.ts';
 import { refusal } from './messages/send-messages.ts';
 import { resultAcks } from './messages/store-results.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
-import { withCheckedWebhook } from './webhook-options.ts';
 
 type GroupKind = GroupRecord['kind'];
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
@@ -236,6 +235,6 @@ export function optionsUpdate(directory: Directory, actor: Actor, group: GroupRe
   const { catalog, ports } = directory;
   const options = toGroupOptions(group.kind, patch, ports.ofRecord(group).length, group.options);
   if (options.private !== group.options.private) allowed(catalog, actor, 'changePrivate', group);
-  const checked = withCheckedWebhook(directory, actor, { ...group, options }, patch, group.options.webhook);
+  const checked = withCheckedTargets(directory, actor, { ...group, options }, patch, group.options.webhook);
   return redefinition(group, checked.options);
 }

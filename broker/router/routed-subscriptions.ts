@@ -8,7 +8,7 @@ import type { Actor } from '../core/catalog/may.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../core/routing/filter.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Directory } from './directory.ts';
-import { type GroupPatch, toGroupOptions } from './group-options.ts';
+import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
 import type { SeekResult, SubscriptionCalls } from './group-types.ts';
 import type { ListPage, ListRequest } from './lists/list-types.ts';
 import { listPage } from './lists/listing.ts';
@@ -17,7 +17,6 @@ import { groupViews, sumFields } from './lists/views.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
 import type { AutomaticTopics } from './topics/automatic-topics.ts';
-import { withCheckedWebhook } from './webhook-options.ts';
 
 const kind = 'subscription';
 
@@ -97,7 +96,7 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
     );
     const start = from && { start: { ...from, offsets: [...from.offsets] } };
     const groupDefined = { name, owner: actor.user, createdAt: directory.runtime.now, filter, options, ...start };
-    const id = await directory.append({ groupDefined: withCheckedWebhook(directory, actor, groupDefined, patch) });
+    const id = await directory.append({ groupDefined: withCheckedTargets(directory, actor, groupDefined, patch) });
     const record = directory.records(kind).get(name);
     // The deletion of the topic, or another subscription of this name, may have come first in the log.
     if (record === undefined) this.#mustReadTopic(actor, filter);

@@ -402,6 +402,7 @@ export class NodeRuntime {
     this.#scheduler.tick();
     this.feeds.tick();
     this.hooks.tickSessions?.();
+    for (const runner of this.#hosted.data) if (runner.isServing) this.hooks.moveDeadLetters?.(runner);
   }
 
   /** Writes a new cluster's id and settings to the catalog, if this node leads that log. */

@@ -58,6 +58,7 @@ const registry: Readonly<Loaders> = {
   ...sharedWith('queue', queueKind)(resources, 'create'),
   ...from('queue', queues, 'send'),
   ...groupCommands('queue', queueKind),
+  ...from('queue', () => import('./queue/move.ts'), 'move'),
   ...sharedWith('topic', async () => (await topics()).topicKind)(resources, 'create', 'ls', 'info', 'update', 'rm'),
   ...from('topic', topics, 'purge', 'publish', 'read', 'latest', 'tail'),
   ...from('sub', subs, 'create', 'seek'),

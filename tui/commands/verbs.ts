@@ -9,6 +9,7 @@ import { deleteMessages, pause, purge, resume } from './group/manage-commands.ts
 import { redrive } from './group/redrive.ts';
 import { resend } from './group/resend.ts';
 import { ack, extend, nack, reject, release } from './group/settle-commands.ts';
+import { move } from './queue/move.ts';
 import { queueKind, send } from './queue/queue-commands.ts';
 import { create, rm, update } from './resource-commands.ts';
 import { explain } from './route/explain.ts';
@@ -36,7 +37,7 @@ const ofGroups = { update, rm, purge, pause, resume, delete: deleteMessages, red
 
 /** The commands that the screen can run, by name. */
 export const verbs = {
-  ...verbsOf('queue ', { ...commandsOf(queueKind, { create, ...ofGroups }), send }),
+  ...verbsOf('queue ', { ...commandsOf(queueKind, { create, ...ofGroups }), send, move }),
   ...verbsOf('sub ', { ...commandsOf(sub.subscriptionKind, ofGroups), create: sub.create, seek: sub.seek }),
   ...verbsOf('topic ', commandsOf(topic.topicKind, { create, update, rm })),
   ...verbsOf('topic ', { purge: topic.purge, publish: topic.publish }),

@@ -47,6 +47,8 @@ export class GroupFold implements Fold {
   readonly seeking = new Set<DeliveryGroup>();
   /** Empty queues that accept no messages because their removal is under way. */
   readonly sealed = new Set<DeliveryGroup>();
+  /** Groups with the option `deadTo`. */
+  readonly moving = new Set<DeliveryGroup>();
   /** Groups that may have leases logged for a planned leader change. */
   readonly leasing = new Set<DeliveryGroup>();
   /** The queue or subscriptions that received the most recently applied message. */
@@ -365,12 +367,13 @@ export class GroupFold implements Fold {
     this.#classify(group);
   }
 
-  /** Updates the sets of groups that are backfilling, seeking or closed for deletion. */
+  /** Updates the sets of groups that are backfilling, seeking, closed for deletion or moving dead letters. */
   #classify(group: DeliveryGroup): void {
     const include = (set: Set<DeliveryGroup>, isMember: boolean) => (isMember ? set.add(group) : set.delete(group));
     include(this.filling, group.fillFrom !== undefined);
     include(this.seeking, group.seek !== undefined);
     include(this.sealed, group.seal !== undefined);
+    include(this.moving, group.definition.deadTo !== undefined);
   }
 
   #fill(offset: number, { group: id, messages, until, done }: IFilled): void {
@@ -430,7 +433,7 @@ export class GroupFold implements Fold {
     if (group !== undefined) {
       group.end();
       if (group.isSubscription) this.#subscriptions.remove(group.definition.filter.split('/'), group);
-      for (const set of [this.filling, this.seeking, this.sealed, this.leasing]) set.delete(group);
+      for (const set of [this.filling, this.seeking, this.sealed, this.leasing, this.moving]) set.delete(group);
     } else if (topic !== undefined) this.garbage.sharedRangeEnded(topic.trimmed, topic.nextMatchFrom);
     else return;
     this.garbage.removed({ group: id, hasRows: group?.isSubscription === false });

@@ -23,6 +23,8 @@ export class Activity {
   readonly meters = new Map<number, Meters>();
   /** Queue or subscription id → its number of new dead letters, until the check for bursts collects them. */
   readonly newDeadLetters = new Map<number, number>();
+  /** For groups with `deadTo`: the reason why dead letters stay, and the monotonic time of the next try. */
+  readonly moves = new WeakMap<DeliveryGroup, { readonly reason?: string | undefined; readonly resumeAt: number }>();
 
   readonly #active = new Set<number>();
   #knowsBacklogs = false;

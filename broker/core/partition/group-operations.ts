@@ -9,7 +9,7 @@ import type { Seeking } from './seeking.ts';
 import { settledEntry } from './settle-entries.ts';
 
 type Exceptions = DeliveryGroup['returned'];
-type Operation = InputOf<'purge' | 'redrive' | 'deleteMessage' | 'seek'>;
+type Operation = InputOf<'purge' | 'redrive' | 'deleteMessage' | 'dropMoved' | 'seek'>;
 
 /**
  * Purge, redrive, seek and the deletion of one message. Each locks its group until it is committed: deliveries and
@@ -46,6 +46,7 @@ export class GroupOperations extends PartitionPart {
     if (input.type === 'purge') this.#purge(input, dispatcher, dropped);
     else if (input.type === 'redrive') this.#redrive(input, dispatcher);
     else if (input.type === 'seek') this.#seek(input, dispatcher, dropped);
+    else if (input.type === 'dropMoved') this.#dropMoved(input, dispatcher);
     else this.#deleteMessage(input, dispatcher);
     this.leader.dropIfIdle(dispatcher);
   }
@@ -149,6 +150,16 @@ export class GroupOperations extends PartitionPart {
 
   #refuseFull(id: number, more = ''): void {
     this.leader.refuse(id, 'limit_reached', `The dead letters would exceed maxLength or maxBytes. ${more}`.trim());
+  }
+
+  #dropMoved({ id, group, letters }: InputOf<'dropMoved'>, dispatcher: GroupDispatcher): void {
+    // A letter may have been deleted or redriven since it was copied, and may have died again.
+    const same = letters.filter(({ offset, at }) => dispatcher.group.dead.get(offset)?.at === at);
+    if (same.length === 0) return void this.leader.done(id, 0);
+    const ended = same.map(({ offset, size }) => ({ offset, from: offset, size, isReturned: true }));
+    const last = this.leader.append(settledEntry(group, Outcome.DROPPED_DELETED, ended, ''));
+    this.leader.hold(dispatcher, last);
+    this.leader.answerWhenCommitted(id, last, () => ended.length);
   }
 
   #deleteMessage(input: InputOf<'deleteMessage'>, dispatcher: GroupDispatcher): void {

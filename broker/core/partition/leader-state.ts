@@ -40,7 +40,7 @@ export class LeaderState implements DispatchHost {
   /** Requests that are postponed until a read or commit finishes, and are then handled again. */
   readonly deferred = {
     definitions: [] as InputOf<'applyDefinitions'>[],
-    operations: [] as InputOf<'purge' | 'redrive' | 'deleteMessage' | 'seek'>[],
+    operations: [] as InputOf<'purge' | 'redrive' | 'deleteMessage' | 'dropMoved' | 'seek'>[],
     publishes: [] as InputOf<'publish'>[],
     topicPurges: [] as InputOf<'purgeTopic'>[],
   };

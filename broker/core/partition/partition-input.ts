@@ -113,6 +113,8 @@ interface Requests {
   seek: { group: number; from: number; time: number; by: string };
   /** Deletes one message. `from` is the offset after the group's previous one, read from the index. */
   deleteMessage: { group: number; offset: number; from: number; size: number; by: string };
+  /** Deletes dead letters whose copies are in another queue. `at` is the offset of the death that was copied. */
+  dropMoved: { group: number; letters: readonly { offset: number; size: number; at: number }[] };
 }
 
 /** Events that a partition's leader handles without a reply, such as commits and finished reads. */

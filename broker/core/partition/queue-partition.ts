@@ -171,6 +171,7 @@ export class QueuePartition {
     purge: (input) => this.#parts.operations.operate(input),
     redrive: (input) => this.#parts.operations.operate(input),
     deleteMessage: (input) => this.#parts.operations.operate(input),
+    dropMoved: (input) => this.#parts.operations.operate(input),
     seek: (input) => this.#parts.operations.operate(input),
     changeInboxes: (input) => this.#parts.inboxes.change(input),
     pollInboxes: (input) => this.#parts.inboxes.poll(input),

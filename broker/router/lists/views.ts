@@ -167,7 +167,7 @@ export function consumerViews(parts: readonly (readonly ConsumerView[])[]): Cons
 }
 
 function fromGroupOptions(kind: GroupRecord['kind'], options: LoggedOptions): GroupOptions {
-  const { deadOnExpiry, dropOldest, paused: _paused, webhook, ...same } = options;
+  const { deadOnExpiry, dropOldest, paused: _paused, deadRoute: _route, webhook, ...same } = options;
   const drops = dropOldest || kind === 'subscription';
   const shown = { ...same, ...shownWebhook(webhook) };
   return { ...shown, expiredTo: deadOnExpiry ? 'dead' : 'drop', overflow: drops ? 'drop-oldest' : 'reject' };

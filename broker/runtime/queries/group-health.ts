@@ -64,6 +64,8 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   const lease = leader.dispatcher(group.id)?.leases.values().next().value;
   if (full) symptoms.full = { ...full, since: meters?.in.lastAt || undefined };
   if (lastDead) symptoms.lastDead = lastDead;
+  const [target, reason] = [group.definition.deadTo, leader.activity.moves.get(group)?.reason];
+  if (target && reason && group.dead.count > 0) symptoms.notMoved = { target, reason };
   if (meters?.in.lastAt) symptoms.lastSend = { since: meters.in.lastAt };
   if (meters?.out.lastAt) symptoms.lastAck = { since: meters.out.lastAt };
   const blocked = blockedKey(partition, group);

@@ -103,8 +103,8 @@ export class Scheduler {
   }
 }
 
-/** The error code with which a run was refused. Empty if it is committed. */
-function refusalIn(reply: ReplyValue): string {
+/** The error code with which a single message was refused. Empty if it is committed. */
+export function refusalIn(reply: ReplyValue): string {
   const outcome = reply.type === 'published' ? reply.outcomes[0]! : reply;
   return 'refused' in outcome ? outcome.refused : '';
 }

@@ -14,6 +14,7 @@ const guides = [
   'access',
   'definitions',
   'node',
+  'dead-letters',
   'webhooks',
   'secrets',
 ];

@@ -5,6 +5,7 @@ import type { SimulationReport } from './simulation-types.ts';
 interface Options extends SeedOptions {
   readonly cluster: boolean;
   readonly disasters?: true;
+  readonly deadTo?: true;
 }
 
 const values = seedCommand('simulate', 200)
@@ -14,6 +15,7 @@ const values = seedCommand('simulate', 200)
     '--disasters',
     'with --cluster: lose ZooKeeper, its path or all copies in every seed, not only in each fourth',
   )
+  .option('--dead-to', 'move dead letters to other queues')
   .parse()
   .opts<Options>();
 
@@ -63,6 +65,7 @@ function run(seed: number, options: { traceLines?: number } = {}): Promise<Simul
   return new Simulation(seed, {
     ...options,
     cluster: values.cluster,
+    deadTo: values.deadTo,
     ...(values.disasters && { disaster: true }),
   }).run();
 }
@@ -74,7 +77,7 @@ function add(report: SimulationReport): void {
     anomalies.set(kind, (anomalies.get(kind) ?? 0) + 1);
     console.log(`seed ${report.seed}: ${kind}: ${detail}`);
     console.log(
-      `  repeat: npm run simulate -- ${values.cluster ? '--cluster ' : ''}${values.disasters ? '--disasters ' : ''}--from ${report.seed} --seeds 1 --trace`,
+      `  repeat: npm run simulate -- ${values.cluster ? '--cluster ' : ''}${values.disasters ? '--disasters ' : ''}${values.deadTo ? '--dead-to ' : ''}--from ${report.seed} --seeds 1 --trace`,
     );
   }
 }

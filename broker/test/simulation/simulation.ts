@@ -12,6 +12,7 @@ import { Ledger } from './checks/ledger.ts';
 import { TopicLedger } from './checks/topic-ledger.ts';
 import { ClientCalls } from './client-calls.ts';
 import { createClients } from './clients/create-clients.ts';
+import { DeadToSetter } from './clients/dead-to-setter.ts';
 import { Device } from './clients/device.ts';
 import { Guest } from './clients/guest.ts';
 import { Host } from './clients/host.ts';
@@ -109,9 +110,10 @@ export class Simulation {
     this.clientCalls = new ClientCalls(this.time, this.profile, { count, trace: (line) => this.note(line) });
     this.#injector = new FaultInjector(this, this.#random.fork());
     this.world = this.#makeWorld();
-    const { disaster = seed % 4 === 0 && options.change === undefined } = options;
+    const { disaster = seed % 4 === 0 && options.change === undefined && !options.deadTo } = options;
     this.disaster = cluster && disaster ? new Disaster(this, new Random(seed + 8)) : undefined;
     this.#addClients();
+    if (options.deadTo) this.#participants.push(new DeadToSetter(this, new Random(seed + 32)));
   }
 
   async run(): Promise<SimulationReport> {

@@ -45,14 +45,16 @@ test('one apply takes a queue or subscription from any options to any others', (
     const changeable = Object.entries<OptionSpec>(groupOptions).filter(
       ([name, { fixed }]) => !fixed && !name.startsWith('webhook'),
     );
-    const options = fc.record(Object.fromEntries(changeable.map(([name, spec]) => [name, anyValue(spec)])), {
-      requiredKeys: [],
-    });
+    const values = Object.fromEntries(changeable.map(([name, spec]) => [name, anyValue(spec)]));
+    const options = fc.record({ ...values, deadTo: fc.constantFrom('', 'dead') }, { requiredKeys: [] });
     const sets = options
-      .map((given) => ({ queues: [{ name: 'q', ...given }], subscriptions: [{ name: 's', filter: 't', ...given }] }))
+      .map((given) => ({
+        queues: [{ name: 'q', ...given }, { name: 'dead' }],
+        subscriptions: [{ name: 's', filter: 't', ...given }],
+      }))
       .chain((both) => fc.constantFrom<DefinitionSet>({ queues: both.queues }, { subscriptions: both.subscriptions }))
       .filter((set) => checkDefinitions(set).issues.length === 0);
-    await definitions.apply({ topics: [{ name: 't' }] });
+    await definitions.apply({ topics: [{ name: 't' }], queues: [{ name: 'dead' }] });
     const property = fc.asyncProperty(sets, async (set) => {
       await definitions.apply(set);
       assert.equal(await definitions.plan(set), []);

@@ -112,14 +112,15 @@ export class Definitions {
 
 /**
  * Splits a plan into batches of independent changes: neighbours with the same kind and action. Users go one by one,
- * because a node limits how many passwords it hashes at a time.
+ * because a node limits how many passwords it hashes at a time. A change of `deadTo` waits for the changes before it.
  */
 function batchesOf(plan: readonly Change[]): Change[][] {
   const batches: Change[][] = [];
   for (const change of plan) {
     const last = batches.at(-1) ?? [];
     const isAlike = last[0]?.kind === change.kind && last[0].action === change.action;
-    if (isAlike && change.kind !== 'user' && last.length < batchMax) last.push(change);
+    const isAlone = change.kind === 'user' || change.fields.some(({ field, to }) => field === 'deadTo' && to);
+    if (isAlike && !isAlone && last.length < batchMax) last.push(change);
     else batches.push([change]);
   }
   return batches;

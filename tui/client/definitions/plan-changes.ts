@@ -1,6 +1,7 @@
 // Compares definitions with a broker's. It does no I/O.
 import { everyUser, nameOfPattern } from '../../../proto/address-pattern.ts';
 import { firstLevel, reservedTopic } from '../../../proto/mqtt-names.ts';
+import { deadChainOf } from '../../../proto/options.ts';
 import { restartsOf } from './restarts.ts';
 import { Secret } from './secret.ts';
 import {
@@ -75,6 +76,9 @@ export function planChanges(wanted: DefinitionSet, state: BrokerState, prune: bo
       return change === undefined ? [] : [{ ...change, path: `/${kind}s/${index}` }];
     }),
   );
+  // A queue goes after the target of its dead letters. Then no step makes a cycle, even if the file reverses a chain.
+  const depthOf = ({ kind, name }: Change) => deadChainOf(find(kind, name), (queue) => find('queue', queue)).size;
+  changes.sort((a, b) => kinds.indexOf(a.kind) - kinds.indexOf(b.kind) || depthOf(a) - depthOf(b));
   const extra = [...state.existing].filter(
     ([key, { kind, isAutomatic }]) => !defined.has(key) && !isAutomatic && itemsOf(wanted, kind),
   );
@@ -141,7 +145,7 @@ function topicOf({ filter }: Item): string | undefined {
 function referencesOf(item: Item): [Kind, string][] {
   const all = [
     ['topic', topicOf(item)],
-    ['queue', item.queue],
+    ['queue', item.queue ?? (item.deadTo || undefined)],
     ['user', item.owner],
     ['user', item.user === everyUser ? undefined : item.user],
   ] as const;
@@ -180,6 +184,7 @@ function conflictOf(change: Change, item: Item, state: BrokerState, find: Lookup
       changed('webhook')?.to && !changed('webhook')?.from && !item.webhookSecret,
       'A new webhook needs a webhookSecret. Add it to the definition, or set the webhook with a command first.',
     ],
+    [kind === 'queue' && deadChainOf(item, (queue) => find(kind, queue)).has(name), 'deadTo makes a cycle.'],
     [missing, `There is no ${missing?.join(' ')}. Define it too.`],
   ];
   return conflicts.find(([applies]) => applies)?.[1];

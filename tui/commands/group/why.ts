@@ -57,6 +57,7 @@ function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]
     webhook_stopped: own('info'),
     webhook_down: own('info'),
     webhook_waiting: ['cluster', 'events'],
+    dead_not_moved: facts.reason === 'setter_has_no_right' ? own('update', '--dead-to', `${facts.target}`) : undefined,
     no_consumers: own('receive'),
     held_too_long: ['message', 'status', String(facts.message)],
     blocked_key: own('browse', '--state', 'blocking'),

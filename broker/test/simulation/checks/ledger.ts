@@ -216,7 +216,7 @@ export class Ledger extends SendLedger {
    * due.
    */
   #checkDue({ wasRedriven }: NaiveMessage, { dueAt }: Send, id: string, now: number): void {
-    if (wasRedriven || dueAt <= now + this.skewMs) return;
+    if (wasRedriven || this.copies.has(id) || dueAt <= now + this.skewMs) return;
     this.report('early', `${id} is due at ${dueAt} and was delivered at ${now}`);
   }
 
@@ -354,7 +354,7 @@ export class Ledger extends SendLedger {
     const seen = new Map<string, string>();
     const look = (id: string, { payload }: { readonly payload: string }) => {
       // The model of schedules checks their messages, which repeat one payload.
-      if (payload.startsWith(scheduledPayload)) return;
+      if (payload.startsWith(scheduledPayload) || this.copies.has(id)) return;
       this.checks += 1;
       const other = seen.get(payload);
       if (other !== undefined) this.report('doubled', `${payload} is in the log as ${other} and ${id}`);

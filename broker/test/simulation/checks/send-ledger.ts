@@ -37,6 +37,8 @@ export class SendLedger {
   /** A logical clock that orders calls and answers. */
   clock = 0;
   checks = 0;
+  /** The ids of the copies of moved dead letters, which `auditMoves` has checked. */
+  readonly copies = new Set<string>();
   protected readonly partitions: ReadonlyMap<number, NaivePartition>;
   protected readonly skewMs: number;
   /** All sends, by their unique payload. */

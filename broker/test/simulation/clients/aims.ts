@@ -33,3 +33,6 @@ export function aimAtTopics({ topics, partitions }: World, plans: readonly Topic
 
 /** The levels of topic paths. There are few, so filters often match. */
 export const levels = ['a', 'b', 'c'] as const;
+
+/** The queues that get dead letters. Only the final drain receives from them. */
+export const deadTargets = ['dead-0', 'dead-1'];

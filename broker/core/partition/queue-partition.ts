@@ -183,6 +183,7 @@ export class QueuePartition {
     redrive: (input) => this.#parts.operations.operate(input),
     retry: (input) => this.#parts.dueMessages.retry(input),
     deleteMessage: (input) => this.#parts.operations.operate(input),
+    dropMoved: (input) => this.#parts.operations.operate(input),
     seek: (input) => this.#parts.operations.operate(input),
     changeInboxes: (input) => this.#parts.inboxes.change(input),
     pollInboxes: (input) => this.#parts.inboxes.poll(input),

@@ -16,6 +16,7 @@ const guides = [
   'quotas',
   'definitions',
   'node',
+  'dead-letters',
   'webhooks',
   'secrets',
 ];

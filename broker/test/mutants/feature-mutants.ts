@@ -246,4 +246,10 @@ export const featureMutants: readonly Mutant[] = [
     replace: 'true',
     killer: { test: 'webhooks/secret-headers.test' },
   },
+  {
+    name: 'dead letters: the namesake of a deleted target gets them',
+    find: 'target.owner !== record.owner',
+    replace: 'false',
+    killer: { test: 'dead-letter-mover.test' },
+  },
 ];

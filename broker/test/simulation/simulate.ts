@@ -6,6 +6,7 @@ interface Options extends SeedOptions {
   readonly cluster: boolean;
   readonly disasters?: true;
   readonly retries?: true;
+  readonly deadTo?: true;
 }
 
 const values = seedCommand('simulate', 200)
@@ -16,6 +17,7 @@ const values = seedCommand('simulate', 200)
     'with --cluster: lose ZooKeeper, its path or all copies in every seed, not only in each fourth',
   )
   .option('--retries', 'add a client that makes retrying and delayed messages ready early')
+  .option('--dead-to', 'move dead letters to other queues')
   .parse()
   .opts<Options>();
 
@@ -66,6 +68,7 @@ function run(seed: number, options: { traceLines?: number } = {}): Promise<Simul
     ...options,
     cluster: values.cluster,
     ...(values.retries && { change: (drawn) => ({ ...drawn, retries: true }) }),
+    deadTo: values.deadTo,
     ...(values.disasters && { disaster: true }),
   }).run();
 }
@@ -77,7 +80,7 @@ function add(report: SimulationReport): void {
     anomalies.set(kind, (anomalies.get(kind) ?? 0) + 1);
     console.log(`seed ${report.seed}: ${kind}: ${detail}`);
     console.log(
-      `  repeat: npm run simulate -- ${values.cluster ? '--cluster ' : ''}${values.disasters ? '--disasters ' : ''}${values.retries ? '--retries ' : ''}--from ${report.seed} --seeds 1 --trace`,
+      `  repeat: npm run simulate -- ${values.cluster ? '--cluster ' : ''}${values.disasters ? '--disasters ' : ''}${values.retries ? '--retries ' : ''}${values.deadTo ? '--dead-to ' : ''}--from ${report.seed} --seeds 1 --trace`,
     );
   }
 }

@@ -1,0 +1,82 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { json } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import { startTestBroker } from 'chasqui/testing';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+
+/** Plays the bank, the mail service and the warehouse. The bank declines 13, and answers when `gate` has resolved. */
+async function startServices() {
+  const services = { calls: [] as string[], gate: Promise.resolve(), url: '', [Symbol.dispose]: () => server.close() };
+  const server = createServer(async (request, response) => {
+    const { id, report, amount, text } = (await json(request)) as Record<string, unknown>;
+    services.calls.push([request.url, id ?? report, text].join(' ').trim());
+    if (request.url === '/bank') await services.gate;
+    response.writeHead(request.url === '/bank' && amount === 13 ? 402 : 204, { connection: 'close' }).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  services.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return services;
+}
+
+test('the shop runs each job once, through a deploy of its worker and a restart of the broker', async () => {
+  await using broker = await startTestBroker();
+  using services = await startServices();
+  using workers = new DisposableStack();
+  const env = {
+    ...process.env,
+    ...broker.env,
+    SERVICES_URL: services.url,
+    WAREHOUSE_SECRET: `whsec_${'A'.repeat(32)}`,
+  };
+  const startWorker = () =>
+    workers.adopt(
+      spawn(process.execPath, [fileURLToPath(new URL('shop.js', import.meta.url))], { env, stdio: 'ignore' }),
+      (child) => child.kill('SIGKILL'),
+    );
+  /** Places an order, and runs `meanwhile` while the bank works on its payment. */
+  const pay = async (id: number, meanwhile: () => Promise<unknown>) => {
+    const gate = Promise.withResolvers<void>();
+    services.gate = gate.promise;
+    await broker.client.queue('orders').send({ payload: { id, account: 'ana', amount: 10 } });
+    await waitUntil('the bank is called', () => services.calls.includes(`/bank ${id}`));
+    await meanwhile().finally(gate.resolve);
+  };
+
+  await broker.client.queues.create({ name: 'orders' });
+  const first = startWorker();
+  const exit = once(first, 'exit');
+  await pay(1, async () => {
+    first.kill('SIGTERM');
+    startWorker();
+  });
+  assert.equal(await exit, [0, null]);
+  await pay(2, async () => {
+    await broker.client.queue('orders').send({ payload: { id: 3, account: 'ana', amount: 13 } });
+    // A webhook's request that a stop interrupts is sent again, so the restart waits for it.
+    for (const queue of ['orders', 'shipments', 'mails']) await broker.untilEmpty(queue);
+    await broker.restart();
+  });
+  await broker.client.schedules.run('nightly');
+  await waitUntil('the last mail is sent', () => services.calls.includes('/mail 3 Your payment failed'));
+  for (const queue of ['payments', 'unpaid', 'mails', 'shipments', 'reports']) await broker.untilEmpty(queue);
+
+  assert.equal(
+    services.calls.filter((call) => call.startsWith('/bank')),
+    ['/bank 1', '/bank 2', '/bank 3'],
+  );
+  assert.equal(services.calls.filter((call) => !call.startsWith('/bank')).sort(), [
+    '/mail 1 Thank you',
+    '/mail 2 Thank you',
+    '/mail 3 Your payment failed',
+    '/report sales',
+    '/warehouse 1',
+    '/warehouse 2',
+  ]);
+});
+
+test.run();

@@ -1,0 +1,75 @@
+/**
+ * The background work of a small shop: orders, payments in order for each account, mails at a limited rate, a nightly
+ * report, and a webhook to the warehouse. Any number of these processes may run, and each stops cleanly at SIGTERM.
+ *
+ *     node dist/examples/shop/shop.js
+ *
+ * Environment: SERVICES_URL, which has the bank, the mail service and the warehouse; WAREHOUSE_SECRET, which signs the
+ * webhook; CHASQUI_URL and CHASQUI_TOKEN, or else the current context (`chasqui login`).
+ */
+import { connect, Reject } from 'chasqui/client';
+
+interface Order {
+  readonly id: number;
+  readonly account: string;
+  readonly amount: number;
+}
+
+const { SERVICES_URL: services, WAREHOUSE_SECRET: webhookSecret = '' } = process.env;
+
+async function call(service: string, body: object, signal: AbortSignal): Promise<void> {
+  const { ok, status } = await fetch(`${services}/${service}`, { method: 'POST', body: JSON.stringify(body), signal });
+  if (status === 402) throw new Reject('the card was declined');
+  if (!ok) throw new Error(`${service} answered ${status}`);
+}
+
+await using chasqui = await connect();
+
+await chasqui.definitions.apply({
+  queues: [
+    { name: 'orders' },
+    { name: 'payments', ordered: 'key', deadTo: 'unpaid' },
+    { name: 'unpaid' },
+    { name: 'mails', rate: '5/s' },
+    { name: 'reports' },
+    { name: 'shipments', webhook: `${services}/warehouse`, webhookSecret },
+  ],
+  schedules: [
+    {
+      name: 'nightly',
+      queue: 'reports',
+      cron: '0 2 * * *',
+      timezone: 'America/Lima',
+      overlap: 'skip',
+      message: { payload: 'sales' },
+    },
+  ],
+});
+
+const [payments, mails, shipments] = [chasqui.queue('payments'), chasqui.queue('mails'), chasqui.queue('shipments')];
+const stop = new AbortController();
+process.once('SIGTERM', () => stop.abort());
+const options = { concurrency: 4, timeoutMs: 60_000, stopGraceMs: 20_000, signal: stop.signal };
+
+await Promise.all([
+  chasqui.queue('orders').work(async (message) => {
+    const order = message.json<Order>();
+    // The dedupId makes the send safe to repeat.
+    await payments.send({ payload: order, key: order.account, dedupId: message.id });
+  }, options),
+
+  payments.work(async (message, { signal }) => {
+    const order = message.json<Order>();
+    await call('bank', order, signal);
+    await shipments.send({ payload: order, dedupId: message.id });
+    await mails.send({ payload: { ...order, text: 'Thank you' }, dedupId: message.id });
+  }, options),
+
+  chasqui.queue('unpaid').work(async (message) => {
+    await mails.send({ payload: { ...message.json<Order>(), text: 'Your payment failed' }, dedupId: message.id });
+  }, options),
+
+  mails.work((message, { signal }) => call('mail', message.json<Order>(), signal), options),
+
+  chasqui.queue('reports').work((message, { signal }) => call('report', { report: message.json() }, signal), options),
+]);

@@ -28,7 +28,17 @@ function copyOf(catalog: CatalogFold): CatalogFold {
   ];
   const groupById = (id: number) => [...queues.values(), ...subscriptions.values()].find((group) => group.id === id);
   const topicById = (id: number) => [...topics.values()].find((topic) => topic.id === id);
-  return { queues, subscriptions, topics, groupById, topicById } as unknown as CatalogFold;
+  const { quotaIndex, settings, deletedTopics } = catalog;
+  return {
+    queues,
+    subscriptions,
+    topics,
+    groupById,
+    topicById,
+    quotaIndex,
+    settings,
+    deletedTopics,
+  } as unknown as CatalogFold;
 }
 
 /** A second router on the same partitions. Its catalog stays frozen until it catches up. */

@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { PublishMessage } from '../../core/partition/partition-input.ts';
+import { NodeMemory } from '../../runtime/node-memory.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import { Directory } from '../directory.ts';
 import { NodeRouter } from '../node-router.ts';
@@ -33,7 +34,7 @@ function staleNode(
     },
   };
   const directory = {
-    runtime: { inFlightBytes: 0 },
+    runtime: { inFlightBytes: 0, memory: new NodeMemory() },
     retryIfOutdated: Directory.prototype.retryIfOutdated,
     catalog: { queues: { get: (name: string) => (name in names ? recordOf(name, names[name]!) : undefined) } },
     ports: { ofQueue: () => port, ofName: () => port },

@@ -86,7 +86,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   const { leader, partition, now } = source;
   if (leader === undefined) return {};
   const meters = leader.activity.meters.get(group.id);
-  const symptoms = { ...partitionSymptoms(source), ...failureSymptoms(group, meters, now) };
+  const symptoms = { ...partitionSymptoms(source), ...failureSymptoms(group, meters, now), ...lastUses(meters) };
   const full = fullness(group.definition, group.live, group.liveBytes);
   const lastDead = group.dead.count > 0 && lastDeadCache.get(group)?.last;
   // A map keeps the order of insertion, so the first lease is the oldest.
@@ -95,8 +95,6 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   if (lastDead) symptoms.lastDead = lastDead;
   const [target, reason] = [group.definition.deadTo, leader.activity.moves.get(group)?.reason];
   if (target && reason && group.dead.count > 0) symptoms.notMoved = { target, reason };
-  if (meters?.in.lastAt) symptoms.lastSend = { since: meters.in.lastAt };
-  if (meters?.out.lastAt) symptoms.lastAck = { since: meters.out.lastAt };
   const cut = source.log.fold.packedIds?.cuts.get(group.id);
   if (cut && cut.until > source.now) symptoms.forgetsIds = { partition, since: cut.at, earlyMs: cut.until - cut.at };
   const blocked = blockedKey(partition, group);
@@ -107,6 +105,11 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
     symptoms.held = { consumer: lease.consumer, message, since: Math.max(leader.activity.since, lease.grantedAt ?? 0) };
   }
   return group.definition.webhook ? { ...symptoms, ...source.hooks.webhookSymptoms?.(group.id) } : symptoms;
+}
+
+function lastUses(meters: Meters | undefined): Symptoms {
+  const [sent, acked] = [meters?.in.lastAt, meters?.out.lastAt];
+  return { ...(sent && { lastSend: { since: sent } }), ...(acked && { lastAck: { since: acked } }) };
 }
 
 /** A health check examines at most this many of the oldest messages that hold back others with the same key. */

@@ -31,7 +31,10 @@ async function findClient({
       `Several users have this client id: ${clients.map(({ user }) => user).join(', ')}. Choose one with --user.`,
     );
   const hint = downNodes.length > 0 ? ` ${downText(downNodes)}` : '';
-  throw new CommandError('client_not_found', `${client}: ${errorCatalogue.client_not_found.sentence}${hint}`);
+  throw new CommandError(
+    'client_not_found',
+    `${errorCatalogue.client_not_found.sentence} The id was ${client}.${hint}`,
+  );
 }
 
 export const downText = (nodes: readonly string[]): string =>

@@ -96,7 +96,7 @@ interface Requests {
   receive: LeaseHolder & { max: number; waitMs: number; leaseMs: number | undefined; consumer: string };
   /** Cancels a consumer's long poll on this group. Sent with the id of that receive request. */
   cancelReceive: { group: number };
-  /** With `late`, an ack or extend also counts after its lease ran out (resume-leases.ts). */
+  /** Ends or extends leases. With `late`, an ack or extend also counts after its lease ran out (resume-leases.ts). */
   settle: { group: number; items: readonly SettleItem[]; by: string; late?: boolean };
   /** Applies the next changes of the catalog, in catalog order. Only one such request may be open. */
   applyDefinitions: DefinitionChanges;

@@ -277,7 +277,7 @@ type Fields<T> = { readonly [K in Exclude<keyof T, 'type'>]-?: Check };
 const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput, { type: T }>> } = {
   purgeTopic: { topic: isNatural, by: isText },
   seal: { group: isNatural, definedAt: isNatural },
-  handOver: { stop: (value) => value === undefined },
+  handOver: { stop: (value) => value === undefined, max: (value) => value === undefined },
   changeInboxes: { changes: listOf(isInboxChange) },
   pollInboxes: { from: isNatural },
   purge: { group: isNatural, scope: (value) => ['waiting', 'dead', 'all'].includes(value as string), by: isText },

@@ -34,7 +34,7 @@ export class HandOver extends PartitionPart {
    * Starts a planned leader change: logs the open leases, and answers with their number after the commit. A failed
    * write cancels the change.
    */
-  begin({ id, stop }: InputOf<'handOver'>): void {
+  begin({ id, stop, max = limits.handedOverMax }: InputOf<'handOver'>): void {
     const { dispatchers, pending, log } = this.leader;
     this.leader.isHandingOver = true;
     this.tickAt = this.leader.now + handOverMs;
@@ -43,7 +43,7 @@ export class HandOver extends PartitionPart {
     let count = 0;
     for (const { group, leases } of dispatchers.values()) {
       const going = [...leases.values()].filter(isKept);
-      const left = going.slice(0, limits.handedOverMax - count).sort((a, b) => a.offset - b.offset);
+      const left = going.slice(0, max - count).sort((a, b) => a.offset - b.offset);
       if (left.length === 0 || this.leader.liveGroup(group.id) === undefined) continue;
       count += left.length;
       this.#append(group.id, left, stop !== undefined);

@@ -106,8 +106,8 @@ interface Requests {
   purgeTopic: { topic: number; by: string };
   /** Closes an empty queue to new messages until it is deleted, or changed after its version `definedAt`. */
   seal: { group: number; definedAt: number };
-  /** Starts a planned leader change or a node's `stop`: grants and extends no more leases, and logs them. */
-  handOver: { stop?: 'single' | 'member' | undefined };
+  /** Starts a planned leader change or a node's `stop`: grants and extends no more leases, and logs up to `max`. */
+  handOver: { stop?: 'single' | 'member' | undefined; max?: number };
   changeInboxes: { changes: InboxChange[] };
   /** Waits briefly until messages at or after offset `from` have reached MQTT sessions, and names these sessions. */
   pollInboxes: { from: number };

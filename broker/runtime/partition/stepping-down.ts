@@ -1,4 +1,6 @@
+import { getHeapStatistics } from 'node:v8';
 import { leasesFeatureLevel } from '../../../proto/feature-level.ts';
+import { limits } from '../../../proto/limits.ts';
 import { countOf } from '../count-of.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { HostedPartitions } from './hosted-partitions.ts';
@@ -8,6 +10,8 @@ import type { QueueRunner } from './partition-runner.ts';
 const handOverMs = 3_000;
 /** How long a stopping node waits for its open requests to be committed. */
 const finishRequestsMs = 1_000;
+/** The free heap that one lease needs while it is logged and written to a checkpoint, with room to spare. */
+const loggedLeaseBytes = 3_000;
 
 interface LeadingNode {
   readonly after: After;
@@ -17,20 +21,32 @@ interface LeadingNode {
   onChange(callback: () => void): unknown;
 }
 
+/** Returns how many leases each of these partitions may log. They share the free heap equally. */
+function leasesMaxOf(runners: readonly QueueRunner[]): number {
+  const { heap_size_limit: limit, used_heap_size: used } = getHeapStatistics();
+  const leasing = runners.filter(({ machine }) => machine?.leased).length;
+  return Math.min(limits.handedOverMax, Math.floor((limit - used) / loggedLeaseBytes / leasing));
+}
+
 /** Writes a partition's leases to its log, for the next leader. Resolves with their number. */
-export async function handOverLeases(node: LeadingNode, runner: QueueRunner, isStop = false): Promise<number> {
+export async function handOverLeases(
+  node: LeadingNode,
+  runner: QueueRunner,
+  { isStop = false, max = leasesMaxOf([runner]) } = {},
+): Promise<number> {
   // A new leader may not know of its election yet. It can pass its predecessor's leases on only once it serves.
   if (runner.leading === undefined) await withinTime<void>(node.after, handOverMs, (done) => runner.readRecord(done));
   await waitWhile(node, () => runner.leading !== undefined && !runner.isServing, handOverMs);
   const stop = isStop && node.featureLevel.current >= leasesFeatureLevel ? 'member' : undefined;
-  return countOf(await runner.request({ type: 'handOver', stop }));
+  return countOf(await runner.request({ type: 'handOver', stop, max }));
 }
 
 /** Starts writing a single node's leases and rates to its logs, for its next start. A full disk only loses them. */
 export function saveLeases(node: LeadingNode, { data }: HostedPartitions): void {
   if (node.featureLevel.current < leasesFeatureLevel) return;
   const used = data.filter(({ delivered, machine }) => delivered > 0 || machine?.leased);
-  for (const runner of used) void runner.request({ type: 'handOver', stop: 'single' });
+  const max = leasesMaxOf(used);
+  for (const runner of used) void runner.request({ type: 'handOver', stop: 'single', max });
 }
 
 /**
@@ -40,7 +56,8 @@ export function saveLeases(node: LeadingNode, { data }: HostedPartitions): void 
 export async function stepDownEverywhere(node: LeadingNode, { data, all }: HostedPartitions): Promise<void> {
   for (const runner of data) runner.tellReplica({ type: 'stopping' });
   const led = data.filter(({ leading }) => leading !== undefined);
-  const handedOver = Promise.allSettled(led.map((runner) => handOverLeases(node, runner, true)));
+  const options = { isStop: true, max: leasesMaxOf(led) };
+  const handedOver = Promise.allSettled(led.map((runner) => handOverLeases(node, runner, options)));
   await withinTime(node.after, handOverMs, handedOver);
   for (const runner of all) runner.refuseMore();
   await waitWhile(node, () => all.some((runner) => runner.owesAnswers), finishRequestsMs);

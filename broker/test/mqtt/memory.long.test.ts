@@ -132,7 +132,7 @@ function fillLeases(ana: User): Promise<void> {
   return fill('messages', () => Promise.all(numbers(10).map((n) => lease(`leased${n}`))));
 }
 
-test('on 256 MB of heap, leases do not end the node, and their holder can still send', () =>
+test('on 256 MB of heap, leases end neither the node nor its restart, and their holder can still send', () =>
   withNodeProcess({ listen }, async (node) => {
     await node.kill('SIGTERM');
     node.environment = { NODE_OPTIONS: '--max-old-space-size=256' };
@@ -142,6 +142,10 @@ test('on 256 MB of heap, leases do not end the node, and their holder can still 
     await fillLeases(ana);
     assert.match(await ana.call('POST', '/queues/other/messages', { messages: [{ payload: 'hello' }] }), /^201/);
     assert.match(await neighbour.call('POST', '/queues/other/receive', {}), /^200.*hello/);
+    await node.kill('SIGTERM');
+    await node.restart({ listen: [node.address, listen[1]!] });
+    const infos = await Promise.all(numbers(10).map((n) => ana.call('GET', `/queues/leased${n}`)));
+    assert.match(infos.join(), /"leased":\d{4}/);
   }));
 
 test('on 512 MB of heap, one user fills every budget, and the node and a neighbour go on', () =>

@@ -5,4 +5,7 @@ import { isAbsolute, join } from 'node:path';
 
 const { XDG_CACHE_HOME, HOME = '' } = process.env;
 const folder = join(XDG_CACHE_HOME || join(HOME, '.cache'), 'chasqui');
-if (isAbsolute(folder)) enableCompileCache(folder);
+
+/** The folder of the cache. Undefined for a user without a home. */
+export const compileCache = isAbsolute(folder) ? folder : undefined;
+if (compileCache !== undefined) enableCompileCache(compileCache);

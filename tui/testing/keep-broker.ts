@@ -10,6 +10,9 @@ import { runWithNewerNode } from '../run-with-newer-node.ts';
 
 async function keepBroker(): Promise<void> {
   followFirstNode();
+  // Unlike a service, this broker starts often.
+  const { compileCache = '' } = await import('../compile-cache.ts');
+  process.env.NODE_COMPILE_CACHE ??= compileCache;
   const { startChild } = await import('../commands/up/start-child.ts');
   const stop = new AbortController();
   const input = createInterface(process.stdin).on('close', () => stop.abort());

@@ -39,12 +39,16 @@ function withRenewal(lookMs: number, body: (rig: Rig) => Promise<void> | void): 
 
 test('a certificate is reloaded when a file changes, and an invalid one is reported', () =>
   withRenewal(20, async ({ key, logged, taken }) => {
-    writeFileSync(key, 'rubbish');
-    await waitUntil('it is told', () => logged.length > 0);
+    await waitUntil('it is told', () => {
+      // A change before the watcher's first look goes unnoticed.
+      writeFileSync(key, 'rubbish');
+      return logged.length > 0;
+    });
     assert.is(logged[0], 'certificate_refused');
     writeFileSync(key, 'good');
     await waitUntil('it is taken', () => taken.length > 0);
-    assert.equal(taken, ['good']);
+    // The watcher may see the truncation and the write as two changes.
+    assert.equal([...new Set(taken)], ['good']);
     assert.is(logged.at(-1), 'certificate_renewed');
   }));
 

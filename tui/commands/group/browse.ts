@@ -35,7 +35,7 @@ export const browse = (kind: GroupKind) =>
         { title: 'MESSAGE', cell: ({ id }) => id },
         { title: 'PUBLISHED', cell: ({ publishedAt }) => publishedAt },
         { title: 'ATTEMPTS', align: 'right', cell: ({ attempts }) => String(attempts) },
-        ...stateColumns[state === 'retrying' ? 'scheduled' : state],
+        ...stateColumns[state],
         { title: 'PRIORITY', align: 'right', isOptional: true, cell: ({ priority }) => String(priority ?? '') },
         { title: 'KEY', cell: ({ key = '' }) => key },
         { title: 'PAYLOAD', cell: payloadText },
@@ -54,6 +54,7 @@ export const browse = (kind: GroupKind) =>
 
 const errorOf = ({ reason = '', error = reason }: BrowsedMessage) => error;
 const lastError = { title: 'ERROR', isOptional: true, cell: errorOf } as const;
+const due = { title: 'DUE', cell: ({ dueAt = '' }: BrowsedMessage) => dueAt } as const;
 
 const stateColumns = {
   ready: [{ title: 'BLOCKED BY', isOptional: true, cell: ({ blockedBy = '' }: BrowsedMessage) => blockedBy }],
@@ -66,6 +67,7 @@ const stateColumns = {
     { title: 'CONSUMER', cell: ({ consumer = '' }: BrowsedMessage) => consumer },
     { title: 'LEASE UNTIL', cell: ({ leaseUntil = '' }: BrowsedMessage) => leaseUntil },
   ],
-  scheduled: [{ title: 'DUE', cell: ({ dueAt = '' }: BrowsedMessage) => dueAt }, lastError],
+  scheduled: [due, lastError],
+  retrying: [{ title: 'ERROR', cell: errorOf }, due],
   dead: [{ title: 'REASON', cell: ({ reason, error }: BrowsedMessage) => [reason, error].filter(Boolean).join(': ') }],
 } as const;

@@ -11,6 +11,8 @@ export interface CatalogWriter {
   append(entry: IEntry): Promise<number>;
   /** Resolves when this node has applied all catalog entries committed so far. Rejects with `catalog_unavailable`. */
   catchUp(): Promise<void>;
+  /** Resolves when the partitions that this node leads know the catalog's definitions. Absent without partitions. */
+  propagate?(): Promise<void>;
 }
 
 /** The dependencies of auth. Tests replace the catalog, the clock and the random bytes. */

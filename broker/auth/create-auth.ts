@@ -264,6 +264,7 @@ export class NodeAuth implements Auth {
     for (let at = 0; at < owned.length; at += handoverBatchSize) {
       await Promise.all(owned.slice(at, at + handoverBatchSize).map(({ id }) => this.#changeOwner(id, successor.name)));
     }
+    await catalog.propagate?.();
     const handed = owned.flatMap(({ id }) => catalog.fold.definitionById(id) ?? []);
     const affected = affectedOf(catalog.fold, handed, clock.now());
     return { ...counts, ...(affected.length > 0 && { affected }) };

@@ -29,6 +29,7 @@ export async function openAuth(runtime: NodeRuntime, settings: AuthSettings, adm
     },
     append: (entry) => runtime.sharedCatalog.append(entry),
     catchUp: () => runtime.sharedCatalog.catchUp(),
+    propagate: () => runtime.definitions.catchUp(),
   };
   const auth = createAuth({ ...settings, catalog });
   runtime.lostRights.onChange = () => auth.catalogChanged();

@@ -84,6 +84,14 @@ test('replicas start at once and again, and a difference is reported without a s
     );
   }));
 
+test('a queue that has just changed its owner can be pruned at once', () =>
+  withAdmin(async (admin) => {
+    await admin.definitions.apply({ users: [{ name: 'ana' }], queues: [{ name: 'hers', owner: 'ana' }] });
+    assert.is((await admin.queues.info('hers')).pending, false);
+    await admin.definitions.apply({ queues: [] }, { prune: true });
+    assert.equal((await admin.queues.list()).queues, []);
+  }));
+
 test('replicas apply and prune the same definitions at once', () =>
   withAdmin(async (admin) => {
     const all = {

@@ -195,7 +195,7 @@ export const featureMutants: readonly Mutant[] = [
   {
     name: 'rights: a webhook outlives the right of the user who set it',
     find: 'if (setBy === undefined) return undefined;',
-    replace: 'return undefined;',
+    replace: 'if (setBy === undefined || now > 0) return undefined;',
     killer: { test: 'webhooks/setter.test' },
   },
   {
@@ -219,7 +219,7 @@ export const featureMutants: readonly Mutant[] = [
   {
     name: 'workers: one invalid settlement fails its whole batch',
     find: 'batch.length > 1 &&',
-    replace: 'false &&',
+    replace: 'batch.length < 0 &&',
     killer: { test: 'work-failures.test' },
   },
   {

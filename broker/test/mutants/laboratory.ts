@@ -30,7 +30,7 @@ export class Laboratory {
   constructor(folder: string) {
     this.#folder = folder;
     this.#compileCache = join(folder, 'dist/.compile-cache');
-    const paths = globSync('{broker,storage-adapters}/**/*.ts', { cwd: folder }).filter(ships);
+    const paths = globSync('{broker,storage-adapters,tui/client/receive}/**/*.ts', { cwd: folder }).filter(ships);
     this.#sources = new Map(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]));
   }
 

@@ -2,19 +2,23 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import * as assert from 'uvu/assert';
-import { renderedPage } from '../../test/rig/rendered-page.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
+import { pageShowing } from '../../test/rig/with-browser.ts';
 import { withNode } from '../../test/rig/with-node.ts';
 
 const test = testUnless(missingPackage('chromium'));
+const permission = 'Permission: anyone while registration is open';
 
 test('a browser without a network shows the reference: routes, who may call them, examples and errors', () =>
   withNode({}, async ({ address }) => {
-    const text = await renderedPage(`${address}/docs`);
-    for (const shown of ['/v1/users', 'Register', 'Permission: anyone while registration is open', 'correct horse']) {
-      assert.ok(text.includes(shown), `${shown} in ${text.slice(0, 2000)}`);
-    }
-    assert.match(text, /user_exists/);
+    const text = await pageShowing(`${address}/docs`, [
+      '/v1/users',
+      'Register',
+      permission,
+      'correct horse',
+      'user_exists',
+    ]);
+    assert.match(text, 'Chasqui REST API');
   }));
 
 /** A proxy that serves the node under a path of its own. */
@@ -38,8 +42,7 @@ async function withBasePath(address: string, basePath: string, body: (url: strin
 test('the reference works behind a proxy that serves the node under a base path', () =>
   withNode({}, ({ address }) =>
     withBasePath(address, '/mq', async (url) => {
-      const text = await renderedPage(`${url}/docs`);
-      assert.match(text, 'Permission: anyone while registration is open');
+      const text = await pageShowing(`${url}/docs`, [permission, 'Server']);
       // The rendered text has spaces between the parts of a URL.
       assert.match(text.replaceAll(' ', ''), `Server:${url}`);
     }),

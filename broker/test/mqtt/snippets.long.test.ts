@@ -10,10 +10,10 @@ import * as assert from 'uvu/assert';
 import { startNode } from '../../main.ts';
 import { nodeRedProgram } from '../install-system-packages.ts';
 import { freePorts } from '../rig/free-ports.ts';
-import { renderedPage } from '../rig/rendered-page.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
+import { pageShowing } from '../rig/with-browser.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
 import { PacketClient } from './packet-client.ts';
 
@@ -74,20 +74,13 @@ test("the snippets for Mosquitto's commands, mqtt.js and paho each print their m
 test('the web page shows a message in a browser', () =>
   withSnippets(async ({ snippet, retain }) => {
     await retain('home/kitchen', '21');
-    // The image is answered after the first message, so the page finishes loading only then.
-    const page = `${snippet('html')}<img src="held"><script>client.on('message', () => fetch('shown'))</script>`;
     const files: Record<string, string | Buffer> = {
-      '/': `<!doctype html>${page}`,
+      '/': `<!doctype html>${snippet('html')}`,
       '/mqtt.min.js': readFileSync('node_modules/mqtt/dist/mqtt.min.js'),
     };
-    const shown = Promise.withResolvers<void>();
-    await using server = createServer(async ({ url = '' }, response) => {
-      if (url === '/shown') shown.resolve();
-      if (url === '/held') await shown.promise;
-      response.end(files[url]);
-    });
+    await using server = createServer(({ url = '' }, response) => void response.end(files[url]));
     await once(server.listen(0, '127.0.0.1'), 'listening');
-    const text = await renderedPage(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, 'loaded');
+    const text = await pageShowing(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, ['home/kitchen']);
     assert.is(text.trim(), 'home/kitchen 21');
   }));
 

@@ -1,8 +1,21 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { join } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
-import { chromiumOptions } from './rendered-page.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
+import { waitUntil } from './wait-until.ts';
+
+const quiet = ['gpu', 'quic', 'background-networking', 'component-update', 'sync', 'extensions'].map(
+  (feature) => `--disable-${feature}`,
+);
+
+/** The options of a headless browser that keeps its profile in `folder` and can reach only this machine. */
+const chromiumOptions = (folder: string): string[] => [
+  ...['--headless', '--no-first-run', ...quiet],
+  ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
+  `--user-data-dir=${join(folder, 'profile')}`,
+  '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
+];
 
 export interface Tab {
   /** Returns the value of a JavaScript expression in the page. Waits for a promise. */
@@ -64,5 +77,22 @@ export function withBrowser<T>(body: (open: (url: string) => Promise<Tab>) => Pr
       ask('Browser.close').catch(() => {});
       await ended;
     }
+  });
+}
+
+/** Opens a page, and returns its text once that contains all of `wanted`. Scripts may draw a page at any time. */
+export function pageShowing(url: string, wanted: readonly string[]): Promise<string> {
+  return withBrowser(async (open) => {
+    const tab = await open(url);
+    let text = '';
+    const isShown = async () => {
+      text = String(await tab.evaluate('document.body.innerHTML'))
+        .replace(/<(script|style)[^>]*>[\s\S]*?<\/\1>/g, '')
+        .replace(/<[^>]+>/g, ' ')
+        .replace(/\s+/g, ' ');
+      return wanted.every((one) => text.includes(one));
+    };
+    await waitUntil(`the page shows ${wanted.join(', ')}`, isShown, { everyMs: 500, seen: () => text.slice(0, 2000) });
+    return text;
   });
 }

@@ -22,12 +22,13 @@ const longQuestions: readonly Question[] = [neighbour, stores, guards, screen, m
 const clusterQuestions: readonly Question[] = [copies, forward, failover, partitions, clusterPeers];
 
 const usage = [
-  'usage: npm run bench -- [--cluster] [question …] [--seconds N] [--profile FOLDER]',
+  'usage: npm run bench -- [--cluster] [question …] [--seconds N] [--only PATTERN] [--profile FOLDER]',
   ...[...questions, ...longQuestions].map(lineOf),
   'Without a question it runs send and receive.',
   'With --cluster, which needs ZooKeeper and Java from Debian:',
   ...clusterQuestions.map(lineOf),
   '  --seconds N       duration of each measurement (default 4)',
+  '  --only PATTERN    the rows of peers whose title matches, such as "one send, (Chasqui|Redis)"',
   '  --profile FOLDER  CPU profiles of nodes and client',
 ].join('\n');
 
@@ -54,12 +55,18 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
   try {
     const { values, positionals } = parseArgs({
       allowPositionals: true,
-      options: { cluster: { type: 'boolean' }, seconds: { type: 'string' }, profile: { type: 'string' } },
+      options: {
+        cluster: { type: 'boolean' },
+        seconds: { type: 'string' },
+        only: { type: 'string' },
+        profile: { type: 'string' },
+      },
     });
     const usual = values.cluster ? clusterQuestions : questions;
     const known = values.cluster ? clusterQuestions : [...questions, ...longQuestions];
     const asked = positionals.length === 0 ? usual : known.filter(({ name }) => positionals.includes(name));
-    const scale = { ...fullScale, seconds: Number(values.seconds ?? 4), profileFolder: values.profile };
+    const only = values.only === undefined ? undefined : new RegExp(values.only);
+    const scale = { ...fullScale, only, seconds: Number(values.seconds ?? 4), profileFolder: values.profile };
     if (asked.length >= positionals.length && scale.seconds > 0) return { asked, scale };
   } catch (error) {
     console.error((error as Error).message);

@@ -1,23 +1,18 @@
+import { type Chasqui, connect } from '../../tui/client/client.ts';
 import { type BenchBroker, queue, startBroker, startCluster, withBenchZooKeeper } from './bench-broker.ts';
-import { measure, median } from './measure.ts';
+import { type Measured, median } from './measure.ts';
 import type { Answer, Finding, Question, Row, Scale } from './question.ts';
-import { type Competitor, findProgram, type Rival, startRival } from './rivals/rival.ts';
-import { mosquitto, nats, rabbitMq, redis } from './rivals/rivals.ts';
-import { drain, inFlight, keepSending, messagesPerSecond, textPayload } from './traffic.ts';
-
-const works = { send: `send, ${inFlight} in flight`, receive: 'receive + ack', single: 'send one at a time' } as const;
-type Work = keyof typeof works;
-
-/** The ratios of Chasqui's speed to a rival's that we aim at, by rival. */
-type Aims = Readonly<Record<string, Partial<Record<Work, number>>>>;
+import { type Calls, findProgram, type Rival, type Send, startRival } from './rivals/rival.ts';
+import { bullMq, mosquitto, nats, rabbitMq, redis } from './rivals/rivals.ts';
+import { firstSends, producerCount, type Side, type Work, works } from './rivals/works.ts';
+import { drain } from './traffic.ts';
 
 export const peers: Question = {
   name: 'peers',
-  asks: 'The same work on Chasqui, Redis, RabbitMQ, NATS and Mosquitto, in turns',
+  asks: 'The same work on Chasqui, BullMQ, RabbitMQ, Redis, NATS and Mosquitto, in turns',
   async answer(scale) {
     await using node = await startBroker(scale);
-    const aims = { Redis: { send: 1 }, RabbitMQ: { send: 3, receive: 2, single: 1 } };
-    return await compare(node, [redis, rabbitMq(1), nats, mosquitto], aims, scale);
+    return await compare(node, [bullMq, rabbitMq(1), redis, nats, mosquitto], scale);
   },
 };
 
@@ -27,64 +22,80 @@ export const clusterPeers: Question = {
   answer: (scale) =>
     withBenchZooKeeper(async (ensemble) => {
       await using cluster = await startCluster(scale, ensemble, 'three');
-      return await compare(cluster, [rabbitMq(3)], { RabbitMQ: { send: 2.5, single: 1 } }, scale);
+      const { findings, ...answer } = await compare(cluster, [rabbitMq(3)], scale);
+      return { ...answer, findings: findings.map(({ atLeast: _, ...finding }) => finding) };
     }),
 };
 
+function callsOf(broker: BenchBroker, stack: AsyncDisposableStack): Calls {
+  const { client, processes, token } = broker;
+  const sendWith = (own: Chasqui): Send => {
+    const orders = own.queue(queue);
+    return (payload) => orders.send({ payload });
+  };
+  const open = async () => stack.use(await connect({ nodes: processes.map(({ url }) => url), token }));
+  return {
+    send: sendWith(client),
+    openProducer: async () => sendWith(await open()),
+    drain: (count) => drain(client, queue, count),
+    purge: () => client.queues.purge(queue),
+    async work({ handle, ...options }) {
+      const stop = new AbortController();
+      const working = client.queue(queue).work(handle, { ...options, signal: stop.signal });
+      return () => Promise.all([working, stop.abort()]);
+    },
+  };
+}
+
 /** Measures Chasqui and the installed rivals in turns. Rows and ratios are the medians of the rounds. */
-async function compare(chasqui: BenchBroker, rivals: readonly Rival[], aims: Aims, scale: Scale): Promise<Answer> {
+async function compare(chasqui: BenchBroker, rivals: readonly Rival[], scale: Scale): Promise<Answer> {
   await using stack = new AsyncDisposableStack();
-  const orders = chasqui.client.queue(queue);
-  const send = () => orders.send({ payload: textPayload });
+  const isChosen = (name: string) => scale.only?.test(name) !== false;
   const sides = new Map<string, Side>();
-  sides.set('Chasqui', { ...chasqui, send, drain: (count) => drain(chasqui.client, queue, count) });
+  /** The rows of each round, by work and broker. */
+  const rounds = new Map([firstSends, ...works].map((work) => [work, new Map<string, Row[]>()]));
+  const run = async (work: Work, name: string, side: Side, counts = true) => {
+    const title = `${work.title}, ${name}`;
+    if ((work.needs && side[work.needs] === undefined) || !isChosen(title)) return;
+    const row = await work.run(side, title, scale.seconds);
+    if (counts) rounds.get(work)!.set(name, [...(rounds.get(work)!.get(name) ?? []), row]);
+  };
+  const add = async (name: string, calls: Calls, { processes, profileFolder }: Measured) => {
+    const side = { ...calls, processes, profileFolder, producers: [] as Send[] };
+    await run(firstSends, name, side);
+    while (calls.openProducer && side.producers.length < producerCount) side.producers.push(await calls.openProducer());
+    sides.set(name, side);
+  };
+  await add('Chasqui', callsOf(chasqui, stack), chasqui);
   const remarks: string[] = [];
-  for (const rival of rivals) {
+  for (const rival of rivals.filter(({ name }) => works.some(({ title }) => isChosen(`${title}, ${name}`)))) {
     if (findProgram(rival.program) === undefined) {
       remarks.push(`${rival.name} is not installed. On Debian: apt-get install ${rival.package}`);
       continue;
     }
     scale.note(`starting ${rival.name}`);
-    sides.set(rival.name, stack.use(await startRival(rival)));
+    const started = stack.use(await startRival(rival));
+    await add(rival.name, started, started);
     remarks.push(`${rival.name} confirms a message that is ${rival.confirms}.`);
   }
-  const rounds = new Map([...sides.keys()].map((name) => [name, [] as Record<Work, Row>[]]));
   for (let round = 0; round <= scale.peerRounds; round++) {
-    for (const [name, side] of sides) {
-      scale.note(round === 0 ? `warming up ${name}` : `round ${round} of ${scale.peerRounds}: ${name}`);
-      const measured = await measureRound(name, side, scale);
-      if (round > 0) rounds.get(name)!.push(measured);
-    }
+    scale.note(round === 0 ? 'warming up' : `round ${round} of ${scale.peerRounds}`);
+    for (const work of works) for (const [name, side] of sides) await run(work, name, side, round > 0);
   }
-  const kinds = Object.keys(works) as Work[];
-  const rows = kinds.flatMap((work) =>
-    [...rounds.values()].map((own) => median(own, (one) => speedOf(one, work))[work]),
+  const rows = [...rounds].flatMap(([work, bySide]) =>
+    [...bySide.values()].map((own) => median(own, (row) => speedOf(row, work))),
   );
-  const ours = rounds.get('Chasqui')!;
-  const findings = [...rounds].slice(1).flatMap(([name, theirs]) =>
-    kinds.map((work): Finding => {
-      const value = median(ours.map((one, round) => speedOf(one, work) / speedOf(theirs[round]!, work)));
-      const atLeast = aims[name]?.[work];
-      return { what: `${works[work]}, Chasqui's speed : ${name}'s`, value, unit: '×', ...(atLeast && { atLeast }) };
-    }),
-  );
+  const findings = [...rounds].flatMap(([work, bySide]) => ratiosOf(work, bySide));
   return { rows, findings, remarks, durability: chasqui.durability };
 }
 
-type Side = Omit<Competitor, typeof Symbol.asyncDispose>;
+const speedOf = (row: Row, { isTimed }: Work): number => (isTimed ? 1 / row.p50Ms! : row.perSecond);
 
-/** Single sends are compared by their median time, the other work by its rate. */
-const speedOf = (round: Record<Work, Row>, work: Work): number =>
-  work === 'single' ? 1 / round.single.p50Ms! : round[work].perSecond;
-
-/** Fills the queue, empties it, and times single sends. The queue is empty again afterwards. */
-async function measureRound(name: string, side: Side, { seconds }: Scale): Promise<Record<Work, Row>> {
-  const messages = Math.round(messagesPerSecond * seconds);
-  const title = (work: Work) => `${works[work]}, ${name}`;
-  const send = await measure(side, title('send'), () => keepSending(side.send, { inFlight, messages }));
-  const receive = await measure(side, title('receive'), () => side.drain(messages).then(() => ({ messages })));
-  const few = Math.ceil(messages / 50);
-  const single = await measure(side, title('single'), () => keepSending(side.send, { inFlight: 1, messages: few }));
-  await side.drain(few);
-  return { send, receive, single };
+function ratiosOf(work: Work, bySide: ReadonlyMap<string, readonly Row[]>): Finding[] {
+  const ours = bySide.get('Chasqui');
+  return [...bySide].slice(ours ? 1 : bySide.size).map(([name, theirs]) => {
+    const value = median(ours!.map((row, round) => speedOf(row, work) / speedOf(theirs[round]!, work)));
+    const atLeast = work.aims[name];
+    return { what: `${work.title}, Chasqui's speed : ${name}'s`, value, unit: '×', ...(atLeast && { atLeast }) };
+  });
 }

@@ -14,6 +14,8 @@ export interface Scale {
   readonly backlog: number;
   /** The number of messages sent before measuring, so that client and node run compiled code. */
   readonly warmUp: number;
+  /** Chooses the rows of `peers` by their titles. */
+  readonly only?: RegExp | undefined;
   /** The folder for CPU profiles of nodes and client. */
   readonly profileFolder?: string | undefined;
   /** Reports progress. */

@@ -21,14 +21,17 @@ export function sendMany(client: Chasqui, plan: SendPlan): Promise<Done> {
 }
 
 /** Keeps `inFlight` calls of `send` running. Resolves when all have ended. */
-export async function keepSending(send: (index: number) => Promise<unknown>, plan: Omit<SendPlan, 'queues'>) {
+export async function keepSending(
+  send: (index: number, lane: number) => Promise<unknown>,
+  plan: Omit<SendPlan, 'queues'>,
+) {
   const { inFlight, messages = Infinity, seconds = Infinity } = plan;
   const latency = new Latency();
   const deadline = performance.now() + seconds * 1000;
   let sent = 0;
-  const lane = async () => {
+  const lane = async (_: unknown, own: number) => {
     for (let since = performance.now(); sent < messages && since < deadline; since = performance.now()) {
-      await send(sent++);
+      await send(sent++, own);
       latency.add(since);
     }
   };

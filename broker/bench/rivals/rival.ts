@@ -6,13 +6,32 @@ import { waitUntil } from '../../test/rig/wait-until.ts';
 import { atExit } from '../bench-broker.ts';
 import type { Measured } from '../measure.ts';
 
-/** A running broker with one empty queue, and a client that is connected to it. */
-export interface Competitor extends Measured, AsyncDisposable {
-  /** Sends one message. Resolves when the broker has confirmed it. */
-  send(): Promise<unknown>;
-  /** Receives and acks `count` messages. */
-  drain(count: number): Promise<unknown>;
+/** Sends one message with this text. Resolves when the broker has confirmed it. */
+export type Send = (payload: string) => Promise<unknown>;
+
+export interface WorkerPlan {
+  /** The number of jobs that run at once. */
+  readonly concurrency: number;
+  /** The number of messages that the worker may hold beyond these, if its client can. */
+  readonly prefetch: number;
+  readonly handle: () => void;
 }
+
+/** The calls of a broker's client, on one queue. */
+export interface Calls {
+  readonly send: Send;
+  /** Opens another producer, with a connection of its own. */
+  readonly openProducer?: () => Promise<Send>;
+  /** Receives and acks `count` messages in large batches. */
+  readonly drain?: (count: number) => Promise<unknown>;
+  /** Deletes all messages. A client without `drain` needs it. */
+  readonly purge?: () => Promise<unknown>;
+  /** Starts a worker that acks each job. Returns a function that stops it, and waits for its acks. */
+  readonly work?: (plan: WorkerPlan) => Promise<() => Promise<unknown>>;
+}
+
+/** A running broker with one empty queue, and a client that is connected to it. */
+export type Competitor = Calls & Measured & AsyncDisposable;
 
 /** Another broker that Chasqui is compared with. */
 export interface Rival {
@@ -22,7 +41,7 @@ export interface Rival {
   /** The server's program, and the Debian package that has it. */
   readonly program: string;
   readonly package: string;
-  start(servers: RivalServers): Promise<Pick<Competitor, 'send' | 'drain'>>;
+  start(servers: RivalServers): Promise<Calls>;
 }
 
 /** Debian's `rabbitmq-server` on the path only starts the system's service, so its real folder comes first. */

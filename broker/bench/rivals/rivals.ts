@@ -1,20 +1,29 @@
-// The other brokers. Each uses its usual Node client, with the fastest settings that we know.
+// The other brokers. Each uses its fastest well-known Node client, with the fastest settings that we know.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AckPolicy, jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect as connectNats } from '@nats-io/transport-node';
 import { connect as connectAmqp } from 'amqplib';
-import { Redis } from 'ioredis';
+import { Queue, Worker } from 'bullmq';
 import { connectAsync as connectMqtt } from 'mqtt';
+import { createClient as createRedis } from 'redis';
 import { freePorts } from '../../test/rig/free-ports.ts';
 import { queue } from '../bench-broker.ts';
-import { consumers, max, textPayload } from '../traffic.ts';
-import type { Rival, RivalServers } from './rival.ts';
+import { consumers, max } from '../traffic.ts';
+import type { Rival, RivalServers, Send, WorkerPlan } from './rival.ts';
 
 const host = '127.0.0.1';
-const payload = Buffer.from(JSON.stringify(textPayload));
 /** The number of unacked messages that a rival may push to its consumer: as many as Chasqui's consumers hold. */
 const prefetch = max * consumers * 2;
+
+/** Starts a Redis that syncs each write before it answers. Returns its port. */
+async function startRedis(servers: RivalServers): Promise<number> {
+  const [port] = (await freePorts(1)) as [number];
+  const settings = { bind: host, port, appendonly: 'yes', appendfsync: 'always', save: '' };
+  const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
+  await servers.run('redis-server', args, 'Ready to accept connections');
+  return port;
+}
 
 export const redis: Rival = {
   name: 'Redis',
@@ -22,25 +31,78 @@ export const redis: Rival = {
   program: 'redis-server',
   package: 'redis-server',
   async start(servers) {
-    const [port] = (await freePorts(1)) as [number];
-    const settings = { bind: host, port, appendonly: 'yes', appendfsync: 'always', save: '' };
-    const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
-    await servers.run(this.program, args, 'Ready to accept connections');
-    const open = () => servers.adopt(new Redis(port, host, { enableAutoPipelining: true }), (one) => one.disconnect());
-    const [producer, ...readers] = [open(), ...Array.from({ length: consumers }, open)];
-    await producer.xgroup('CREATE', queue, 'workers', '0', 'MKSTREAM');
-    const consume = async (reader: Redis) => {
+    const port = await startRedis(servers);
+    const open = async () =>
+      servers.adopt(await createRedis({ socket: { host, port } }).connect(), (one) => one.destroy());
+    const [first, ...readers] = await Promise.all([open(), ...Array.from({ length: consumers }, open)]);
+    await first.xGroupCreate(queue, 'workers', '0', { MKSTREAM: true });
+    const read = async (reader: typeof first, options: { COUNT: number; BLOCK?: number }) => {
+      const answer = await reader.xReadGroup('workers', 'bench', { key: queue, id: '>' }, options);
+      return (answer as { messages: { id: string }[] }[] | null)?.[0]?.messages.map(({ id }) => id) ?? [];
+    };
+    const consume = async (reader: typeof first) => {
       for (let acking: Promise<unknown> | undefined; ; ) {
-        const answer = await reader.xreadgroup('GROUP', 'workers', 'bench', 'COUNT', max, 'STREAMS', queue, '>');
+        const ids = await read(reader, { COUNT: max });
         await acking;
-        if (answer === null) return;
-        const [, entries] = answer[0]!;
-        acking = reader.xack(queue, 'workers', ...entries.map(([id]) => id));
+        if (ids.length === 0) return;
+        acking = reader.xAck(queue, 'workers', ids);
       }
     };
+    const work = async ({ concurrency, handle }: WorkerPlan) => {
+      let isStopped = false;
+      const working = (async () => {
+        for (let acking: Promise<unknown> | undefined; !isStopped || void (await acking); ) {
+          const ids = await read(readers[0]!, { COUNT: concurrency, BLOCK: 20 });
+          ids.forEach(handle);
+          if (ids.length > 0) acking = readers[0]!.xAck(queue, 'workers', ids);
+        }
+      })();
+      return () => {
+        isStopped = true;
+        return working;
+      };
+    };
+    const sendWith =
+      (client: typeof first): Send =>
+      (payload) =>
+        client.xAdd(queue, '*', { payload });
     return {
-      send: () => producer.xadd(queue, '*', 'payload', payload),
+      send: sendWith(first),
+      openProducer: async () => sendWith(await open()),
       drain: () => Promise.all(readers.map(consume)),
+      purge: () => first.xTrim(queue, 'MAXLEN', 0),
+      work,
+    };
+  },
+};
+
+export const bullMq: Rival = {
+  name: 'BullMQ',
+  confirms: 'on disk (Redis, appendfsync always)',
+  program: 'redis-server',
+  package: 'redis-server',
+  async start(servers) {
+    const connection = { host, port: await startRedis(servers) };
+    const open = async () => {
+      const jobs = servers.adopt(new Queue(queue, { connection }), (one) => one.close());
+      await jobs.waitUntilReady();
+      return jobs;
+    };
+    const sendWith =
+      (jobs: Queue): Send =>
+      (payload) =>
+        jobs.add('job', payload, { removeOnComplete: true });
+    const first = await open();
+    const work = async ({ concurrency, handle }: WorkerPlan) => {
+      const worker = new Worker(queue, async () => handle(), { connection, concurrency });
+      await worker.waitUntilReady();
+      return () => worker.close();
+    };
+    return {
+      send: sendWith(first),
+      openProducer: async () => sendWith(await open()),
+      purge: () => first.drain(),
+      work,
     };
   },
 };
@@ -53,15 +115,30 @@ export function rabbitMq(nodes: number): Rival {
     package: 'rabbitmq-server',
     async start(servers) {
       const port = await startRabbitMq(servers, nodes);
-      const connection = await connectAmqp(`amqp://${host}:${port}`, { noDelay: true });
-      servers.defer(() => connection.close());
-      const channel = await connection.createConfirmChannel();
+      const open = async () => {
+        const connection = await connectAmqp(`amqp://${host}:${port}`, { noDelay: true });
+        servers.defer(() => connection.close());
+        return connection.createConfirmChannel();
+      };
+      const [channel, consuming] = [await open(), await open()];
       await channel.assertQueue(queue, { arguments: { 'x-queue-type': 'quorum' } });
       await channel.prefetch(prefetch);
-      const send = () =>
-        new Promise<void>((resolve, reject) => {
-          channel.sendToQueue(queue, payload, { persistent: true }, (error) => (error ? reject(error) : resolve()));
+      const sendWith =
+        (own: typeof channel): Send =>
+        (payload) =>
+          new Promise<void>((resolve, reject) => {
+            own.sendToQueue(queue, Buffer.from(payload), { persistent: true }, (error) =>
+              error ? reject(error) : resolve(),
+            );
+          });
+      const work = async (plan: WorkerPlan) => {
+        await consuming.prefetch(Math.max(plan.concurrency, plan.prefetch));
+        const { consumerTag } = await consuming.consume(queue, (message) => {
+          plan.handle();
+          consuming.ack(message!);
         });
+        return () => consuming.cancel(consumerTag);
+      };
       const drain = async (count: number) => {
         const done = Promise.withResolvers<void>();
         let left = count;
@@ -72,7 +149,8 @@ export function rabbitMq(nodes: number): Rival {
         await done.promise;
         await channel.cancel(consumerTag);
       };
-      return { send, drain };
+      const purge = () => channel.purgeQueue(queue);
+      return { send: sendWith(channel), openProducer: async () => sendWith(await open()), drain, purge, work };
     },
   };
 }
@@ -125,7 +203,7 @@ export const nats: Rival = {
         }
       }
     };
-    return { send: () => client.publish(queue, payload), drain };
+    return { send: (payload) => client.publish(queue, payload), drain };
   },
 };
 
@@ -160,6 +238,6 @@ export const mosquitto: Rival = {
       await done.promise;
       await subscriber.endAsync();
     };
-    return { send: () => producer.publishAsync(queue, payload, { qos: 1 }), drain };
+    return { send: (payload) => producer.publishAsync(queue, payload, { qos: 1 }), drain };
   },
 };

@@ -124,6 +124,8 @@ interface Requests {
 
 /** Events that a partition's leader handles without a reply, such as commits and finished reads. */
 interface Notices {
+  /** Several publish requests in one step, so that they share a batch of the log. Each gets its own reply. */
+  publishAll: { requests: readonly (Requests['publish'] & { readonly type: 'publish'; readonly id: number })[] };
   /** Ends the leases of a holder who lost the right to settle them. No attempt is counted. */
   endLeases: LeaseHolder;
   /** The requested message offsets of a group, read from its stored index. */

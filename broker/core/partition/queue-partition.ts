@@ -140,9 +140,13 @@ export class QueuePartition {
 
   step(input: PartitionInput, now: number): PartitionEffect[] {
     this.#leader.now = now;
+    this.#take(input);
+    return this.#leader.takeEffects();
+  }
+
+  #take(input: PartitionInput): void {
     this.#handle(input);
     if (!this.#leader.limited.isEmpty) this.#parts.overflow.enforce();
-    return this.#leader.takeEffects();
   }
 
   /**
@@ -170,6 +174,9 @@ export class QueuePartition {
 
   readonly #handlers: { readonly [T in PartitionInput['type']]: (input: InputOf<T>) => void } = {
     publish: (input) => this.#parts.publishing.publish(input),
+    publishAll: ({ requests }) => {
+      for (const input of requests) this.#take(input);
+    },
     receive: (input) => this.#parts.receiving.receive(input),
     cancelReceive: (input) => this.#parts.receiving.cancel(input),
     settle: (input) => settle(this.#leader, input, this.#parts.publishing.isDiskFull),

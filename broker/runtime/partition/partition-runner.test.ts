@@ -66,6 +66,50 @@ test('a deposed leader grants and extends no lease, but reports its acks', async
   assert.equal(settledSome, [{ type: 'settled', outcomes }]);
 });
 
+const sendOf = (bytes: number) =>
+  ({ type: 'publish', messages: [{ message: { payload: Buffer.alloc(bytes) } }] }) as never;
+
+/** Starts a write, and makes two small sends during it. */
+function sendDuringWrite(rig: RunnerRig) {
+  const { runner, machine } = rig;
+  machine.effects.push({ type: 'append', batch: rig.entryAtEnd() });
+  void runner.request(sendOf(1));
+  machine.heard.length = 0;
+  return [runner.request(sendOf(2)), runner.request(sendOf(3))];
+}
+
+test('small sends that arrive during a write share one step after it', async () => {
+  const rig = await leading();
+  sendDuringWrite(rig);
+  assert.equal(rig.machine.heard, []);
+  await settled();
+  assert.equal(rig.machine.heard, [
+    { type: 'publishAll', requests: [2, 3].map((id) => ({ ...(sendOf(id) as object), id })) },
+  ]);
+});
+
+test('a large send or another request does not overtake the small sends that wait for a write', async () => {
+  for (const next of [sendOf(5_000), { type: 'handOver' } as never]) {
+    const rig = await leading();
+    sendDuringWrite(rig);
+    void rig.runner.request(next);
+    assert.equal(
+      rig.machine.heard.map(({ type }) => type),
+      ['publishAll', (next as { type: string }).type],
+    );
+  }
+});
+
+test('sends that wait for a write are refused when the leader steps down, and never reach its next term', async () => {
+  const rig = await leading();
+  const answers = sendDuringWrite(rig);
+  await rig.record({ leader: 'b', leaderIncarnation: 'b-1', leaderEpoch: 2 });
+  for (const answer of answers) assert.equal(await answer, { type: 'refused', refused: 'partition_unavailable' });
+  await rig.lead(3);
+  void rig.runner.request({ type: 'ask' } as never);
+  assert.not(rig.machine.heard.some(({ type }) => type === 'publishAll'));
+});
+
 test('a stopping node refuses new requests, and waits for open ones except long polls', async () => {
   const { runner, machine } = await leading();
   const waiting = runner.request({ type: 'receive' } as never);

@@ -15,6 +15,7 @@ import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
 import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica-machine.ts';
 import { replicaSettings } from '../../core/replica/replica-settings.ts';
+import { GatheredSends } from './gathered-sends.ts';
 import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
 import { LogStore } from './log-store.ts';
 import { grantsLease, OpenRequests, withoutLeases } from './open-requests.ts';
@@ -47,6 +48,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   readonly #tools: RunnerTools;
   readonly #store: LogStore;
   readonly #requests = new OpenRequests();
+  readonly #gathered = new GatheredSends((input) => this.tell(input as I));
   readonly #confirms = new Map<number, (isLeader: boolean) => void>();
   readonly #toMachine = this.#oneAtATime((input: I | CommonInput) => this.#stepMachine(input));
   readonly #toReplica = this.#oneAtATime((input: ReplicaInput) => this.#stepReplica(input));
@@ -111,6 +113,9 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     return new Promise((resolve) => {
       const id = this.#requests.add(input, this.#tools.clock.steady(), resolve);
       begun?.(id);
+      const isWriting = this.log.writeEnd > this.log.durableEnd;
+      if (isWriting && this.#gathered.hold(input, id)) return;
+      this.#gathered.passOn();
       this.tell({ ...input, id } as I);
     });
   }
@@ -150,12 +155,14 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#store.written();
     this.tellReplica({ type: 'written' });
     this.#store.trimRecent(this.log.durableEnd, this.leading?.followers.isEmpty === false);
+    this.#gathered.passOn();
   }
 
   /** Called by the journal when a full disk has refused all pending writes. */
   notWritten(): void {
     this.#store.notWritten();
     this.tellReplica({ type: 'notWritten' });
+    this.#gathered.passOn();
     this.#tools.onFull();
   }
 
@@ -182,6 +189,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
   /** Begins a shutdown: new requests must go to the next leader. */
   refuseMore(): void {
+    this.#gathered.passOn();
     this.#refusal = 'partition_unavailable';
   }
 
@@ -208,6 +216,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   close(code: ErrorCode, laterCode: ErrorCode): void {
     this.#refusal = laterCode;
     this.#isClosed = true;
+    this.#gathered.forget();
     this.#requests.refuseAll(code);
     for (const callback of this.#confirms.values()) callback(false);
     this.#confirms.clear();
@@ -404,6 +413,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     const { machine, log } = this;
     if (machine !== undefined) {
       this.machine = undefined;
+      this.#gathered.forget();
       const effects = machine.stepDown();
       this.#perform(effects);
       // The remaining requests have not reached the machine.

@@ -49,7 +49,7 @@ export class Fetcher {
         this.#canStoreResults = true;
       }
       const leftMs = Math.max(0, Math.round(until - performance.now()));
-      const request = withoutUndefined({ max, waitMs: leftMs < waitMs ? leftMs : waitMs, leaseMs, consumer });
+      const request = { max, waitMs: leftMs < waitMs ? leftMs : waitMs, leaseMs, consumer } as ReceiveRequest;
       const deliveries = await this.#messages.receive(this.#group, request, { signal });
       this.#retries.answered();
       return deliveries;
@@ -59,6 +59,3 @@ export class Fetcher {
     }
   }
 }
-
-const withoutUndefined = (fields: object): ReceiveRequest =>
-  Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));

@@ -38,7 +38,7 @@ export class Prefetcher {
    * prefetched ones.
    */
   sizeOf(now: number, max: number): number {
-    const size = this.#sawRedelivery ? now : Math.min(Math.max(now, this.#pace.recent), max);
+    const size = this.#sawRedelivery || max === now ? now : Math.min(Math.max(now, this.#pace.recent), max);
     return Math.min(size, limits.receiveMax);
   }
 
@@ -85,16 +85,25 @@ const windowMs = 50;
 
 /** Measures how fast a program settles messages. The result limits prefetching. */
 export class Pace {
-  #settledAt: number[] = [];
+  /** The number of settled messages in each of the latest milliseconds that had any. */
+  readonly #counts: { readonly at: number; count: number }[] = [];
+  #sum = 0;
 
   settled(): void {
-    this.#settledAt.push(performance.now());
+    const at = Math.floor(performance.now());
+    if (this.#counts.at(-1)?.at !== at) this.#forget(at).push({ at, count: 0 });
+    this.#counts.at(-1)!.count += 1;
+    this.#sum += 1;
+  }
+
+  #forget(now: number) {
+    while (this.#counts.length > 0 && this.#counts[0]!.at < now - windowMs) this.#sum -= this.#counts.shift()!.count;
+    return this.#counts;
   }
 
   /** Number of messages that the consumer settled in the last `windowMs`: a measure of its speed. */
   get recent(): number {
-    const since = performance.now() - windowMs;
-    this.#settledAt = this.#settledAt.filter((at) => at >= since);
-    return this.#settledAt.length;
+    this.#forget(Math.floor(performance.now()));
+    return this.#sum;
   }
 }

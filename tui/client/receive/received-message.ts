@@ -18,7 +18,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   readonly group: string;
   readonly #delivery: Delivery;
   readonly #settle: (settlement: Settlement) => Promise<Settled>;
-  #leaseUntil: Date;
+  #leaseUntil: Date | undefined;
   #settled = false;
   #outcome: Settled | undefined;
 
@@ -27,7 +27,11 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     this.group = group;
     this.#delivery = delivery;
     this.#settle = settle;
-    this.#leaseUntil = new Date(delivery.leaseUntil);
+  }
+
+  /** Acks a message for a worker. `onSent` is called when the ack leaves this process, before the node has stored it. */
+  static ackForWorker(message: ReceivedMessage, onSent: () => void): Promise<unknown> {
+    return message.#end({ kind: 'ack', lease: message.lease, id: message.id, onSent });
   }
 
   /** The number of this delivery attempt, from 1. */
@@ -60,6 +64,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   /** End of the lease, by the node's clock. */
   get leaseUntil(): Date {
+    this.#leaseUntil ??= new Date(this.#delivery.leaseUntil);
     return this.#leaseUntil;
   }
 
@@ -118,7 +123,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     checked('leaseMs', leaseMs, limits.leaseMsMin, limits.leaseMsMax);
     const { leaseUntil } = await this.#settle({ kind: 'extend', lease: this.lease, leaseMs });
     if (leaseUntil !== undefined) this.#leaseUntil = new Date(leaseUntil);
-    return this.#leaseUntil;
+    return this.leaseUntil;
   }
 
   async #ackWithResult(options: AckOptions): Promise<void> {

@@ -9,10 +9,15 @@ import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts
 import { sleep } from '../transport/timers.ts';
 
 /** A consumer's action on one leased message: ack, nack, reject, extend or release. */
-export type Settlement = {
-  readonly late?: true;
-} /** An ack carries the message id, to look up its outcome after a lost response. */ & (
-  | { readonly kind: 'ack'; readonly lease: string; readonly id?: string }
+export type Settlement = { readonly late?: true } & (
+  | {
+      readonly kind: 'ack';
+      readonly lease: string;
+      /** The message's id, to look up the outcome after a lost response. */
+      readonly id?: string;
+      /** Called when the ack leaves this process. Such an ack does not wait for the answers to earlier ones. */
+      readonly onSent?: () => void;
+    }
   | ({ readonly kind: 'ackWithResult'; readonly lease: string; readonly id: string } & EncodedResult)
   | { readonly kind: 'release'; readonly lease: string }
   | {
@@ -55,12 +60,15 @@ const kinds = ['ack', 'nack', 'reject', 'extend', 'release', 'ackWithResult'] as
 /** The errors with which a node refuses a whole batch of settlements because of one of them. */
 const refusalsOfOne = ['invalid_request', 'upgrade_needed', 'payload_too_large', 'batch_too_large'];
 
+/** The most requests in flight. */
+const openMax = 16;
+
 /** A batch is full once its results are this long in base64. */
 const resultsLengthMax = 1024 * 1024;
 
 /**
- * Batches the settlements of one queue or subscription, one request at a time. A lease whose partition is unavailable
- * is retried later and does not block the others.
+ * Batches the settlements of one queue or subscription. A lease whose partition is unavailable is retried later and
+ * does not block the others.
  */
 export class Settler {
   readonly #group: string;
@@ -99,10 +107,13 @@ export class Settler {
   }
 
   async #deliver(batch: readonly Pending[]): Promise<void> {
-    const sorted = kinds.flatMap((kind) => batch.filter((pending) => pending.settlement.kind === kind));
+    const sorted = batch.toSorted((a, b) => kinds.indexOf(a.settlement.kind) - kinds.indexOf(b.settlement.kind));
     try {
       const onlyReleases = batch.every(({ settlement }) => settlement.kind === 'release');
-      const options = onlyReleases ? { timeoutMs: releaseTimeoutMs } : {};
+      const onSent = () => {
+        for (const pending of batch) onSentOf(pending)?.();
+      };
+      const options = onlyReleases ? { timeoutMs: releaseTimeoutMs } : { onSent };
       const { results, repeated } = await this.#messages.settle(this.#group, requestOf(batch), options);
       for (const [at, pending] of sorted.entries()) {
         pending.repeated ||= repeated;
@@ -171,7 +182,10 @@ export class Settler {
   }
 }
 
-function batchSize(waiting: readonly Pending[]): number {
+const onSentOf = ({ settlement }: Pending) => (settlement.kind === 'ack' ? settlement.onSent : undefined);
+
+function batchSize(waiting: readonly Pending[], open: number): number {
+  if (open >= openMax || (open > 0 && !waiting.some(onSentOf))) return 0;
   const most = Math.min(waiting.length, limits.settleMax);
   let size = 0;
   for (let length = 0; size < most && length < resultsLengthMax; size++) {
@@ -186,12 +200,14 @@ function batchSize(waiting: readonly Pending[]): number {
 function requestOf(batch: readonly Pending[]): SettleRequest {
   const request: Record<string, unknown[]> = {};
   for (const { settlement } of batch) {
-    const { kind, id: _id, late: _late, ...fields } = settlement as Settlement & { readonly id?: string };
+    const { kind } = settlement;
     request[kind] ??= [];
-    request[kind].push(kind === 'ack' || kind === 'release' ? settlement.lease : fields);
+    request[kind].push(kind === 'ack' || kind === 'release' ? settlement.lease : fieldsOf(settlement));
   }
   return { ...request, ...(batch[0]?.settlement.late && { late: true }) };
 }
+
+const fieldsOf = ({ kind: _kind, id: _id, late: _late, ...fields }: Settlement & { readonly id?: string }) => fields;
 
 /** Builds the `outcome_unknown` error for an ack or other settlement whose response was lost. */
 function unknownOutcome(cause: unknown): ChasquiError {

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';
-import { problem } from '../test/scripted-node.ts';
+import { type Asked, problem } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { withClient } from '../test/with-client.ts';
 import type { ReceivedMessage } from './received-message.ts';
@@ -41,6 +41,34 @@ test('returning acks, throwing gives back with a growing pause, throwing Reject 
     assert.ok(of('bad').delayMs! >= 50 && of('bad').delayMs! <= 100);
     assert.ok(of('worse').delayMs! >= 400 && of('worse').delayMs! <= 800);
     assert.equal(heard.length, 3);
+  });
+});
+
+test('the next job starts before an ack is answered, 16 acks at most stay open, and a stop waits for them', async () => {
+  const queue = new ScriptedQueue('jobs');
+  queue.push(...Array(30).keys());
+  const synced = gate();
+  const script = async (asked: Asked) => {
+    if (asked.path.endsWith('/settle')) await synced.opened;
+    return queue.script(asked);
+  };
+  await withClient(script, async ({ client, node }) => {
+    const aborter = new AbortController();
+    let [started, isOver] = [0, false];
+    const work = client.queue('jobs').work(() => started++, { signal: aborter.signal });
+    void work.then(() => (isOver = true));
+    await waitUntil(
+      'the 17th job has run',
+      () => started === 17 && node.askedOf('/v1/queues/jobs/settle').length === 16,
+    );
+    await client.queues.info('jobs');
+    assert.is(queue.received.length, 17);
+    aborter.abort();
+    await client.queues.info('jobs');
+    assert.not(isOver);
+    synced.open();
+    await work;
+    assert.is(queue.leases('ack').length, 17);
   });
 });
 

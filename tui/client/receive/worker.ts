@@ -9,7 +9,7 @@ import { failureText } from './failure-text.ts';
 import { interruption, Job, type JobEnd } from './job.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
-import type { ReceivedMessage } from './received-message.ts';
+import { ReceivedMessage } from './received-message.ts';
 import type { CheckedOptions } from './work-options.ts';
 
 export type { WorkOptions } from './work-options.ts';
@@ -43,6 +43,8 @@ export interface WorkerOptions extends CheckedOptions {
 }
 
 export const nackBackoff: Backoff = { baseMs: 1_000, maxMs: 300_000 };
+/** The most acks for each place of a worker that the node has not confirmed yet. A crash of the node repeats their jobs. */
+const unconfirmedPerPlace = 16;
 const fullDiskBackoff: Backoff = { baseMs: 100, maxMs: 5_000 };
 
 /** Runs a handler on several messages at a time until the signal aborts. */
@@ -55,6 +57,9 @@ export class Worker {
   readonly #waiting: ReceivedMessage[] = [];
   readonly #running = new Set<Promise<void>>();
   readonly #jobs = new Set<Job>();
+  /** The number of acks without an answer. */
+  #unconfirmed = 0;
+  #onConfirmed: (() => void) | undefined;
   /** The number of abandoned handlers that still run. */
   #abandoned = 0;
   #stopping = false;
@@ -79,7 +84,7 @@ export class Worker {
   }
 
   /**
-   * Works until the signal aborts. Then releases prefetched messages and waits for the running handlers.
+   * Works until the signal aborts. Then releases prefetched messages and waits for the running handlers and their acks.
    * @throws ChasquiError
    */
   async run(): Promise<void> {
@@ -93,6 +98,7 @@ export class Worker {
       this.#stop(signal.reason);
       await this.#releaseWaiting();
       await Promise.all(this.#running);
+      if (this.#unconfirmed > 0) await new Promise<void>((resolve) => (this.#onConfirmed = resolve));
       this.#cancelGrace?.();
     }
   }
@@ -229,10 +235,26 @@ export class Worker {
     const isFree = this.#isInterrupted && overdue?.kind !== 'timeout' && !(end.error instanceof Reject);
     try {
       if ('error' in end) await (isFree ? message.release() : settleFailure(message, end.error, backoff));
-      else await message.ack();
+      else await this.#ack(message, report);
     } catch (error) {
       report(error);
     }
+  }
+
+  /** Acks a message. Resolves as soon as the ack has left, so that the next job need not wait for the node's disk. */
+  #ack(message: ReceivedMessage, report: (error: unknown) => void): Promise<void> {
+    return new Promise((resolve) => {
+      const mayGoOn = ++this.#unconfirmed <= unconfirmedPerPlace * this.#concurrency * this.#options.batch.size;
+      const answered = () => {
+        resolve();
+        if (--this.#unconfirmed === 0) this.#onConfirmed?.();
+      };
+      const acked = mayGoOn ? ReceivedMessage.ackForWorker(message, resolve) : message.ack();
+      acked.then(answered, (error) => {
+        report(error);
+        answered();
+      });
+    });
   }
 }
 

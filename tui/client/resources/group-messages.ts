@@ -19,7 +19,7 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { Place } from '../transport/leaders.ts';
-import type { CallOptions } from '../transport/transport.ts';
+import type { Call, CallOptions } from '../transport/transport.ts';
 
 export interface SearchOptions extends CallOptions {
   /** State of the messages to search. Default: ready. */
@@ -63,7 +63,7 @@ export class GroupMessages {
   async settle(
     group: string,
     request: SettleRequest,
-    options: CallOptions = {},
+    options: CallOptions & Pick<Call, 'onSent'> = {},
   ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
     const call = { ...options, method: 'POST', path: this.#paths.settle(group), repeatable: true } as const;
     const answer = await this.#calls.call({ ...call, body: encodeJson(request), place: this.#placeOf(group) });

@@ -1,31 +1,31 @@
-import { nextTurn, soon } from '../transport/timers.ts';
+import { soon } from '../transport/timers.ts';
 
 /**
- * Collects items into batches without a timer. When idle, it sends at the end of the current event loop turn. Items
- * added while a batch is in flight form the next batch. Batches go one at a time, in order.
+ * Collects items into batches without a timer. It sends at the end of the current event loop turn. Items added while a
+ * batch is in flight form the next batch.
  */
 export class Batcher<Item> {
-  readonly #sizeOf: (waiting: readonly Item[]) => number;
+  readonly #sizeOf: (waiting: readonly Item[], open: number) => number;
   readonly #deliver: (batch: Item[]) => Promise<void>;
   #waiting: Item[] = [];
-  #busy = false;
+  #open = 0;
+  #isWaking = false;
   #idle: (() => void)[] = [];
 
   /**
-   * Creates a batcher, which delivers queued items one batch at a time.
-   * @param sizeOf returns how many of the waiting items form the next batch, at least one.
+   * Creates a batcher.
+   * @param sizeOf returns how many of the waiting items form the next batch, beside `open` batches in flight. At least
+   * one if none is in flight.
    * @param deliver processes a batch completely. It must not reject.
    */
-  constructor(sizeOf: (waiting: readonly Item[]) => number, deliver: (batch: Item[]) => Promise<void>) {
+  constructor(sizeOf: (waiting: readonly Item[], open: number) => number, deliver: (batch: Item[]) => Promise<void>) {
     this.#sizeOf = sizeOf;
     this.#deliver = deliver;
   }
 
   add(item: Item): void {
     this.#waiting.push(item);
-    if (this.#busy) return;
-    this.#busy = true;
-    soon(() => void this.#run());
+    this.#wake();
   }
 
   /** Queues items for a retry, ahead of all items that wait for a batch. */
@@ -35,16 +35,28 @@ export class Batcher<Item> {
 
   /** Resolves when no item is waiting or in flight. */
   async idle(): Promise<void> {
-    if (this.#busy) await new Promise<void>((resolve) => this.#idle.push(resolve));
+    if (this.#isWaking || this.#open > 0) await new Promise<void>((resolve) => this.#idle.push(resolve));
   }
 
-  async #run(): Promise<void> {
-    while (this.#waiting.length > 0) {
-      await this.#deliver(this.#waiting.splice(0, this.#sizeOf(this.#waiting)));
-      // Callers that just got their result can add their next item before the batch is formed.
-      await nextTurn();
-    }
-    this.#busy = false;
-    for (const resolve of this.#idle.splice(0)) resolve();
+  /** Forms batches later in this turn, so that callers that just got their result can add their next item. */
+  #wake(): void {
+    if (!this.#isWaking) soon(this.#run);
+    this.#isWaking = true;
   }
+
+  readonly #run = (): void => {
+    this.#isWaking = false;
+    while (this.#waiting.length > 0) {
+      const size = this.#sizeOf(this.#waiting, this.#open);
+      if (size === 0) break;
+      this.#open += 1;
+      void this.#deliver(this.#waiting.splice(0, size)).then(this.#ended);
+    }
+    if (this.#open === 0) for (const resolve of this.#idle.splice(0)) resolve();
+  };
+
+  readonly #ended = (): void => {
+    this.#open -= 1;
+    this.#wake();
+  };
 }

@@ -42,6 +42,18 @@ export function joinBytes(chunks: readonly Uint8Array[]): Uint8Array {
   return joined;
 }
 
+/** Joins texts and bytes that have `size` bytes in all. Small texts stay a text, which is faster for many of them. */
+export function joinPieces(pieces: readonly (string | Uint8Array)[], size: number): string | Uint8Array {
+  if (size < pieces.length * 1024 && pieces.every((piece) => typeof piece === 'string')) return pieces.join('');
+  const joined = native?.allocUnsafe(size) ?? new Uint8Array(size);
+  let at = 0;
+  for (const piece of pieces) {
+    if (typeof piece !== 'string') joined.set(piece, at);
+    at += typeof piece === 'string' ? encoder.encodeInto(piece, joined.subarray(at)).written : piece.length;
+  }
+  return joined;
+}
+
 /** Whether a value is an ArrayBuffer or a SharedArrayBuffer, also one of another frame or context. */
 export function isAnyArrayBuffer(value: unknown): value is ArrayBufferLike {
   const tag = (value as Partial<ArrayBufferLike> | null | undefined)?.[Symbol.toStringTag];

@@ -25,7 +25,7 @@ function allocate(size: number): Buffer {
 }
 
 /** The shared protobuf writer is discarded after encoding more than this, to free its large buffer. */
-const keptBytesMax = 1024 * 1024;
+const keptBytesMax = 2 * 1024 * 1024;
 
 type Allocate = (size: number) => Uint8Array;
 

@@ -1,4 +1,4 @@
-import { encodeBase64, encodeUtf8, joinBytes } from '../../../proto/bytes.ts';
+import { encodeBase64, joinPieces, utf8Length } from '../../../proto/bytes.ts';
 import type { Receipt, ReceiptRun, Refused } from '../../../proto/http/messages.ts';
 import type { EncodedMessage } from './outgoing-message.ts';
 
@@ -36,9 +36,10 @@ export function packedBody(
     head += continues ? `,${message.size}` : `${previous ? ']},' : ''}${fieldsOf(message)},"payload":[${message.size}`;
     previous = message;
   }
-  const pieces = [`${head}]}]}\n`, ...batch.map(({ payload }) => payload)];
-  if (pieces.every((piece) => typeof piece === 'string')) return pieces.join('');
-  return joinBytes(pieces.map((piece) => (typeof piece === 'string' ? encodeUtf8(piece) : piece)));
+  head += ']}]}\n';
+  if (batch.length === 1 && typeof batch[0]!.payload === 'string') return head + batch[0]!.payload;
+  const size = batch.reduce((sum, message) => sum + message.size, utf8Length(head));
+  return joinPieces([head, ...batch.map(({ payload }) => payload)], size);
 }
 
 /** A message's JSON without its payload and the closing brace. */

@@ -6,6 +6,7 @@ import { limits } from '../../../proto/limits.ts';
 import { packedBatchType } from '../../../proto/packed-batch.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import type { Messages, SendAnswer } from '../resources/messages.ts';
+import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { mayHaveHappened } from '../transport/retry-rules.ts';
 import { sleep, soon, unlessAborted } from '../transport/timers.ts';
@@ -50,15 +51,15 @@ interface OpenRequest {
   /** Whether the first try is on its way or has succeeded. Only then may a further request follow. */
   isSmooth: boolean;
   /** Cancels the current try or pause. */
-  aborter: AbortController;
+  aborter: Aborter;
   /** Resolves when this request and all earlier ones have ended. */
   ended?: Promise<void>;
 }
 
 /** The most open requests. While the node stores one, the client prepares the next. More only make batches smaller. */
 const openMax = 2;
-/** A request beside an open one needs this many messages, to be worth its cost. */
-const sharedBatchMin = 64;
+/** A request beside an open one needs this many messages or bytes, to be worth its cost. */
+const sharedBatchMin = { messages: 64, bytes: 128 * 1024 };
 /** No request is opened beside one that is larger than this. */
 const sharedBytesMax = 1024 * 1024;
 const packedHeaders = { 'content-type': packedBatchType };
@@ -143,16 +144,22 @@ export class SendLane {
     // The node keeps the order only among the requests of one producer.
     const mayBeFollowed = ({ isSmooth, bytes, producerId }: OpenRequest) =>
       isSmooth && bytes <= sharedBytesMax && producerId === this.#producerId;
-    return this.#waiting.length >= sharedBatchMin && this.#open.every(mayBeFollowed);
+    return this.#isWorthSharing(this.#waiting.length) && this.#open.every(mayBeFollowed);
+  }
+
+  /** Whether the first `count` waiting messages are worth a request beside another. */
+  #isWorthSharing(count: number): boolean {
+    if (count >= sharedBatchMin.messages) return true;
+    return this.#waiting.slice(0, count).reduce((sum, { bytes }) => sum + bytes, 0) >= sharedBatchMin.bytes;
   }
 
   #openRequest(): void {
     // A program that waits for its sends has no further messages. So they are spread over the free requests.
     const share = this.#isPacked ? this.#waiting.length / (openMax - this.#open.length) : Number.POSITIVE_INFINITY;
-    const max = Math.min(this.#batchMax, share < sharedBatchMin ? this.#waiting.length : share);
+    const max = Math.min(this.#batchMax, this.#isWorthSharing(share) ? share : this.#waiting.length);
     const items = this.#stillWanted(this.#waiting.splice(0, batchSize(this.#waiting, max)));
     const bytes = items.reduce((sum, item) => sum + item.bytes, 0);
-    const aborter = new AbortController();
+    const aborter = new Aborter();
     const request: OpenRequest = {
       items,
       bytes,
@@ -233,7 +240,7 @@ export class SendLane {
 
   /** Removes the messages that must not be sent now: cancelled ones, and ones that would overtake a returned message. */
   #prepareTry(request: OpenRequest): void {
-    request.aborter = new AbortController();
+    request.aborter = new Aborter();
     for (const item of request.items) {
       if (this.#gaps.has(item.partition)) Object.assign(item, { sent: false, isUncertain: false });
     }

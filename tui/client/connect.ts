@@ -11,6 +11,11 @@ export interface ConnectOptions extends ClientOptions {
   readonly ca?: string | undefined;
   /** Name of a saved connection (context). It replaces `nodes` and the tokens. `ca` is trusted besides its own. */
   readonly context?: string | undefined;
+  /**
+   * With `auto`, the default, a busy client sends, receives and settles over a WebSocket if the node and every proxy
+   * allow it. `rest` makes every call a plain HTTP request.
+   */
+  readonly transport?: 'auto' | 'rest' | undefined;
 }
 
 interface Origin extends Endpoint {
@@ -28,8 +33,11 @@ const freshMs = 30_000;
  * wrong.
  */
 export async function connect(options: ConnectOptions = {}): Promise<Chasqui> {
+  const transport = options.transport ?? 'auto';
+  if (transport !== 'auto' && transport !== 'rest')
+    throw new ChasquiError('invalid_request', { detail: "The option `transport` is 'auto' or 'rest'." });
   const origin = await originOf(options);
-  return createClient(origin, undiciPools(origin.ca), options);
+  return createClient(origin, undiciPools(origin.ca, transport), options);
 }
 
 async function originOf(options: ConnectOptions): Promise<Origin> {

@@ -37,6 +37,7 @@ import { sendRoutes } from './routes/send.ts';
 import { subscriptionRoutes } from './routes/subscriptions.ts';
 import { topicRoutes } from './routes/topics.ts';
 import { userRoutes } from './routes/users.ts';
+import { CallSockets } from './socket-upgrade.ts';
 import { WaitingCalls } from './waiting-calls.ts';
 
 type AppContext = 'router' | 'auth' | 'log' | 'version' | 'metrics' | 'trustedProxies' | 'now' | 'steady';
@@ -114,7 +115,8 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
   limitUploads(app, router.memory.uploads);
   app.setSerializerCompiler(() => JSON.stringify);
   parseJsonBodies(app);
-  addLifecycle(app, waiting);
+  const sockets = new CallSockets(app, edge, options.idleMs ?? limits.connectionIdleMs);
+  addLifecycle(app, waiting, () => sockets.each('close'));
   app.decorateRequest('identity', null);
   describeApi(app, version);
   const refuseOthers = refuseOtherMethods(app);
@@ -122,14 +124,15 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
   app.register(async (scope) => {
     keepPayloadText(scope);
     acceptPackedBatches(scope);
-    for (const route of sendRoutes) addRoute(scope, edge, route);
+    for (const route of sendRoutes) addRoute(scope, edge, sockets.offerAt(route));
   });
   app.register(async (scope) => {
     keepOnePayloadText(scope);
     for (const route of scheduleRoutes) addRoute(scope, edge, route);
   });
   app.register(async (scope) => {
-    for (const route of routes) addRoute(scope, edge, route);
+    for (const route of routes) addRoute(scope, edge, sockets.offerAt(route));
+    sockets.addRoute(scope);
     referencePages(scope);
     refuseOthers(scope);
   });

@@ -10,6 +10,7 @@ import { InvalidFields, type Issue, issuesMax } from '../../router/input-checks.
 import type { ListenerContext } from '../listener.ts';
 import { thoroughValidator } from './request-body.ts';
 
+type Log = ListenerContext['log'];
 type Metrics = ListenerContext['metrics'];
 
 /** The details of one failed call. The status and title of its response come from the error catalogue. */
@@ -59,9 +60,13 @@ export function sendFailure(reply: FastifyReply, failure: Failure): FastifyReply
   return reply.code(problem.status).header('content-type', 'application/problem+json').send(JSON.stringify(problem));
 }
 
+/** Whether the body is small. A call on a socket has no Content-Length and no HTTP version, and is always small. */
+const isSmall = ({ headers, raw }: FastifyRequest): boolean =>
+  raw.httpVersion === undefined || Number(headers['content-length']) <= thoroughBodyBytesMax;
+
 function validationFailure(error: FastifyError, request: FastifyRequest): Failure {
   const context = error.validationContext ?? '';
-  if (context === 'body' && Number(request.headers['content-length']) <= thoroughBodyBytesMax) {
+  if (context === 'body' && isSmall(request)) {
     const validate = thoroughValidator(request.getValidationFunction('body') as never);
     if (validate(request.body) === false && Array.isArray(validate.errors)) {
       return toValidationFailure(context, validate.errors);
@@ -91,21 +96,26 @@ function expectedFailure(error: FastifyError | BrokerError, request: FastifyRequ
 }
 
 /**
- * Turns all errors into responses. Call it before routes are added. An unexpected error is logged with the request id
- * and answered as `internal`, without its text or stack.
+ * Counts an error, and returns the failure to answer with. An unexpected error is logged with the request id and answered
+ * as `internal`, without its text or stack.
  */
-export function handleErrors(app: FastifyInstance, log: ListenerContext['log'], metrics: Metrics): void {
-  app.setErrorHandler<FastifyError | BrokerError>((error, request, reply) => {
-    const failure = expectedFailure(error, request) ?? { code: 'internal' };
-    metrics.refused(failure.code);
-    if (errorCatalogue[failure.code].status === 500) {
-      log.error(
-        { err: error, requestId: request.id, method: request.method, url: request.routeOptions.url },
-        'request failed',
-      );
-    }
-    return sendFailure(reply, failure);
-  });
+export function reportFailure(error: FastifyError | BrokerError, request: FastifyRequest, log: Log, metrics: Metrics) {
+  const failure = expectedFailure(error, request) ?? { code: 'internal' };
+  metrics.refused(failure.code);
+  if (errorCatalogue[failure.code].status === 500) {
+    log.error(
+      { err: error, requestId: request.id, method: request.method, url: request.routeOptions.url },
+      'request failed',
+    );
+  }
+  return failure;
+}
+
+/** Turns all errors into responses. Call it before routes are added. */
+export function handleErrors(app: FastifyInstance, log: Log, metrics: Metrics): void {
+  app.setErrorHandler<FastifyError | BrokerError>((error, request, reply) =>
+    sendFailure(reply, reportFailure(error, request, log, metrics)),
+  );
 }
 
 const pathLengthMax = 300;

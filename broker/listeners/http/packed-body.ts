@@ -11,22 +11,18 @@ import { partBytesMax, readAny, readBody } from './request-body.ts';
 /** An item of a packed batch before the schema has checked it. */
 type Item = { payload?: unknown; readonly contentType?: unknown } | null;
 
-/**
- * Installs the parser of packed batches for the routes of this scope. It replaces each list of sizes by a list of
- * checked payloads. They share the memory of the body.
- */
+/** Installs the parser of packed batches for the routes of this scope. */
 export function acceptPackedBatches(app: FastifyInstance): void {
-  app.addContentTypeParser<Buffer>(
-    packedBatchType,
-    { parseAs: 'buffer' },
-    async (request: FastifyRequest, body: Buffer) => {
-      const headEnd = body.indexOf('\n');
-      if (headEnd < 0) throw new BrokerError('invalid_json', { detail: 'A packed batch begins with a line of JSON.' });
-      const head = readBody(request, body.subarray(0, headEnd), readAny) as { readonly messages?: unknown } | null;
-      if (Array.isArray(head?.messages)) await attachPayloads(head.messages, body, headEnd + 1);
-      return head;
-    },
-  );
+  app.addContentTypeParser<Buffer>(packedBatchType, { parseAs: 'buffer' }, readPackedBatch);
+}
+
+/** Parses a packed batch. Each list of sizes becomes a list of checked payloads, which share the memory of the body. */
+export async function readPackedBatch(request: FastifyRequest, body: Buffer): Promise<unknown> {
+  const headEnd = body.indexOf(10);
+  if (headEnd < 0) throw new BrokerError('invalid_json', { detail: 'A packed batch begins with a line of JSON.' });
+  const head = readBody(request, body.subarray(0, headEnd), readAny) as { readonly messages?: unknown } | null;
+  if (Array.isArray(head?.messages)) await attachPayloads(head.messages, body, headEnd + 1);
+  return head;
 }
 
 async function attachPayloads(items: readonly Item[], body: Buffer, start: number): Promise<void> {

@@ -90,7 +90,7 @@ const payloadPath = ['messages', '*', 'payload'];
  * Parses a publish request, but keeps each message's `payload` as raw bytes. Parsing a payload would lose number
  * precision, white space and duplicate keys.
  */
-const readMessages: ReadJson = (json) => {
+export const readMessages: ReadJson = (json) => {
   const payloads = findValues(json, payloadPath, limits.jsonDepthMax);
   if (payloads === undefined) throw tooDeep();
   if (json.length <= wholeBytesMax) return withPayloadText(parse(json), json, payloads);

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import type { EventEmitter } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
@@ -14,7 +15,7 @@ import type { WaitingCalls } from './waiting-calls.ts';
 const requestIdForm = /^[\x20-\x7e]{1,128}$/;
 
 /** The caller's `X-Request-Id` when it is 1 to 128 printable ASCII characters, otherwise a fresh one. */
-export function requestIdOf(request: IncomingMessage): string {
+export function requestIdOf(request: Pick<IncomingMessage, 'headers'>): string {
   const given = request.headers['x-request-id'];
   return typeof given === 'string' && requestIdForm.test(given) ? given : randomUUID();
 }
@@ -26,7 +27,7 @@ export function requestIdOf(request: IncomingMessage): string {
 const lingerMs = 250;
 
 /** Adds the common response headers, and ends calls and connections when the listener closes. */
-export function addLifecycle(app: FastifyInstance, waiting: WaitingCalls): void {
+export function addLifecycle(app: FastifyInstance, waiting: WaitingCalls, afterLinger: () => void): void {
   app.addHook('onRequest', (request, reply, done) => {
     reply.header('x-request-id', request.id).header('cache-control', 'no-store');
     // Refuse before the body is read.
@@ -45,6 +46,7 @@ export function addLifecycle(app: FastifyInstance, waiting: WaitingCalls): void 
   app.addHook('preClose', async () => {
     waiting.endAll();
     if ((await connectionsOf(app)) > 0) await sleep(lingerMs);
+    afterLinger();
   });
 }
 
@@ -72,7 +74,8 @@ declare module 'fastify' {
 
 const bearer = /^Bearer +([^\s]+)$/i;
 
-async function identify(auth: Auth, authorization: string): Promise<Identity> {
+/** Returns the caller that an Authorization header names. It waits only if the token may be newer than the catalog. */
+export function identify(auth: Auth, authorization: string): Identity | Promise<Identity> {
   const token = bearer.exec(authorization)?.[1];
   if (token === undefined) {
     throw new BrokerError('unauthenticated', { detail: 'The Authorization header is not "Bearer" and a token.' });
@@ -140,6 +143,7 @@ interface Calls {
   /** The number of a client's unanswered requests, such as long-polls. */
   open: number;
   endedAt: number;
+  sockets: number;
 }
 
 /** Counts the programs that use this node, by address and user agent. Each SDK process has a unique user agent. */
@@ -147,13 +151,7 @@ export class RecentPrograms {
   readonly #calls = new Map<string, Calls>();
 
   note(request: FastifyRequest, reply: FastifyReply): void {
-    const program = programOf(request);
-    let calls = this.#calls.get(program);
-    if (calls === undefined) {
-      if (this.#calls.size >= rememberedMax) this.#forgetIdle();
-      calls = { open: 0, endedAt: 0 };
-      this.#calls.set(program, calls);
-    }
+    const calls = this.#callsOf(request);
     calls.open += 1;
     reply.raw.once('close', () => {
       calls.open -= 1;
@@ -161,19 +159,36 @@ export class RecentPrograms {
     });
   }
 
+  /** Returns the counts of the program that opened a socket. They stay valid until the socket closes. */
+  keep(request: FastifyRequest, socket: EventEmitter): Calls {
+    const calls = this.#callsOf(request);
+    calls.sockets += 1;
+    socket.once('close', () => (calls.sockets -= 1));
+    return calls;
+  }
+
+  #callsOf(request: FastifyRequest): Calls {
+    const program = programOf(request);
+    if (!this.#calls.has(program)) {
+      if (this.#calls.size >= rememberedMax) this.#forgetIdle();
+      this.#calls.set(program, { open: 0, endedAt: 0, sockets: 0 });
+    }
+    return this.#calls.get(program)!;
+  }
+
   /** The number of client programs that recently used this node, without the caller. */
   countOthers(caller: FastifyRequest): number {
     this.#forgetIdle();
-    return this.#calls.size - (this.#calls.has(programOf(caller)) ? 1 : 0);
+    const own = programOf(caller);
+    return [...this.#calls].filter(([program, calls]) => program !== own && !isIdle(calls)).length;
   }
 
   #forgetIdle(): void {
-    const oldest = performance.now() - recentMs;
-    for (const [program, { open, endedAt }] of this.#calls)
-      if (open === 0 && endedAt < oldest) this.#calls.delete(program);
+    for (const [program, calls] of this.#calls) if (isIdle(calls) && calls.sockets === 0) this.#calls.delete(program);
   }
 }
 
+const isIdle = ({ open, endedAt }: Calls): boolean => open === 0 && endedAt < performance.now() - recentMs;
 const programOf = ({ headers, ip }: FastifyRequest): string => `${ip} ${headers['user-agent']}`;
 
 /** Operations that are too frequent for the audit log: message traffic and session upkeep. */

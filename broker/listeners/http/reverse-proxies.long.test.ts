@@ -1,3 +1,4 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
 import { request } from 'node:http';
 import * as assert from 'uvu/assert';
@@ -48,6 +49,38 @@ test("behind the proxies of the manual, one client's wrong passwords lock out no
         assert.is(await logIn(url, '127.0.2.1', password), 201);
       });
     }
+  }));
+
+/** Sends and works off messages one by one. Returns the number of REST requests that the client made. */
+async function requestsForTraffic(url: string, token: string, name: string): Promise<number> {
+  await using client = await connect({ nodes: url, token, learnNodes: false });
+  await client.queues.create({ name });
+  let requests = 0;
+  const count = () => requests++;
+  subscribe('undici:request:create', count);
+  for (let sent = 0; sent < 200; sent++) await client.queue(name).send({ payload: sent });
+  const [done, stop] = [[] as unknown[], new AbortController()];
+  await client.queue(name).work((job) => done.push(job.json()) === 200 && stop.abort(), { signal: stop.signal });
+  unsubscribe('undici:request:create', count);
+  assert.equal(done, [...Array(200).keys()]);
+  return requests;
+}
+
+test('the socket passes the proxies of the manual and a base path, and REST takes over where a proxy refuses it', () =>
+  withNode({}, async ({ address, token }) => {
+    const upgrade =
+      'proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection $http_connection;';
+    for (const [index, program] of proxiesOfTheManual(address).entries()) {
+      await withReverseProxy(program, async (url) =>
+        assert.ok((await requestsForTraffic(url, token, `q${index}`)) < 200),
+      );
+    }
+    await withReverseProxy(nginx(`location /mq/ { proxy_pass ${address}/; ${upgrade} }`), async (url) =>
+      assert.ok((await requestsForTraffic(`${url}/mq`, token, 'based')) < 200),
+    );
+    await withReverseProxy(nginx(`location / { proxy_pass ${address}; }`), async (url) =>
+      assert.ok((await requestsForTraffic(url, token, 'plain')) > 400),
+    );
   }));
 
 /** Proxies that wait one second for an answer. */

@@ -162,7 +162,7 @@ export const rooms: readonly Room[] = [
       'proto/',
       ...coreErrors,
     ],
-    packages: ['fastify', '@fastify/ajv-compiler', '@fastify/swagger', 'type:pino', 'typebox'],
+    packages: ['ws', 'fastify', '@fastify/ajv-compiler', '@fastify/swagger', 'type:pino', 'typebox'],
     node: true,
   },
   {
@@ -191,7 +191,8 @@ export const rooms: readonly Room[] = [
       'mqtt',
       'mqtt-packet',
       'fastify',
-      'ioredis',
+      'bullmq',
+      'redis',
       'amqplib',
       '@nats-io/jetstream',
       '@nats-io/transport-node',

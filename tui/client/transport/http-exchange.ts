@@ -112,7 +112,11 @@ class Exchange implements Dispatcher.DispatchHandler {
   onResponseEnd(): void {
     if (!this.#end()) return;
     const header = (name: string) => (typeof this.#headers[name] === 'string' ? this.#headers[name] : undefined);
-    this.#resolve({ status: this.#status, header, body: joinBytes(this.#chunks) });
+    this.#resolve({
+      status: this.#status,
+      header,
+      body: this.#chunks.length === 1 ? this.#chunks[0]! : joinBytes(this.#chunks),
+    });
   }
 
   onResponseError(_: Dispatcher.DispatchController, cause: Error): void {

@@ -338,8 +338,9 @@ function parse(text: string): unknown {
 }
 
 function queryText(query: Call['query']): string {
+  if (query === undefined) return '';
   const parameters = new URLSearchParams();
-  for (const [name, value] of Object.entries(query ?? {})) {
+  for (const [name, value] of Object.entries(query)) {
     if (value === undefined) continue;
     for (const one of Array.isArray(value) ? value : [value]) parameters.append(name, String(one));
   }

@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import * as tls from 'node:tls';
 // Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
 import { Pool } from 'undici/index.js';
-import type { OpenPool } from './pool.ts';
+import type { Pool as ClientPool, OpenPool } from './pool.ts';
+import { SocketPool } from './socket-pool.ts';
 
 const connectTimeoutMs = 3_000;
 
@@ -10,7 +11,7 @@ const connectTimeoutMs = 3_000;
 const hasFakeTimers = (): boolean => 'clock' in (globalThis.setImmediate ?? {});
 
 /** Opens connections with undici. `ca` is a PEM certificate to trust in addition to the CAs that Node trusts. */
-export function undiciPools(ca?: string): OpenPool {
+export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): OpenPool {
   const connect = { timeout: connectTimeoutMs, ...(ca === undefined ? {} : { ca: [...defaultAuthorities(), ca] }) };
   // undici's timeouts are off because long-polls are silent for up to a minute. The transport sets its own deadlines.
   const options = { connect, headersTimeout: 0, bodyTimeout: 0 };
@@ -20,10 +21,16 @@ export function undiciPools(ca?: string): OpenPool {
       const ended = Promise.allSettled([reusing[how](), singleUse[how]()]);
       if (!hasFakeTimers()) await ended;
     };
-    return {
-      dispatch: (request, handler) => (hasFakeTimers() ? singleUse : reusing).dispatch(request, handler),
+    const rest: ClientPool = {
+      dispatch: (request, handler) => reusing.dispatch(request, handler),
       close: () => end('close'),
       destroy: () => end('destroy'),
+    };
+    const usual = transport === 'rest' ? rest : new SocketPool(rest, (request) => reusing.upgrade(request));
+    return {
+      dispatch: (request, handler) => (hasFakeTimers() ? singleUse : usual).dispatch(request, handler),
+      close: () => usual.close(),
+      destroy: () => usual.destroy(),
     };
   };
 }

@@ -18,7 +18,7 @@ type Note = (sentence: string) => void;
  */
 export async function openClient(common: CommonValues, env: Env, note: Note, waits = false): Promise<Chasqui> {
   const { connect } = await import('../../client/client.ts');
-  return connect({ ...(await connectionOf(common, env)), ...retryOptions(common, note, waits) });
+  return connect({ ...(await connectionOf(common, env)), ...retryOptions(common, note, waits), transport: 'rest' });
 }
 
 /** A client without a token, to register and log in with. */

@@ -207,11 +207,17 @@ async function receive(
   const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, payloadText } = body;
   using call = edge.waiting.begin(reply, identity, waitMs);
   const deliveries = await source.receive({ max, waitMs, leaseMs, consumer, outlivesNode: true }, call.signal);
-  if (deliveries.length > 0) onUnsent(reply, () => source.release(deliveries));
+  if (deliveries.length > 0) onUnsent(reply, releaser(source, deliveries));
   return deliveriesJson(deliveries, payloadText);
 }
 
-/** Calls `callback` if the connection closes before the whole HTTP response was flushed. */
+/** Returns a function that releases the messages. It keeps only their leases in memory. */
+function releaser(source: GroupConsumer, deliveries: readonly { readonly lease: string }[]): () => void {
+  const leases = deliveries.map(({ lease }) => lease);
+  return () => void source.settle({ release: leases });
+}
+
+/** Calls `callback` if the connection closes before the whole HTTP response was flushed, or a socket's call is cancelled. */
 function onUnsent({ raw }: FastifyReply, callback: () => void): void {
   raw.once('close', callback).once('finish', () => raw.off('close', callback));
 }

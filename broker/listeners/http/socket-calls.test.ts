@@ -1,0 +1,189 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { WebSocket } from 'ws';
+import { callSocket } from '../../../proto/call-socket.ts';
+import { type Chasqui, connect } from '../../../tui/client/client.ts';
+import { rejection } from '../../../tui/client/test/rejection.ts';
+import { withNodeAndClient } from '../../../tui/client/test/with-node.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
+import { type TestNode, withNode } from '../../test/rig/with-node.ts';
+
+type Answer = { status: number; body: ReturnType<typeof JSON.parse> };
+
+const headersOf = (token: string) => ({ authorization: `Bearer ${token}`, 'content-type': 'application/json' });
+const socketUrl = (address: string) => address.replace('http', 'ws') + callSocket.path;
+
+/** A socket with a client that is not the SDK. */
+async function openSocket({ address, token }: Pick<TestNode, 'address' | 'token'>) {
+  const socket = new WebSocket(socketUrl(address), callSocket.protocol, { headers: headersOf(token) });
+  await once(socket, 'open');
+  const answers = new Map<number, (answer: Answer) => void>();
+  socket.on('message', (message) => {
+    const [head, body] = String(message).split('\n');
+    const [id, status] = JSON.parse(head!);
+    answers.get(id)?.({ status, body: body && JSON.parse(body) });
+  });
+  const call = (path: string, body: string, own = token) =>
+    new Promise<Answer>((resolve) => {
+      socket.send(`${JSON.stringify([answers.size + 1, path, headersOf(own)])}\n${body}`);
+      answers.set(answers.size + 1, resolve);
+    });
+  return { socket, call, cancelLast: () => socket.send(`[${answers.size}]\n`) };
+}
+
+function withQueue(body: (node: TestNode, client: Chasqui) => Promise<void>): Promise<void> {
+  return withNode({ store: 'memory:' }, async (node) => {
+    await using client = await connect({ nodes: node.address, token: node.token, transport: 'rest' });
+    await client.queues.create({ name: 'q' });
+    await body(node, client);
+  });
+}
+
+async function countRequests(work: () => Promise<unknown>): Promise<number> {
+  let requests = 0;
+  const count = () => requests++;
+  subscribe('undici:request:create', count);
+  await work().finally(() => unsubscribe('undici:request:create', count));
+  return requests;
+}
+
+/** Sends until a send needs no REST request. */
+const untilOnSocket = (client: Chasqui, queue: string) =>
+  waitUntil(
+    'the socket is used',
+    async () => (await countRequests(() => client.queue(queue).send({ payload: 0 }))) === 0,
+  );
+
+const waiting = (client: Chasqui) =>
+  client
+    .queue('q')
+    .consumers()
+    .then((all) => all.length);
+const receive = '/v1/queues/q/receive';
+
+test('a busy client moves to the socket, unless it is told to stay with REST', () =>
+  withQueue(async ({ address, token }, plain) => {
+    await using client = await connect({ nodes: address, token });
+    await untilOnSocket(client, 'q');
+    const roundTrip = async (own: Chasqui) => {
+      await own.queue('q').send({ payload: 1 });
+      await (await own.queue('q').receiveBatch({ max: 1 }))[0]!.ack();
+    };
+    assert.is(await countRequests(() => roundTrip(client)), 0);
+    for (let round = 0; round < 10; round++) assert.ok((await countRequests(() => roundTrip(plain))) >= 3);
+    assert.match((await rejection(connect({ nodes: address, transport: 'ws' as never }))).message, "'auto' or 'rest'");
+  }));
+
+test('a wrong call gets the same error on the socket as by REST', () =>
+  withQueue(async (node) => {
+    await using admin = await connect({ nodes: node.address, token: node.adminToken });
+    await admin.queues.create({ name: 'secret', private: true });
+    const { call } = await openSocket(node);
+    const cases = [
+      [receive, '{"max":0,"wait":1}'],
+      [receive, '{'],
+      [receive, 'null'],
+      [receive, '{}', 'no-token'],
+      ['/v1/queues/none/receive', ''],
+      ['/v1/queues/no%20name/receive', '{}'],
+      ['/v1/queues/secret/receive', '{}'],
+      ['/v1/subscriptions/q/settle', '{"ack":["x"]}'],
+      ['/v1/queues/q/settle', '{"ack":[1]}'],
+      ['/v1/queues/q/settle', '{"ack":["stale"]}'],
+      ['/v1/messages', '{"messages":[{"queue":"secret","payload":1}]}'],
+      ['/v1/messages', '{"messages":[{"queue":"q"}]}'],
+      ['/v1/other', '{}'],
+    ] as const;
+    for (const [path, body, token = node.token] of cases) {
+      const rest = await fetch(node.address + path, { method: 'POST', headers: headersOf(token), body });
+      const { status, body: answer } = await call(path, body, token);
+      assert.equal(
+        [status, { ...answer, requestId: 0 }],
+        [rest.status, { ...JSON.parse(await rest.text()), requestId: 0 }],
+        `${path} ${body}`,
+      );
+    }
+  }));
+
+test('a revoked token ends its waiting receive on the socket, and can neither send nor open another socket', () =>
+  withQueue(async ({ address }, owner) => {
+    const { id, token } = await owner.tokens.create({ name: 'app', pattern: 'q', rights: ['publish', 'consume'] });
+    const { call } = await openSocket({ address, token });
+    const poll = call(receive, '{"waitMs":60000}');
+    await waitUntil('it waits', async () => (await waiting(owner)) === 1);
+    await owner.tokens.remove(id);
+    assert.equal((await poll).body.messages ?? [], []);
+    assert.is((await call('/v1/messages', '{"messages":[{"queue":"q","payload":1}]}')).body.code, 'invalid_token');
+    assert.match(String(await openSocket({ address, token }).catch(String)), '401');
+  }));
+
+test('a cancellation that crosses the answer gives the messages back without an attempt', () =>
+  withQueue(async (node, client) => {
+    const { call, cancelLast } = await openSocket(node);
+    await client.queue('q').send({ payload: 1 });
+    assert.is((await call(receive, '{"leaseMs":3600000}')).body.messages.length, 1);
+    cancelLast();
+    assert.is((await call(receive, '{"waitMs":60000}')).body.messages[0].attempt, 1);
+  }));
+
+test('a waiting receive ends when it is cancelled or its socket closes', () =>
+  withQueue(async (node, client) => {
+    const { socket, call, cancelLast } = await openSocket(node);
+    for (const end of [cancelLast, () => socket.terminate()]) {
+      void call(receive, '{"waitMs":60000}');
+      await waitUntil('it waits', async () => (await waiting(client)) === 1);
+      end();
+      await waitUntil('it has gone', async () => (await waiting(client)) === 0);
+    }
+  }));
+
+test('a socket is closed for a malformed or oversized message, a repeated id, and too many open calls', () =>
+  withQueue(async (node) => {
+    const poll = (id: number) => `${JSON.stringify([id, receive, headersOf(node.token)])}\n{"waitMs":60000}`;
+    const many = Array.from({ length: callSocket.openCallsMax + 1 }, (_, at) => poll(at + 1));
+    const malformed = ['', '{}\n', '[0]\n', '[1,2]\n', '[1,"/",null]\n', '[1,"/",{"a":1}]\n', poll(1).padEnd(70_000)];
+    for (const messages of [...malformed.map((one) => [one]), [poll(1), poll(1)], many]) {
+      const { socket } = await openSocket(node);
+      for (const message of messages) socket.send(message);
+      await once(socket, 'close');
+    }
+  }));
+
+test('a request that offers another upgrade, as Java does for HTTP/2, is answered as REST', () =>
+  withQueue(async ({ address, token }) => {
+    const headers = { ...headersOf(token), connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c' };
+    const call = request(`${address}/v1/queues/q/messages`, { method: 'POST', headers, agent: false });
+    const [answer] = await once(call.end('{"messages":[{"payload":1}]}'), 'response');
+    assert.is(answer.resume().statusCode, 201);
+    const plain = await fetch(address + callSocket.path, { headers: headersOf(token) });
+    assert.match(await plain.text(), 'A proxy must pass on the header Upgrade');
+  }));
+
+test('sends and a worker on the socket go on across a restart, with each message once and each key in order', () =>
+  withNodeAndClient(
+    async (client, node) => {
+      await client.queues.create({ name: 'warm' });
+      await client.queues.create({ name: 'q', ordered: 'key', maxLeased: 2 });
+      await untilOnSocket(client, 'warm');
+      const [seen, stop] = [[[], [], []] as unknown[][], new AbortController()];
+      let restarted: Promise<void> | undefined;
+      const handle = (job: { json(): unknown; key: string | undefined }) => {
+        if (seen[Number(job.key)]!.push(job.json()) === 20) restarted ??= node.restart();
+        if (seen.flat().length === 180) stop.abort();
+      };
+      const work = client.queue('q').work(handle, { concurrency: 3, signal: stop.signal });
+      const produce = async (key: string) => {
+        for (let payload = 0; payload < 60; payload++) await client.queue('q').send({ key, payload });
+      };
+      await Promise.all([work, ...['0', '1', '2'].map(produce)]);
+      await restarted;
+      assert.equal(seen, Array(3).fill([...Array(60).keys()]));
+      assert.is((await client.queue('q').info()).counts.acked, 180);
+    },
+    (folder) => `sqlite:${folder}/chasqui.db`,
+  ));
+
+test.run();

@@ -1,0 +1,217 @@
+import { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
+import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify';
+import type { WebSocket } from 'ws';
+import { type CallHead, callSocket, socketPaths } from '../../../proto/call-socket.ts';
+import { limits } from '../../../proto/limits.ts';
+import { packedBatchType } from '../../../proto/packed-batch.ts';
+import type { Identity } from '../../auth/auth.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { reportFailure, toProblem } from './error-responses.ts';
+import { readPackedBatch } from './packed-body.ts';
+import { readAny, readBody, readMessages } from './request-body.ts';
+import { type HttpEdge, identify, type Route, requestIdOf } from './request-handling.ts';
+
+type Part = 'params' | 'headers' | 'body';
+type Validate = ReturnType<FastifyRequest['compileValidationSchema']>;
+
+/** A REST route that the socket carries, with the validators of its request's parts. */
+export interface SocketRoute extends Route {
+  readonly validators: Partial<Record<Part, Validate>>;
+}
+
+/** How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it. */
+const heartbeatMs = 3_000;
+/** The number of answers with leased messages that a client can still cancel. */
+const cancellableMax = 16;
+const binary = { binary: true };
+export const parts: readonly Part[] = ['params', 'headers', 'body'];
+
+/**
+ * One call on a socket. It stands in for Fastify's request and reply, with the members that the handlers of send,
+ * receive and settle use. It emits `close` when its client cancels it or disconnects.
+ */
+class SocketCall extends EventEmitter {
+  readonly method = 'POST';
+  readonly raw = this;
+  readonly headers: Readonly<Record<string, string | undefined>>;
+  route: SocketRoute | undefined;
+  identity: Identity | null = null;
+  params: unknown;
+  body: unknown;
+  statusCode = 200;
+
+  constructor(headers: SocketCall['headers']) {
+    super();
+    this.headers = headers;
+  }
+
+  get id(): string {
+    return requestIdOf(this);
+  }
+
+  get routeOptions() {
+    return { url: this.route?.options.url };
+  }
+
+  getValidationFunction(part: Part): Validate | undefined {
+    return this.route?.validators[part];
+  }
+
+  code(status: number): void {
+    this.statusCode = status;
+  }
+
+  type(): void {}
+}
+
+/** Answers the calls of one WebSocket with the handlers of the REST routes. Each call has its own token. */
+export class SocketCalls {
+  readonly #webSocket: WebSocket;
+  readonly #edge: HttpEdge;
+  readonly #routes: ReadonlyMap<string, SocketRoute>;
+  readonly #open = new Map<number, SocketCall>();
+  /** The latest answered calls that leased messages. A cancellation may have crossed the answer. */
+  readonly #cancellable = new Map<number, SocketCall>();
+  readonly #usage: { open: number; endedAt: number };
+  #callsLeft: number = limits.requestsPerConnectionMax;
+  #headers: NonNullable<CallHead[2]> = {};
+  #isClosing = false;
+
+  /** `upgrade` is the request that opened the socket. `idleMs` is how long the socket may be unused or stalled. */
+  constructor(
+    webSocket: WebSocket,
+    upgrade: FastifyRequest,
+    { edge, routes, idleMs }: { edge: HttpEdge; routes: ReadonlyMap<string, SocketRoute>; idleMs: number },
+  ) {
+    this.#webSocket = webSocket;
+    this.#edge = edge;
+    this.#routes = routes;
+    this.#usage = edge.programs.keep(upgrade, webSocket);
+    webSocket.on('message', (message: Buffer) => this.#take(message));
+    webSocket.on('error', () => {}); // `close` follows.
+    webSocket.on('close', () => {
+      for (const call of this.#open.values()) call.emit('close');
+    });
+    this.#watchSilence(upgrade.socket, idleMs);
+  }
+
+  /** Asks the client to make its next calls elsewhere. */
+  retire(): void {
+    this.#webSocket.send('[0,0]\n', binary);
+  }
+
+  /** Closes the socket as soon as its open calls are answered. */
+  close(): void {
+    this.#isClosing = true;
+    if (this.#open.size === 0) this.terminate();
+  }
+
+  terminate(): void {
+    this.#webSocket.terminate();
+  }
+
+  #watchSilence(socket: Socket, idleMs: number): void {
+    let [position, movedAt] = [0, 0];
+    socket.setTimeout(Math.min(heartbeatMs, idleMs)).on('timeout', () => {
+      if (socket.bytesRead !== position) [position, movedAt] = [socket.bytesRead, performance.now() - socket.timeout!];
+      if (performance.now() - movedAt >= idleMs) return this.terminate();
+      if (this.#open.size > 0 && socket.writableLength === 0) this.#webSocket.pong();
+      socket.setTimeout(socket.timeout!);
+    });
+  }
+
+  #take(message: Buffer): void {
+    const headEnd = message.indexOf(10);
+    const head = readHead(message, headEnd);
+    const [id = 0, path, headers = this.#headers] = head ?? [];
+    this.#headers = headers;
+    if (head !== undefined && path === undefined) (this.#open.get(id) ?? this.#cancellable.get(id))?.emit('close');
+    else if (head === undefined || this.#open.has(id) || this.#open.size >= callSocket.openCallsMax) this.terminate();
+    else this.#begin(id, new SocketCall(headers), path!, message.subarray(headEnd + 1));
+  }
+
+  #begin(id: number, call: SocketCall, path: string, body: Buffer): void {
+    if (--this.#callsLeft === 0) this.retire();
+    this.#open.set(id, call);
+    this.#usage.open += 1;
+    void this.#answer(id, call, path, body);
+  }
+
+  async #answer(id: number, call: SocketCall, path: string, body: Buffer): Promise<void> {
+    const { log, metrics } = this.#edge;
+    const begun = performance.now();
+    let answer: unknown;
+    try {
+      answer = await this.#handle(call, path, body);
+    } catch (error) {
+      const request = Object.create(call, { id: { value: call.id } });
+      const problem = toProblem(reportFailure(error as FastifyError, request, log, metrics), request.id);
+      call.code(problem.status);
+      answer = problem;
+    }
+    const head = `[${id},${call.statusCode}]\n`;
+    const message = Buffer.isBuffer(answer)
+      ? Buffer.concat([Buffer.from(head), answer])
+      : head + JSON.stringify(answer);
+    this.#webSocket.send(message, binary, (error) => {
+      this.#usage.open -= 1;
+      this.#usage.endedAt = performance.now();
+      metrics.answered('POST', call.route?.options.url ?? '', call.statusCode, (this.#usage.endedAt - begun) / 1000);
+      if (error) call.emit('close');
+      this.#end(id, call);
+    });
+  }
+
+  #end(id: number, call: SocketCall): void {
+    this.#open.delete(id);
+    if (call.listenerCount('close') > 0) this.#cancellable.set(id, call);
+    if (this.#cancellable.size > cancellableMax) this.#cancellable.delete(this.#cancellable.keys().next().value!);
+    if (this.#isClosing) this.close();
+  }
+
+  /** Takes the steps of a REST request, in their order: route, token, parsing, validation, handler. */
+  async #handle(call: SocketCall, path: string, body: Buffer): Promise<unknown> {
+    const [, base, , kind, name, verb] = socketPaths.exec(path) ?? [];
+    if (base !== '') throw new BrokerError('route_not_found');
+    const route = this.#routes.get(kind === undefined ? path : `/v1/${kind}/:name/${verb}`)!;
+    call.route = route;
+    if (this.#edge.waiting.ended) throw new BrokerError('shutting_down', { retryAfterMs: 1000 });
+    const identity = identify(this.#edge.auth, call.headers.authorization ?? '');
+    call.identity = identity instanceof Promise ? await identity : identity;
+    call.params = name?.includes('%') ? { name: decodeName(name) } : { name };
+    const request = call as unknown as FastifyRequest;
+    const read = parse(request, body, kind === undefined);
+    call.body = read instanceof Promise ? await read : read;
+    for (const part of parts) {
+      const validate = route.validators[part];
+      if (validate?.(call[part]) === false) throw { validation: validate.errors, validationContext: part };
+    }
+    call.code(route.status);
+    return await route.handle(this.#edge, request, call as unknown as FastifyReply);
+  }
+}
+
+function parse(request: FastifyRequest, body: Buffer, isSend: boolean): unknown {
+  if (isSend && request.headers['content-type'] === packedBatchType) return readPackedBatch(request, body);
+  return body.length === 0 ? {} : readBody(request, body, isSend ? readMessages : readAny);
+}
+
+/** Decodes a name of a path. Unlike `decodeURIComponent`, it does not throw: the validator refuses the result. */
+function decodeName(name: string): string {
+  return new URLSearchParams(`name=${name}`).get('name')!;
+}
+
+/** Parses the head of a client's message. Undefined if it is malformed. */
+function readHead(message: Buffer, end: number): CallHead | undefined {
+  try {
+    const head = JSON.parse(message.toString('utf8', 0, end));
+    const [id, path, headers = {}] = head;
+    if (!Number.isSafeInteger(id) || id < 1) return undefined;
+    return [path === undefined ? '' : path, ...Object.values(headers)].every((one) => typeof one === 'string')
+      ? head
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}

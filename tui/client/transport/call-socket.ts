@@ -1,0 +1,162 @@
+import type { Socket } from 'node:net';
+import { type AnswerHead, type CallHead, callSocket } from '../../../proto/call-socket.ts';
+import type { PoolRequest, ResponseHandler } from './pool.ts';
+
+/** A socket that was unused for this long is replaced, because a proxy or the node may be closing it. */
+const idleMs = 30_000;
+const noHeaders = {};
+const opcodes = { continuation: 0, binary: 2, close: 8, ping: 9, pong: 10 };
+
+/** The client's end of a WebSocket that carries calls. The SDK depends on no WebSocket library. */
+export class CallSocket {
+  /** Resolves with whether the socket closed during a long-poll, as it does behind a proxy with a very short timeout. */
+  readonly closed: Promise<boolean>;
+  readonly #socket: Socket;
+  readonly #calls = new Map<number, ResponseHandler | undefined>();
+  #lastId = 0;
+  #headers: PoolRequest['headers'] = noHeaders;
+  #usedAt = performance.now();
+  #isRetired = false;
+  /** The received bytes of an incomplete frame, and the length that they must reach before they are read again. */
+  #unread: Buffer[] = [];
+  #unreadBytes = 0;
+  #neededBytes = 0;
+  #fragments: Buffer[] = [];
+
+  constructor(socket: Socket) {
+    // The timers of open calls keep the process alive.
+    this.#socket = socket.setNoDelay().unref();
+    let cause = new Error('connection lost');
+    socket.on('error', (error) => (cause = error));
+    socket.on('end', () => socket.destroy());
+    socket.on('data', (chunk: Buffer) => {
+      try {
+        this.#receive(chunk);
+      } catch (error) {
+        socket.destroy(error as Error);
+      }
+    });
+    this.closed = new Promise((resolve) => {
+      socket.once('close', () => {
+        for (const handler of this.#calls.values()) handler?.onResponseError(unabortable, cause);
+        resolve(!this.#isRetired && this.#calls.size > 0 && performance.now() - this.#usedAt > 500);
+      });
+    });
+  }
+
+  get isUsable(): boolean {
+    return !this.#isRetired && !this.#socket.destroyed;
+  }
+
+  /** Makes a call. Returns false if the socket cannot carry it. */
+  call(path: string, { headers, body }: PoolRequest, handler: ResponseHandler): boolean {
+    const now = performance.now();
+    if (now - this.#usedAt > idleMs && this.#calls.size === 0) void this.retire();
+    const isFull = this.#calls.size >= callSocket.openCallsMax / 2;
+    if (!this.isUsable || isFull || body === null || body.length > callSocket.messageBytesMax) return false;
+    const id = this.#lastId + 1;
+    const head: CallHead = areEqual(headers, this.#headers) ? [id, path] : [id, path, headers];
+    const frame = frameOf(opcodes.binary, `${JSON.stringify(head)}\n`, body);
+    if (frame === undefined) return false;
+    this.#lastId = id;
+    this.#usedAt = now;
+    this.#headers = headers;
+    this.#calls.set(id, handler);
+    handler.onRequestStart({ abort: (reason) => this.#cancel(id, reason) });
+    this.#socket.write(frame);
+    return true;
+  }
+
+  /** Takes no more calls, and closes once the open ones are answered. */
+  retire(): Promise<unknown> {
+    this.#isRetired = true;
+    if (![...this.#calls.values()].some(Boolean)) this.#socket.destroySoon();
+    return this.closed;
+  }
+
+  destroy(): void {
+    this.#socket.destroy();
+  }
+
+  /** Tells the node that the call's answer will be ignored. The call keeps its place until that answer comes. */
+  #cancel(id: number, reason: Error): void {
+    if (this.#calls.get(id) === undefined || this.#socket.destroyed) return;
+    this.#calls.set(id, undefined);
+    this.#socket.write(frameOf(opcodes.binary, `[${id}]\n`, '')!);
+    // A call without an answer may mean that the connection is dead. The retry must take another.
+    if (this.#isRetired || (reason as { reason?: string }).reason !== 'aborted') void this.retire();
+  }
+
+  #receive(chunk: Buffer): void {
+    this.#unread.push(chunk);
+    this.#unreadBytes += chunk.length;
+    if (this.#unreadBytes < this.#neededBytes) return;
+    let bytes = this.#unread.length === 1 ? chunk : Buffer.concat(this.#unread);
+    for (;;) {
+      const [start, end] = payloadOf(bytes);
+      this.#neededBytes = end;
+      if (bytes.length < end) break;
+      this.#takeFrame(bytes[0]!, bytes.subarray(start, end));
+      bytes = bytes.subarray(end);
+    }
+    this.#unread = bytes.length === 0 ? [] : [bytes];
+    this.#unreadBytes = bytes.length;
+  }
+
+  #takeFrame(first: number, payload: Buffer): void {
+    const opcode = first & 15;
+    if (opcode === opcodes.close) this.#socket.destroy();
+    else if (opcode === opcodes.ping) this.#socket.write(frameOf(opcodes.pong, '', payload)!);
+    else if (opcode === opcodes.pong) return;
+    else if (first < 128) this.#fragments.push(payload);
+    else
+      this.#takeAnswer(
+        opcode === opcodes.continuation ? Buffer.concat([...this.#fragments.splice(0), payload]) : payload,
+      );
+  }
+
+  #takeAnswer(message: Buffer): void {
+    const headEnd = message.indexOf(10);
+    const [id, status] = JSON.parse(message.toString('latin1', 0, headEnd)) as AnswerHead;
+    const handler = this.#calls.get(id);
+    this.#calls.delete(id);
+    handler?.onResponseStart(unabortable, status, noHeaders);
+    handler?.onResponseData(unabortable, message.subarray(headEnd + 1));
+    handler?.onResponseEnd(unabortable);
+    if (id === 0 || this.#isRetired) void this.retire();
+  }
+}
+
+const unabortable = { abort() {} };
+
+function areEqual(one: PoolRequest['headers'], other: PoolRequest['headers']): boolean {
+  const names = Object.keys(one);
+  return names.length === Object.keys(other).length && names.every((name) => one[name] === other[name]);
+}
+
+/** Where the payload of a node's frame starts and ends. If its header is incomplete, both are the header's end. */
+function payloadOf(frame: Buffer): readonly [start: number, end: number] {
+  const code = (frame[1] ?? 0) & 127;
+  if (code < 126) return [2, 2 + code];
+  const [start, size] = code === 126 ? [4, 2] : [10, 6];
+  return [start, frame.length < start ? start : start + frame.readUIntBE(start - size, size)];
+}
+
+/**
+ * Builds a client's frame. Undefined if it would be too large. The mask is zero, which leaves the bytes as they are:
+ * masks protect proxies from the scripts of web pages.
+ */
+function frameOf(opcode: number, head: string, body: string | Uint8Array): Buffer | undefined {
+  const length = Buffer.byteLength(head) + Buffer.byteLength(body);
+  if (length > callSocket.messageBytesMax) return undefined;
+  const start = length < 126 ? 6 : 8;
+  const frame = Buffer.allocUnsafe(start + length);
+  frame[0] = 128 | opcode;
+  frame[1] = 128 | Math.min(length, 126);
+  frame.writeUInt16BE(length, 2);
+  frame.writeUInt32BE(0, start - 4);
+  const bodyStart = start + frame.write(head, start);
+  if (typeof body === 'string') frame.write(body, bodyStart);
+  else frame.set(body, bodyStart);
+  return frame;
+}

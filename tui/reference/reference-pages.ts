@@ -5,9 +5,10 @@ import { eventsPage } from './events-page.ts';
 import { keysPage } from './keys-page.ts';
 import { metricsPage } from './metrics-page.ts';
 import { optionsPage } from './options-page.ts';
+import { sdkPage } from './sdk-page.ts';
 import { settingsPage } from './settings-page.ts';
 
-/** Where they are, from the root of the repository. */
+/** The folder of the pages, from the root of the repository. */
 export const referenceFolder = 'docs';
 
 /** The pages that are made from the tables of the program, by file. */
@@ -19,5 +20,6 @@ export const referencePages: Readonly<Record<string, () => string | Promise<stri
   'keys.md': keysPage,
   'metrics.md': metricsPage,
   'options.md': optionsPage,
+  'sdk.md': sdkPage,
   'settings.md': settingsPage,
 };

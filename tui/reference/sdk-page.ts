@@ -1,0 +1,84 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { code, page, table } from './markdown.ts';
+
+/** A function, class, interface or type of the SDK, as the compiler wrote it into a `.d.ts` file. */
+interface Declaration {
+  readonly comment: string;
+  readonly kind: string;
+  /** The text up to the members, or all of it for a function or a type. */
+  readonly head: string;
+  readonly members: readonly { readonly comment: string; readonly text: string }[];
+}
+
+const folder = join(import.meta.dirname, '../client');
+const comment = String.raw`(?:\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*)?`;
+/** A declaration ends before the next line that is not indented and closes nothing. */
+const declarationForm = new RegExp(
+  String.raw`^${comment}(?:export )?(?:declare )?(?:abstract )?((function|class|interface|type) (\w+)[\s\S]*?)\n(?![\s}\])])`,
+  'gm',
+);
+const memberForm = new RegExp(String.raw`^ {4}${comment}(\S[\s\S]*?);\n(?= {4}[^\s}\])]|})`, 'gm');
+const hiddenMember = /^(#private|constructor|protected|static|private|readonly '~)/;
+/** The page begins with these. Every declaration that they mention follows. */
+const entries = ['connect', 'Chasqui', 'QueueClient', 'TopicClient', 'SubscriptionClient', 'ChasquiError', 'Reject'];
+
+/** The names of types, except a type parameter and the SDK's inner workings. */
+const linked = /^(?!(Result|Call|RestCalls)$)[A-Z]/;
+
+const oneLine = (text: string): string =>
+  text
+    .replace(/\/\*\*[\s\S]*?\*\//g, '')
+    .replace(/\s+/g, ' ')
+    .trim();
+
+function proseOf(text = ''): string {
+  return oneLine(text.replace(/^\s*\*/gm, ''))
+    .replace(/@throws( \(rejects with\))?/g, 'Throws')
+    .replace(/@param (\w+)/g, '`$1`:');
+}
+
+function readDeclarations(): Map<string, Declaration> {
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
+  const found = new Map<string, Declaration>();
+  for (const file of files.filter((one) => one.endsWith('.d.ts') && !/test|browser/.test(one))) {
+    for (const [, about, text, kind, name] of readFileSync(join(folder, file), 'utf8').matchAll(declarationForm)) {
+      const bodyStart = kind === 'class' || kind === 'interface' ? text!.search(/ \{\n(?![\s\S]*^\}.)/m) : text!.length;
+      const members = [...text!.slice(bodyStart).matchAll(memberForm)]
+        .map(([, own, member]) => ({ comment: proseOf(own), text: oneLine(member!) }))
+        .filter((member) => !hiddenMember.test(member.text));
+      if (!found.has(name!))
+        found.set(name!, { comment: proseOf(about), kind: kind!, head: oneLine(text!.slice(0, bodyStart)), members });
+    }
+  }
+  return found;
+}
+
+const shorten = (text: string): string =>
+  text.replace(/\breadonly (?=[\w[]+\??:)|(?<=\?: [^;]*) \| undefined(?=$|;)|\bapi\.|import\(".*?"\)\./g, '');
+
+export function sdkPage(): string {
+  const all = readDeclarations();
+  const shown = new Set(entries);
+  const sections: string[] = [];
+  for (const name of shown) {
+    const { comment, head, members } = all.get(name)!;
+    const words = [head, ...members.map(({ text }) => text)].join(' ').match(/\b[A-Za-z]\w+/g)!;
+    const used = [...new Set(words)].filter((word) => word !== name && all.has(word) && linked.test(word));
+    for (const word of used) shown.add(word);
+    const rows = members.map((member) => [code(shorten(member.text)), member.comment.replaceAll('|', '\\|')]);
+    const links = used.map((word) => `[${word}](#${word.toLowerCase()})`).join(', ');
+    sections.push(
+      `## ${name}`,
+      `\`${shorten(head)}\``,
+      comment,
+      rows.length > 0 ? table(['member', 'meaning'], rows) : '',
+    );
+    sections.push(links && `See ${links}.`);
+  }
+  return page(
+    '# SDK',
+    'Everything that `chasqui-client` offers, generated from its types. [Programs](programs.md) and [Workers](workers.md) have examples. [Options](options.md) lists the options of queues, topics and messages. A type without a section here is a body of the REST API: a node shows those at `/docs`.',
+    ...sections.filter(Boolean),
+  );
+}

@@ -17,6 +17,8 @@ export interface FormHints {
   readonly initial?: string;
   /** Whether the form field is rarely needed, and hidden until the user opens "more". */
   readonly rare?: boolean;
+  /** The heading above the option, in `--help` and under "more" in a form. */
+  readonly group?: string | undefined;
   readonly required?: boolean;
   readonly multiline?: boolean;
   /** Whether the form hides the value, in its field and in the equivalent command line. */
@@ -152,6 +154,8 @@ export interface Argument<V> extends FormHints {
   readonly choices?: readonly string[];
   /** The kind of resource that the value names, for shell completion. */
   readonly names?: NamedThing | undefined;
+  /** The argument's name in help, if it is not its key. */
+  readonly shownAs?: string;
   readonly check?: (typed: string) => unknown;
   /** Carries the type of the argument's parsed value for type inference. Never set at run time. */
   readonly value?: V;

@@ -1,3 +1,4 @@
+import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
@@ -11,7 +12,8 @@ test('as a background job, up runs the node without the screen; fg and Ctrl-C en
     const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8', PS1: '> ' };
     await withTmuxTerminal({ size: wide, command: 'bash --norc -i', env }, async (terminal) => {
       await terminal.type(`"${process.execPath}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0 &\r`);
-      await terminal.until(/^node +http:\/\/127\.0\.0\.1:\d+$/m);
+      await terminal.until(/node +http:\/\/127\.0\.0\.1:\d+$/m);
+      assert.not.match(await terminal.until(/^stop /m), '"level":30');
       await terminal.type('clear; jobs\r');
       await terminal.until(/^\[1\]\+ +Running/m);
       await terminal.type('fg\r');

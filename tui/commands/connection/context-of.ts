@@ -1,4 +1,5 @@
 import type { Chasqui, Credentials } from '../../client/client.ts';
+import { markOf } from '../../client/contexts/context-mark.ts';
 import { type Context, ContextStore, type Contexts } from '../../client/contexts/context-store.ts';
 import type { CallOptions } from '../../client/transport/transport.ts';
 import type { CommonValues } from '../common-options.ts';
@@ -52,6 +53,21 @@ export function freeName(wanted: string, { contexts }: Contexts, isOfThisNode: (
   }
 }
 
+/**
+ * Chooses the context for a login that must not replace the login of another user: `bob@local` if `local` belongs to
+ * somebody else. It gets the addresses of the given context, and its colour and protection unless it has its own.
+ */
+export function contextForUser(username: string, { name, context }: NamedContext, all: Contexts): NamedContext {
+  if ((context.username ?? context.refreshToken ?? context.accessToken ?? username) === username)
+    return { name, context };
+  const prefix = `${context.username}@`;
+  const broker = name.startsWith(prefix) ? name.slice(prefix.length) : name;
+  const first = all.contexts[broker];
+  const isFirstUser = first?.username === username && context.nodes.some((node) => leadsTo(first, node));
+  const own = isFirstUser ? broker : freeName(`${username}@${broker}`, all, (other) => other.username === username);
+  return { name: own, context: { ...context, ...markOf(all.contexts[own]) } };
+}
+
 /** Whether a saved connection includes this node address, configured or discovered. */
 export function leadsTo({ nodes, learned = [] }: Context, address: string): boolean {
   return [...nodes, ...learned].some((node) => originOf(node) === originOf(address));
@@ -62,12 +78,12 @@ const originOf = (address: string): string => (URL.canParse(address) ? new URL(a
 /** Logs in and stores the session's tokens in a saved connection (context). */
 export async function saveSession(
   client: Chasqui,
-  { name, context: { nodes, learned = [], ca } }: NamedContext,
+  { name, context: { nodes, learned = [], ca, ...rest } }: NamedContext,
   credentials: Credentials,
   { makeCurrent, ...call }: CallOptions & { readonly makeCurrent: boolean },
 ): Promise<void> {
   const tokens = await client.sessions.logIn(credentials, call);
-  const place = { nodes, learned, ...(ca === undefined ? {} : { ca }) };
+  const place = { ...markOf(rest), nodes, learned, ...(ca === undefined ? {} : { ca }) };
   const { username } = credentials;
   await new ContextStore().save(name, { ...place, username, ...tokens }, { makeCurrent });
 }

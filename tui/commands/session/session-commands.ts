@@ -3,7 +3,7 @@ import type { User } from '../../client/client.ts';
 import { ContextStore } from '../../client/contexts/context-store.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, hasCode, usageError } from '../command-error.ts';
-import { contextOf, saveSession } from '../connection/context-of.ts';
+import { contextForUser, contextOf, saveSession } from '../connection/context-of.ts';
 import { openAnonymousClient } from '../connection/open-client.ts';
 import { flag, one, optional, text } from '../option.ts';
 import { shellLine } from '../print/shell-line.ts';
@@ -61,7 +61,7 @@ export const register = defineCommand({
 /** Timeout for discovering the cluster's nodes after a login. It is short because this step is optional. */
 const learnTimeoutMs = 2_000;
 
-interface LoggedIn {
+export interface LoggedIn {
   readonly username: string;
   readonly context: string;
   readonly nodes: readonly string[];
@@ -103,13 +103,15 @@ export const login = defineCommand({
   },
 });
 
-/** Logs in and stores the tokens in the saved connection (context) that was named or is the current one. */
-export async function logInAs(username: string, password: string, context: CommandContext): Promise<LoggedIn> {
+/** Logs in and stores the tokens in the named or the current context. On the screen, each user has their own. */
+async function logInAs(username: string, password: string, context: CommandContext): Promise<LoggedIn> {
   const { shell, common, call, note } = context;
-  const { name, context: saved } = await contextOf(common, shell.env, new ContextStore());
-  await using client = await openAnonymousClient(saved, common, note);
-  // A login on the screen must not redirect the user's shells.
+  const store = new ContextStore();
+  const wanted = await contextOf(common, shell.env, store);
+  // A login on the screen must not change the broker or the user of shells.
   const makeCurrent = context.screen === undefined;
+  const { name, context: saved } = makeCurrent ? wanted : contextForUser(username, wanted, await store.read());
+  await using client = await openAnonymousClient(saved, common, note);
   await saveSession(client, { name, context: saved }, { username, password }, { ...call, makeCurrent });
   return { username, context: name, nodes: await learnNodes(name, context) };
 }

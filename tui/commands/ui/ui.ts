@@ -7,8 +7,7 @@ import { choice, flag, type ValuesOf } from '../option.ts';
 import { plain } from '../print/view.ts';
 import { nodeOptions } from '../serve/node-options.ts';
 import { hasScreen } from '../shell/shell.ts';
-import { localContext, ownerOf } from '../up/local-context.ts';
-import { isReady } from '../up/local-node.ts';
+import { isRunning, localContext, ownerOf } from '../up/local-context.ts';
 import { type NodePlan, planNode } from '../up/plan-node.ts';
 import { upOnScreen } from '../up/up-on-screen.ts';
 import { noMouse, openScreen, type Shown } from './open-screen.ts';
@@ -84,10 +83,7 @@ async function needsNode({ common, shell }: CommandContext): Promise<boolean> {
   if ((common.url ?? common.context ?? (shell.env.CHASQUI_URL || shell.env.CHASQUI_CONTEXT || undefined)) !== undefined)
     return false;
   const { current, contexts } = await new ContextStore().read();
-  if (current === undefined) return true;
-  if (current !== localContext) return false;
-  const { nodes, ca } = contexts[localContext]!;
-  return !(await Promise.all(nodes.map((node) => isReady(node, ca)))).includes(true);
+  return current === undefined || (current === localContext && !(await isRunning(contexts[localContext]!)));
 }
 
 async function wantsNode({ shell, signal }: CommandContext): Promise<boolean> {

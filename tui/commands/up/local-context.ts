@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ContextStore } from '../../client/contexts/context-store.ts';
+import { type Context, ContextStore } from '../../client/contexts/context-store.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, hasCode } from '../command-error.ts';
 import { freeName, leadsTo, type NamedContext } from '../connection/context-of.ts';
-import { type LocalNode, readNote, refuseWithoutRight } from './local-node.ts';
+import { isReady, type LocalNode, readNote, refuseWithoutRight } from './local-node.ts';
 import { pollUntil } from './poll-until.ts';
 
 export const localContext = 'local';
@@ -18,7 +18,7 @@ export async function saveLocalContext(
   nodes: readonly string[],
   data: string,
   context: CommandContext,
-  name = localContext,
+  name: string,
 ): Promise<void> {
   const store = new ContextStore();
   const { ca, cluster } = (await readNote(data)) ?? {};
@@ -67,10 +67,28 @@ export async function ownerOf(
  * Chooses the name of a local node's saved connection: `local`, or `local-2` and so on if another node has that name. A
  * node keeps the name when its TCP port changes.
  */
-export async function localContextFor({ address, cluster }: LocalNode): Promise<string> {
+export async function localContextFor({ address, cluster }: Pick<LocalNode, 'address' | 'cluster'>): Promise<string> {
   return freeName(localContext, await new ContextStore().read(), (context) =>
     context.cluster === undefined || cluster === undefined ? leadsTo(context, address) : context.cluster === cluster,
   );
+}
+
+/** Chooses the context of a single node for `up`. The node takes `local`, unless another broker still answers there. */
+export async function contextForUp(address: string, data: string): Promise<string> {
+  const { local } = (await new ContextStore().read()).contexts;
+  const isFree = local === undefined || leadsTo(local, address) || !(await isRunning(local));
+  return isFree ? localContext : await localContextFor({ ...(await readNote(data)), address });
+}
+
+/** Whether a node of a saved connection is ready. */
+export async function isRunning({ nodes, ca }: Context): Promise<boolean> {
+  return (await Promise.all(nodes.map((node) => isReady(node, ca)))).includes(true);
+}
+
+/** Returns a sentence for the screen's status line if shells use another context than this one. */
+export async function shellsNote(name: string): Promise<string> {
+  const { current = name } = await new ContextStore().read();
+  return current === name ? '' : `. Shells stay with ${current} until: chasqui context use ${name}`;
 }
 
 /** Whether a saved connection is still logged in as an admin. Its session may have ended or belong to another node. */

@@ -5,7 +5,7 @@ import { shellWord } from '../print/shell-line.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
 import { openScreen, type Shown } from '../ui/open-screen.ts';
 import { keepRunning } from './keep-running.ts';
-import { localContext, saveLocalContext } from './local-context.ts';
+import { contextForUp, saveLocalContext, shellsNote } from './local-context.ts';
 import { findLocalNode, type LocalNode } from './local-node.ts';
 import { type NodePlan, rememberAddress, withFreePort, withRestAddress } from './plan-node.ts';
 import { type ChildNode, startChild } from './start-child.ts';
@@ -20,14 +20,15 @@ export async function upOnScreen(plan: NodePlan, context: CommandContext, shown:
   const node = await attachOrStart(plan, context);
   let isKept = false;
   try {
-    const logInAsOwner = () => saveLocalContext([node.address], data, context);
+    const contextName = await contextForUp(node.address, data);
+    const logInAsOwner = () => saveLocalContext([node.address], data, context, contextName);
     await logInAsOwner();
-    const connection = { ...common, url: undefined, token: undefined, context: localContext };
+    const connection = { ...common, url: undefined, token: undefined, context: contextName };
     await using client = await openClient(connection, shell.env, note);
     const where = node.addresses?.join(', ') ?? node.address;
-    const nodeNote = node.child === undefined ? `attached to ${where}` : `node started at ${where}`;
+    const nodeNote = `${node.child ? 'node started at' : 'attached to'} ${where}${await shellsNote(contextName)}`;
     const startedHere = node.child && ('node' as const);
-    const screen = { client, contextName: localContext, logInAsOwner, nodeNote, startedHere, note, ...shown };
+    const screen = { client, contextName, logInAsOwner, nodeNote, startedHere, note, ...shown };
     ({ isKept } = await openScreen(screen));
   } finally {
     if (node.child !== undefined) await (isKept ? keepChild : stopChild)(node.child, data, context);

@@ -1,4 +1,5 @@
 import { type CommandContext, defineCommand } from '../command.ts';
+import { inGroups, nodeGroups } from '../help-groups.ts';
 import { integer } from '../option.ts';
 import { text } from '../print/view.ts';
 import { nodeOptions, nodeVariables } from '../serve/node-options.ts';
@@ -10,7 +11,7 @@ import { findRunningCluster } from './cluster/attach-cluster.ts';
 import { type ClusterRow, clusterText } from './cluster/cluster-text.ts';
 import { nodesMax, planCluster } from './cluster/plan-cluster.ts';
 import { upAttached, upCluster } from './cluster/up-cluster.ts';
-import { localContext, saveLocalContext } from './local-context.ts';
+import { contextForUp, saveLocalContext } from './local-context.ts';
 import { findLocalNode } from './local-node.ts';
 import { type NodePlan, planNode, rememberAddress, withFreePort } from './plan-node.ts';
 import { upOnScreen } from './up-on-screen.ts';
@@ -19,13 +20,13 @@ export const up = defineCommand({
   name: 'up',
   summary: 'Start a node here, or find the one that runs, and open the screen on it',
   details: [
-    'Leaving the screen stops a node that was started for it; the data stays. If programs use it, you can keep it running. Without a terminal, or as a job in the background (chasqui up &), up runs the node without the screen.',
+    'Leaving the screen stops a node that was started for it; the data stays. If programs use it, you can keep it running. Without a terminal, or as a job in the background (chasqui up &), up runs the node without the screen. A background job logs only warnings and errors, unless you set --log-level.',
     'Without --listen, MQTT clients connect to mqtt://127.0.0.1:1883. If that port is taken, up shows the one it uses instead.',
-    'The context local is saved, logged in as admin.',
+    'The context local is saved, logged in as admin. Beside another running broker it is local-2, and so on. A cluster never takes the context of another broker.',
     '--nodes starts a local cluster with its own ZooKeeper, or with the one in --coordinator. Two nodes both store each message before it is confirmed, so sends stop while one is down. Three nodes keep working without one.',
   ].join('\n'),
   arguments: {},
-  options: {
+  options: inGroups(nodeGroups, {
     ...nodeOptions,
     noMouse,
     mqttPort: integer(
@@ -34,7 +35,7 @@ export const up = defineCommand({
       65_536 - nodesMax,
     ),
     nodes: integer(`Start this many nodes, n1, n2 and so on, as one cluster; 1 to ${nodesMax}`),
-  },
+  }),
   examples: ['chasqui up', 'chasqui up --data ./try-it', 'chasqui up --nodes 3'],
   client: false,
   view: () => text((row: Serving | ClusterRow) => ('nodes' in row ? clusterText(row) : servingText(row))),
@@ -45,7 +46,10 @@ export const up = defineCommand({
       });
       return;
     }
-    const plan = planNode(options, context.shell.env, mqttPort);
+    const { terminal, env } = context.shell;
+    // The log of a background job would get between the user's commands.
+    const isQuiet = terminal.stderr && !hasScreen(context.shell) && !nodeVariables(options, env).CHASQUI_NODE_LOG_LEVEL;
+    const plan = planNode({ ...options, logLevel: options.logLevel ?? (isQuiet ? 'warn' : undefined) }, env, mqttPort);
     const { data } = plan.settings;
     const cluster = await findRunningCluster(data, context);
     if (cluster !== undefined) yield* upAttached(cluster, { data }, context, { noMouse });
@@ -72,22 +76,20 @@ async function* upInForeground(plan: NodePlan, context: CommandContext): AsyncGe
 }
 
 async function* announce(serving: Serving, context: CommandContext): AsyncGenerator<Serving, void, undefined> {
-  const named = (await savedContext(serving, context)) ? { ...serving, context: localContext } : serving;
+  const named = await withContext(serving, context);
   noteServing(servingText(named), context);
   yield named;
 }
 
-/**
- * Saves an admin connection to the started node under the name `local`, and returns whether that worked. The node runs
- * either way.
- */
-async function savedContext({ addresses, data }: Serving, context: CommandContext): Promise<boolean> {
+/** Saves an admin connection to the started node, and adds its name. The node runs even if that fails. */
+async function withContext(serving: Serving, context: CommandContext): Promise<Serving> {
   try {
-    await saveLocalContext([addresses[0]!], data, context);
-    return true;
+    const name = await contextForUp(serving.addresses[0]!, serving.data);
+    await saveLocalContext([serving.addresses[0]!], serving.data, context, name);
+    return { ...serving, context: name };
   } catch (error) {
     context.signal.throwIfAborted();
-    context.note(`The context ${localContext} was not made: ${(error as Error).message}`);
-    return false;
+    context.note(`The context was not saved: ${(error as Error).message}`);
+    return serving;
   }
 }

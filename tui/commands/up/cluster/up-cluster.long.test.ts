@@ -4,7 +4,9 @@ import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../../../../broker/test/rig/test-unless.ts';
 import { slowly, waitUntil } from '../../../../broker/test/rig/wait-until.ts';
 import { withZooKeeper, zookeeperPackages } from '../../../../broker/test/rig/with-zookeeper.ts';
+import { ContextStore } from '../../../client/contexts/context-store.ts';
 import { spawnShell } from '../../test/spawn-chasqui.ts';
+import { closedUrl } from '../../test/with-commands.ts';
 import type { ClusterRow } from './cluster-text.ts';
 import { type UpRig, withLocalCluster } from './test/with-local-cluster.ts';
 
@@ -129,6 +131,19 @@ test('kill -9 of up leaves no process behind, and the next up waits for them and
     second.up.child.kill('SIGKILL');
     await rig.allGone();
   }));
+
+test('a cluster leaves the context of another broker alone, and keeps its own name', () =>
+  withZooKeeper({ tickMs: 500 }, (ensemble) =>
+    withLocalCluster(async (rig) => {
+      const store = new ContextStore(rig.env.CHASQUI_CONFIG_DIR);
+      const local = { nodes: [await closedUrl()], cluster: 'other' };
+      await store.save('local', local);
+      const options = ['--nodes', '1', '--coordinator', ensemble.url('/one')];
+      assert.is((await rig.up(...options)).row.context, 'local-2');
+      assert.is((await rig.up(...options)).row.context, 'local-2');
+      assert.equal(await store.get(), { name: 'local', context: local });
+    }),
+  ));
 
 test('up uses an external ZooKeeper, and fails when no node is left', () =>
   withZooKeeper({ tickMs: 500 }, (ensemble) =>

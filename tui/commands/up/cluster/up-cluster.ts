@@ -7,8 +7,8 @@ import { countText } from '../../print/units.ts';
 import { noteServing } from '../../serve/serving-text.ts';
 import { hasScreen } from '../../shell/shell.ts';
 import { openScreen, type Shown } from '../../ui/open-screen.ts';
-import { localContext, saveLocalContext } from '../local-context.ts';
-import { isReady } from '../local-node.ts';
+import { localContextFor, saveLocalContext, shellsNote } from '../local-context.ts';
+import { isReady, readNote } from '../local-node.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
 import type { NodesHere } from './cluster-members.ts';
 import { ClusterClaim, type ServingCluster } from './cluster-note.ts';
@@ -37,8 +37,7 @@ export async function* upAttached(
   if (names !== undefined && names.length !== held.nodes.length) {
     context.note(`It has ${held.nodes.length} nodes, not ${names.length}: end it first to have another number.`);
   }
-  const row = { ...held, data, attached: true };
-  await saveContext(row, context);
+  const row = await saveContext({ ...held, data, attached: true }, context);
   if (hasScreen(context.shell)) await showScreen(row, { ...shown, nodeNote: `attached to ${nodesText(row)}` }, context);
   else yield* announced(row, context);
 }
@@ -57,8 +56,7 @@ async function* upOwnCluster(plan: ClusterPlan, claim: ClusterClaim, context: Co
       for (const sentence of isShown ? sentences.toReversed() : sentences) context.note(sentence);
     };
     cluster = await startCluster({ plan, claim, context, lost });
-    const row = { ...cluster.serving, data, pid: process.pid };
-    await saveContext(row, context);
+    const row = await saveContext({ ...cluster.serving, data, pid: process.pid }, context);
     if (onScreen)
       isKept = await showScreen(
         row,
@@ -95,11 +93,16 @@ async function stopCluster(cluster: LocalCluster, data: string, { note }: Comman
   note(`${what} stopped, data kept in ${data}`);
 }
 
-async function saveContext({ nodes, data }: ClusterRow, context: CommandContext): Promise<void> {
+/** Saves an admin connection to the cluster, and adds its name. The contexts of other brokers stay as they are. */
+async function saveContext(row: ClusterRow, context: CommandContext): Promise<ClusterRow> {
+  const { nodes, data } = row;
   const ready = await Promise.all(nodes.map(({ address }) => isReady(address)));
   const one = nodes[Math.max(0, ready.indexOf(true))]!;
   const addresses = nodes.map(({ address }) => address);
-  await saveLocalContext(addresses, join(data, one.name), context);
+  const folder = join(data, one.name);
+  const name = row.context ?? (await localContextFor({ ...(await readNote(folder)), address: one.address }));
+  await saveLocalContext(addresses, folder, context, name);
+  return { ...row, context: name };
 }
 
 /** Runs the screen. Returns whether the user wants the cluster to keep running. */
@@ -109,22 +112,22 @@ async function showScreen(
   context: CommandContext,
 ): Promise<boolean> {
   const { shell, common, note } = context;
-  const connection = { ...common, url: undefined, token: undefined, context: localContext };
+  const connection = { ...common, url: undefined, token: undefined, context: row.context };
   await using client = await openClient(connection, shell.env, note);
   const { isKept } = await openScreen({
     client,
-    contextName: localContext,
-    logInAsOwner: () => saveContext(row, context),
+    contextName: row.context!,
+    logInAsOwner: async () => void (await saveContext(row, context)),
     note,
     ...shown,
+    nodeNote: shown.nodeNote + (await shellsNote(row.context!)),
   });
   return isKept;
 }
 
 async function* announced(row: ClusterRow, context: CommandContext): Rows {
-  const named = { ...row, context: localContext };
-  noteServing(clusterText(named), context);
-  yield named;
+  noteServing(clusterText(row), context);
+  yield row;
 }
 
 const nodesText = ({ nodes }: ServingCluster): string => countText(nodes.length, 'node');

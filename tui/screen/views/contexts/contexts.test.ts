@@ -31,6 +31,24 @@ test('Enter connects only this screen, and U makes a context the default of shel
     }),
   ));
 
+test('a login as another user gets a context of its own, with the same protection, and shells keep their user', () =>
+  withCommands(async ({ run }) => {
+    await run('context mark ana --protected yes');
+    await using client = await connect();
+    await using ui = new TestScreen(client, { contextName: 'ana', view: 'queues' });
+    const logIn = (user: string) => ui.press(`:login<enter>${user}<tab>${password}<enter>`);
+    assert.match(await logIn('bob'), 'connected to bob@ana as bob. Shells stay with ana.');
+    assert.ok(ui.screen.connection.mark.protected);
+    assert.match(await ui.press(`:register<enter>eve@a.b<tab>${password}<enter>`), 'The two passwords differ.');
+    assert.match(await ui.press(`${password}<enter>`), 'connected to eve@a.b@ana as eve@a.b.');
+    assert.match(await logIn('bob'), 'connected to bob@ana as bob.');
+    assert.is((await run('whoami')).rows[0].username, 'ana');
+    await run('logout');
+    assert.match(await logIn('eve@a.b'), 'connected to eve@a.b@ana as');
+    assert.match(await logIn('ana'), 'connected to ana as ana.');
+    assert.equal(Object.keys((await new ContextStore().read()).contexts), ['bob', 'ana', 'bob@ana', 'eve@a.b@ana']);
+  }));
+
 test('a screen without a session opens with the login form, and saves its connection', () =>
   withCommands(async ({ url }) => {
     await using client = await connect({ nodes: url });

@@ -1,6 +1,7 @@
 import { connect } from '../../../client/client.ts';
 import { ContextStore } from '../../../client/contexts/context-store.ts';
 import { type ListedContext, listContexts, markOfContext } from '../../../commands/context/contexts.ts';
+import type { LoggedIn } from '../../../commands/session/session-commands.ts';
 import { FieldError, type Values } from '../../../commands/verb.ts';
 import { verbs } from '../../../commands/verbs.ts';
 import { asOwner, isLoggedOut } from '../../connection.ts';
@@ -19,6 +20,7 @@ export const contextsView: View = {
   commands: (screen, typed) => [
     addAction(screen),
     { name: 'login', label: 'log in', run: () => openLogin(screen, shownName(screen)) },
+    { name: 'register', label: 'create an account', run: () => openLogin(screen, shownName(screen), true) },
     ...(typed === '' ? [] : (screen.read('palette contexts', saved).value ?? [])).flatMap((context) =>
       contextActions(screen, context)
         .filter(({ name }) => name === 'context go' || typed.startsWith(`${name} `))
@@ -122,10 +124,12 @@ async function connectTo(screen: Screen, contextName: string, signal: AbortSigna
     try {
       const { username } = await client.users.me({ signal, timeoutMs: 5_000 });
       const mark = await markOfContext(contextName);
+      const { current = contextName } = await new ContextStore().read();
       signal.throwIfAborted();
       screen.connect({ ...own, client, contextName, mark, close: () => client.close() });
       if (screen.view === contextsView || screen.options.view === undefined) screen.view = undefined;
-      screen.activity.tell('ok', `This screen is connected to ${contextName} as ${username}.`);
+      const shells = current === contextName ? '' : ` Shells stay with ${current}. 6 lists all contexts.`;
+      screen.activity.tell('ok', `This screen is connected to ${contextName} as ${username}.${shells}`);
     } catch (error) {
       await client.close();
       throw error;
@@ -146,25 +150,29 @@ function loginWatcher(screen: Screen): () => void {
   };
 }
 
-function openLogin(screen: Screen, context: string): Page {
+/** Opens the form that logs in, and that creates the account first if the password is repeated. */
+function openLogin(screen: Screen, context: string, isNew = false): Page {
   const { unsaved } = screen.options;
   const opened = unsaved?.name === context ? unsaved.context : undefined;
   const submit = async ({ repeated, ...values }: Values, signal: AbortSignal): Promise<void> => {
-    if (repeated && repeated !== values.password) throw new FieldError('repeated', 'The two passwords differ.');
+    if ((repeated || isNew) && repeated !== values.password)
+      throw new FieldError('repeated', 'The two passwords differ.');
     const isSaved = (await saved()).some(({ name }) => name === context);
     const where = { signal, context, ...(!isSaved && { url: opened?.nodes.join(','), ca: opened?.ca }) };
+    let used = context;
     for (const verb of repeated ? [verbs.register, verbs.login] : [verbs.login]) {
       const call = verb.prepare(values);
-      const { sentence } = await call.run(undefined, where);
-      screen.activity.record({ tone: 'ok', text: sentence, command: `${call.shellText} --context ${context}` });
+      const { sentence, rows } = await call.run(undefined, where);
+      if (verb === verbs.login) used = (rows[0] as LoggedIn).context;
+      screen.activity.record({ tone: 'ok', text: sentence, command: `${call.shellText} --context ${used}` });
     }
-    await connectTo(screen, context, signal);
+    await connectTo(screen, used, signal);
   };
   return openForm(screen, {
-    title: `Log in to ${context}`,
-    text: 'To create a new account, repeat the password.',
+    title: isNew ? `Create an account on ${context}` : `Log in to ${context}`,
+    text: isNew ? undefined : 'To create a new account, repeat the password.',
     fields: [...verbs.login.fields, formField('repeated', 'Repeat', 'Only for a new account', { kind: 'secret' })],
-    values: { username: opened?.username ?? '' },
+    values: { username: (!isNew && opened?.username) || '' },
     submit,
   });
 }

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import {
   deliveryOptions,
+  groupOptions,
   mapOptions,
   type OptionPatch,
   type OptionSpec,
@@ -11,6 +12,7 @@ import {
   optionHint,
 } from '../../proto/options.ts';
 import { CommandError } from './command-error.ts';
+import { deliveryGroups, inGroups } from './help-groups.ts';
 import { choice, duration, type FormHints, integer, type Option, optionName, repeated, size, text } from './option.ts';
 import { headerPairs, parseHeaders } from './parse/headers.ts';
 import { safeText } from './print/safe-text.ts';
@@ -31,9 +33,8 @@ export const optionLabel = (name: string, { label }: OptionSpec): string =>
   label ?? optionName(flagKey(name)).replaceAll('-', ' ');
 
 export function flagsOf<T extends OptionTable>(table: T): Flags<T> {
-  return Object.fromEntries(
-    Object.entries(table).map(([name, spec]) => [flagKey(name), { ...flagOf(spec), ...formHints(name, spec) }]),
-  ) as Flags<T>;
+  const all = Object.entries(table).map(([key, spec]) => [flagKey(key), { ...flagOf(spec), ...formHints(key, spec) }]);
+  return inGroups((table as OptionTable) === groupOptions ? deliveryGroups : {}, Object.fromEntries(all));
 }
 
 /**
@@ -59,6 +60,8 @@ const formHints = (name: string, spec: OptionSpec): FormHints => ({
   initial: typedText(spec, spec.default),
   rare: !everyday.includes(name) || spec === deliveryOptions.maxAttempts,
   ...(spec.secret && { secret: true, fromForm: (typed: string) => [typed.trim()] }),
+  ...(name === 'private' && { hint: `${spec.summary}. The default on a closed broker` }),
+  ...(name === 'webhookSecret' && { hint: 'Signs the requests. If a new webhook has none, the form makes one' }),
   ...(name === 'headers' && { label: 'headers', hint: 'One name=value per line', fromForm: headerPairs }),
 });
 

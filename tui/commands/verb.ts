@@ -23,6 +23,8 @@ export interface Field {
   readonly initial: string;
   readonly required: boolean;
   readonly rare: boolean;
+  readonly isOption?: boolean;
+  readonly group?: string | undefined;
   readonly names?: NamedThing | undefined;
 }
 
@@ -102,7 +104,9 @@ export class Verb {
     const defaults = Object.fromEntries(this.fields.map(({ name, initial }) => [name, initial]));
     const isNamed = this.fields.every(({ name, required }) => !required || values[name]);
     const present = isNamed && (await this.#command.current?.(values, screenContext(client, values)));
-    return { ...defaults, ...values, ...present };
+    // A closed broker creates private resources. An older node has no settings, and is never closed.
+    const settings = defaults.private && !present ? await client?.clusterSettings().catch(() => undefined) : undefined;
+    return { ...defaults, ...(settings?.closed && { private: 'yes' }), ...values, ...present };
   }
 
   /**
@@ -116,7 +120,9 @@ export class Verb {
     for (const { name, label, initial, required } of this.fields) {
       const typed = values[name];
       if (required && !typed?.trim()) throw new FieldError(name, `${label} is missing.`);
-      const isUnchanged = command.current ? typed === (current[name] ?? '') : typed === initial || typed === '';
+      // If the broker has another default, the value must be sent either way.
+      const isDefault = typed === '' || (typed === initial && (current[name] ?? initial) === initial);
+      const isUnchanged = command.current ? typed === (current[name] ?? '') : isDefault;
       if (typed !== undefined && (required || !isUnchanged)) given.set(name, typed);
     }
     const { shellText, ...parsed } = parseForm(command, given);
@@ -146,6 +152,8 @@ function fieldOf(name: string, input: Input): Field {
     initial: input.initial ?? (isFlag(input) ? 'no' : ''),
     required: input.required ?? ('arity' in input && (input.arity === 'one' || input.arity === 'many')),
     rare,
+    isOption: !('arity' in input),
+    group: input.group,
     names,
   };
 }

@@ -1,11 +1,14 @@
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
+import { optionName } from '../commands/option.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import { type Call, type Field, FieldError, type Outcome, type Progress, type Values } from '../commands/verb.ts';
 import { type VerbName, verbs } from '../commands/verbs.ts';
 import type { Job } from './activity.ts';
 import { errorText } from './connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
+import { nextRuns } from './dialogs/next-runs.ts';
 import { ask } from './dialogs/question.ts';
+import { showSecret } from './dialogs/secret.ts';
 import type { Action } from './page.ts';
 import type { Screen } from './screen.ts';
 
@@ -41,6 +44,19 @@ export function verbAction(screen: Screen, use: VerbUse & Omit<Action, 'run'>): 
   return { name: use.verb, changes: true, ...use, run: (signal) => runVerb(screen, use, signal) };
 }
 
+/** Returns an action for each option with `word` in its name in an action's form. It opens the form at that field. */
+export function optionActions(screen: Screen, action: Action & Partial<VerbUse>, word: string): Action[] {
+  const { verb, form } = action;
+  return (verb && form ? fieldsOf({ ...action, verb }) : []).flatMap(({ name, hint, isOption }) => {
+    const flag = `--${optionName(name)}`;
+    const use = { ...action, verb: verb!, key: undefined, form: { ...form, focus: name } };
+    return isOption && flag.includes(word) ? { ...verbAction(screen, use), name: `${verb} ${flag}`, label: hint } : [];
+  });
+}
+
+const fieldsOf = ({ verb, form, values = {} }: VerbUse): Field[] =>
+  verbs[verb].fields.filter(({ name }) => !(name in values) && (form?.fields?.includes(name) ?? true));
+
 /** Takes a verb through its steps: permission, form, question, time for undo, call and answer. */
 export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal): Promise<void> {
   const verb = verbs[use.verb];
@@ -52,10 +68,12 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
   if (form === undefined) return await confirm(screen, { use, values: given, call: verb.prepare(given) }, signal);
   const current = await verb.current(screen.client, given);
   signal.throwIfAborted();
-  const fields = verb.fields.filter(({ name }) => !(name in given) && (form.fields?.includes(name) ?? true));
+  const fields = fieldsOf(use);
   const prepare = ({ repeated: _, ...typed }: Values): Prepared => {
     const values = { ...current, ...known, ...typed };
-    return { use, values, call: verb.prepare(values, current) };
+    const needsSecret = values.webhook?.trim() && !current.webhook && !values.webhookSecret?.trim();
+    const secret = needsSecret ? `whsec_${randomBytes(32).toString('base64')}` : undefined;
+    return { use, values, secret, call: verb.prepare(secret ? { ...values, webhookSecret: secret } : values, current) };
   };
   openForm(screen, {
     title: form.title ?? verb.summary,
@@ -65,6 +83,7 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
     values: { ...current, ...known },
     keepsDraft: fields.some(({ name }) => name === 'payload'),
     command: (typed) => prepare(typed).call.shellText,
+    preview: 'cron' in current ? (typed) => nextRuns(screen, typed, current) : undefined,
     submit: (typed, submitted) => {
       if (typed.repeated !== typed.password) throw new FieldError('repeated', 'The two passwords differ.');
       return confirm(screen, prepare(typed), submitted);
@@ -95,6 +114,8 @@ interface Prepared {
   readonly use: VerbUse;
   readonly values: Values;
   readonly call: Call;
+  /** The secret that the form has made for a new webhook. */
+  readonly secret?: string | undefined;
 }
 
 /** Asks the verb's question, if it has one, and goes on with the chosen answer. */
@@ -158,7 +179,8 @@ async function start(screen: Screen, prepared: Prepared, signal: AbortSignal): P
   started.runs = { verb: use.verb, values };
 }
 
-async function execute(screen: Screen, { use, values, call }: Prepared, signal: AbortSignal, job?: Job): Promise<void> {
+async function execute(screen: Screen, prepared: Prepared, signal: AbortSignal, job?: Job): Promise<void> {
+  const { use, values, call, secret } = prepared;
   const { activity, client, connection } = screen;
   const command = call.shellText;
   const requestId = randomUUID();
@@ -183,6 +205,7 @@ async function execute(screen: Screen, { use, values, call }: Prepared, signal: 
     requestId: isLocal ? undefined : requestId,
   });
   if (screen.connection === connection) await use.onDone?.(outcome, values);
+  if (secret !== undefined) showSecret(screen, 'secret', (values.queue ?? values.name)!.trim(), secret);
 }
 
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -57,10 +57,12 @@ export const describeRefusal = (code: string, detail: string | undefined): Error
 function refusalSentence(code: string, detail: string | undefined): string {
   if (!isErrorCode(code)) return detail ?? code;
   const { sentence } = errorCatalogue[code];
-  const repeatsSentence = detail?.startsWith(sentence.replace(/\.$/, ''));
-  const said = repeatsSentence ? detail! : `${sentence} ${detail ?? ''}`.trimEnd();
+  // The standard sentence of `forbidden` names only one of many reasons.
+  const isEnough =
+    code === 'forbidden' || detail?.startsWith(/^There is no \w+/.exec(sentence)?.[0] ?? sentence.replace(/\.$/, ''));
+  const said = detail && isEnough ? detail : `${sentence} ${detail ?? ''}`.trimEnd();
   const next = nextStep(code, detail);
-  return next === undefined ? said : `${said.replace(/\.$/, '')}. ${next}`;
+  return next === undefined ? said : `${said}${/[.?]$/.test(said) ? '' : '.'} ${next}`;
 }
 
 const logIn = '`chasqui login` logs in and saves a context. With --url or CHASQUI_URL, the context is not used.';
@@ -68,6 +70,8 @@ const logIn = '`chasqui login` logs in and saves a context. With --url or CHASQU
 const nextSteps: Partial<Record<ErrorCode, string>> = {
   unauthenticated: logIn,
   invalid_refresh_token: logIn,
+  forbidden_address:
+    'For a receiver on this machine, stop the node and start it with `chasqui up --webhook-allow 127.0.0.1`.',
   queue_not_found: '`chasqui queue ls` lists them, `chasqui queue create` makes one.',
   topic_not_found: '`chasqui topic ls` lists them, `chasqui topic create` makes one.',
   subscription_not_found: '`chasqui sub ls` lists them, `chasqui sub create` makes one.',

@@ -4,7 +4,7 @@ import { keysOf, keyTable } from '../keys.ts';
 import { type Column, tableLines } from '../lists/columns.ts';
 import { matcher, remember } from '../lists/search.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
-import { verbAction } from '../run-verb.ts';
+import { optionActions, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import type { Size } from '../terminal/box.ts';
 import { keyLabel } from '../terminal/input.ts';
@@ -103,14 +103,27 @@ const formVerbs = (Object.keys(verbs) as VerbName[]).filter((name) =>
   /^(queue|sub|topic|user|grant|access|cluster) (?!ls|update|resend|ack|nack|reject|extend|release)/.test(name),
 );
 
-/** Everything that has a name: the actions of this page, then those of all views, then the remaining verbs. */
+const webhookAction = (screen: Screen): Action =>
+  verbAction(screen, {
+    verb: 'queue create',
+    name: 'webhook create',
+    label: 'Create a queue that pushes its messages to a URL',
+    form: { title: 'Create a queue with a webhook', fields: ['queue', 'webhook'], values: { webhook: 'https:// …' } },
+    onDone: (_, { queue }) => screen.show('queues', queue?.trim()),
+  });
+
+/** Everything that has a name: the actions of this page, then those of all views, the remaining verbs, and options. */
 function namedEntries(screen: Screen, here: readonly Action[], typed: string): Entry[] {
   const actions = [
     ...here.filter(({ key }) => !moveKeys.has(key)),
     ...screen.views.flatMap((view) => view.commands?.(screen, typed) ?? []),
     ...formVerbs.map((verb) => verbAction(screen, { verb, label: verb, form: {}, isJob: verb.endsWith(' redrive') })),
+    webhookAction(screen),
   ];
-  return [...Map.groupBy(actions, ({ name, label }) => name ?? label)].map(([name, [action]]) => {
+  // Options are many. They are offered only if the last typed word is a part of their name.
+  const word = typed.toLowerCase().split(' ').at(-1)!;
+  const options = word.length < 3 ? [] : actions.flatMap((action) => optionActions(screen, action, word));
+  return [...Map.groupBy([...actions, ...options], ({ name, label }) => name ?? label)].map(([name, [action]]) => {
     const { key, label, run } = action!;
     const meaning = typeof key === 'number' ? 'Open this view' : key && key !== 'open' && keyTable[key].meaning;
     const about = Object.hasOwn(verbs, name) ? verbs[name as VerbName].summary : meaning || label;
@@ -150,7 +163,7 @@ export function openPalette(screen: Screen, here: () => readonly Action[]): void
   });
   openFinder(screen, {
     title: 'Go to',
-    hint: 'a command, queue, topic or subscription',
+    hint: 'a command, option, queue, topic or subscription',
     columns: [
       { title: '', cut: 'middle', minWidth: 24, text: ({ name }) => name, token: dimIfRefused },
       keysColumn,

@@ -3,6 +3,7 @@ import { bytesText } from '../../commands/print/units.ts';
 import { type Field, FieldError, type Values } from '../../commands/verb.ts';
 import { errorText } from '../connection.ts';
 import type { Action, Page, Pane } from '../page.ts';
+import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, centered, type Size } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, lineWidth, paragraph, span } from '../terminal/line.ts';
@@ -33,6 +34,8 @@ export interface FormSpec {
   readonly keepsDraft?: boolean;
   /** Returns the shell command for these values. It may throw while they are incomplete. */
   command?(values: Values): string;
+  /** Reads a text of two lines that says what these values would do. */
+  readonly preview?: ((values: Values) => Reading<string>) | undefined;
   /** Does the work. If it throws, the form stays open and shows the error. A `FieldError` also moves the cursor. */
   submit(values: Values, signal: AbortSignal): unknown;
 }
@@ -68,6 +71,7 @@ class Form implements Pane {
   readonly #texts = new Map<string, TextField>();
   /** The number of visible fields. Moving past them shows the rest. */
   #shown: number;
+  readonly #rare: readonly Field[];
   #index = 0;
   #error: string | undefined;
 
@@ -83,7 +87,8 @@ class Form implements Pane {
       );
     }
     const common = spec.fields.filter((field) => !field.rare || this.#text(field).value !== field.initial);
-    this.#fields = [...common, ...spec.fields.filter((field) => !common.includes(field))];
+    this.#rare = spec.fields.filter((field) => !common.includes(field));
+    this.#fields = [...common, ...this.#rare];
     this.#shown = common.length;
     this.#goTo(
       Math.max(
@@ -99,19 +104,20 @@ class Form implements Pane {
 
   place(area: Area): Area {
     const width = Math.min(formWidth, area.width);
-    const rows = this.#intro(width - 2).length + this.#fieldRows(width - 2).flat().length;
+    const rows = [this.#intro(width - 2), ...this.#fieldRows(width - 2), this.#preview(width - 2)].flat().length;
     return centered(area, { width, height: rows + Math.max(hintRows, this.#hint(width - 2).length) + 2 });
   }
 
   draw({ width, height }: Size): Box {
     const hint = this.#hint(width);
     const blocks = [this.#intro(width), ...this.#fieldRows(width)];
-    const room = height - Math.max(hintRows, hint.length);
+    const preview = this.#preview(width);
+    const room = height - Math.max(hintRows, hint.length) - preview.length;
     const top = Math.max(0, blocks.slice(0, this.#index + 2).flat().length - room);
     return {
       title: [span(this.#spec.title, 'title')],
       foot: [span(this.#command(), 'muted')],
-      lines: [...blocks.flat().slice(top, top + room), ...hint],
+      lines: [...blocks.flat().slice(top, top + room), ...preview, ...hint],
     };
   }
 
@@ -212,6 +218,13 @@ class Form implements Pane {
     return this.#spec.text === undefined ? [] : [...paragraph(this.#spec.text, width), []];
   }
 
+  #preview(width: number): Line[] {
+    if (this.#spec.preview === undefined) return [];
+    const { value, error } = this.#spec.preview(this.#values);
+    const lines = error ? paragraph(errorText(error), width, 'warn') : paragraph(value ?? '…', width, 'accent');
+    return [[], lines[0] ?? [], lines[1] ?? []];
+  }
+
   #hint(width: number): Line[] {
     const { kind, name } = this.#field;
     const { value } = this.#text(this.#field);
@@ -220,7 +233,7 @@ class Form implements Pane {
     return [[], ...paragraph(kind === 'choice' ? `${hint} (← → choose)` : hint, width, 'muted').slice(0, 2)];
   }
 
-  /** The lines of each visible field, then the line for "more". */
+  /** The lines of each visible field, then the line for "more". Each group of rare fields has a heading. */
   #fieldRows(width: number): Line[][] {
     const labelWidth = Math.max(4, ...this.#fields.map(({ label }) => label.length));
     const rows = (index: number, label: string, lines: readonly Line[]): Line[] => {
@@ -230,12 +243,13 @@ class Form implements Pane {
         span(` ${fitText(row === 0 ? label : '', labelWidth)} `, isCurrent ? 'title' : undefined);
       return lines.map((line, row) => clickable(fitLine([start(row), bar, ...line], width), () => this.#goTo(index)));
     };
-    const blocks = this.#fields
-      .slice(0, this.#shown)
-      .map((field, index) =>
-        rows(index, field.label, valueLines(field, this.#text(field), width - labelWidth - 5, index === this.#index)),
-      );
-    const hidden = this.#fields.slice(this.#shown).map(({ label }) => label.toLowerCase());
+    const blocks = this.#fields.slice(0, this.#shown).map((field, index) => {
+      const isFirst = field.group && field === this.#rare.find(({ group }) => group === field.group);
+      const heading = isFirst ? [[span(` ── ${field.group} `.padEnd(width - 1, '─'), 'muted')]] : [];
+      const lines = valueLines(field, this.#text(field), width - labelWidth - 5, index === this.#index);
+      return [...heading, ...rows(index, field.label, lines)];
+    });
+    const hidden = [...new Set(this.#fields.slice(this.#shown).map(({ label, group = label }) => group.toLowerCase()))];
     return hidden.length === 0
       ? blocks
       : [...blocks, rows(this.#shown, 'more', [[span(`↓ ${hidden.join(', ')}`, 'muted')]])];

@@ -1,0 +1,19 @@
+import { TextPane } from '../lists/text-pane.ts';
+import { pageOf } from '../page.ts';
+import type { Screen } from '../screen.ts';
+import { paragraph, span } from '../terminal/line.ts';
+import { exportActions } from './export.ts';
+
+const kinds = {
+  token: ['Token', 'Pass it to your program in CHASQUI_TOKEN.'],
+  secret: ['Webhook secret of', 'Give it to the receiver, which checks the signature of each request with it.'],
+} as const;
+
+/** Shows a token or a webhook's secret, which cannot be fetched again, with the keys that copy and save it. */
+export function showSecret(screen: Screen, kind: keyof typeof kinds, name: string, value: string): void {
+  const [title, advice] = [`${kinds[kind][0]} ${name}`, `This ${kind} is shown only once. ${kinds[kind][1]}`];
+  const lines = (width: number) => [...paragraph(advice, width, 'warn'), [], ...paragraph(value, width)];
+  const file = { name: `the ${kind}`, fileName: `${name}.${kind}`, isSecret: true, bytes: () => Buffer.from(value) };
+  const actions = () => exportActions(screen, file);
+  screen.open(pageOf(new TextPane(({ width }) => ({ title: [span(title, 'title')], lines: lines(width) }), actions)));
+}

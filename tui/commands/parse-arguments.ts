@@ -5,10 +5,11 @@ import {
   Help as CommanderHelp,
   Option as CommanderOption,
 } from 'commander';
-import type { AnyCommand } from './command.ts';
+import { type AnyCommand, nounAndVerb } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
 import { type CommonValues, commonOptions, connectionOptions, outputOptions } from './common-options.ts';
 import { exitCodes } from './exit-codes.ts';
+import { byGroup, commandGroups, groupOf, verbGroups } from './help-groups.ts';
 import { type Argument, type Option, type OptionSet, optionName } from './option.ts';
 
 /** A parsed command line. */
@@ -45,6 +46,9 @@ export function parseArguments(argv: readonly string[], catalogue: Catalogue, co
     parsed = run;
   });
   forEachLevel(program, (level) => {
+    level.configureHelp({
+      subcommandTerm: (one) => `${one.name()} ${one.usage()}`.replace(/ \[(options|command)]/g, ''),
+    });
     level.exitOverride().configureOutput({
       writeOut: write,
       writeErr: write,
@@ -75,28 +79,34 @@ function buildProgram(catalogue: Catalogue, columns: number, onRun: (run: Parsed
     .description('A durable message broker: run a node, look at it, send and receive.')
     .version(catalogue.version, '-V, --version', 'Print the version')
     .helpOption('-h, --help', 'Print help')
+    .commandsGroup('More:')
     .helpCommand('help [command...]', 'Print help for a command')
-    .addHelpText('after', () => exitCodesText(columns))
+    .addHelpText('after', () => `${exitCodesText(columns)}\n${examplesText(firstSteps)}`)
     .enablePositionalOptions();
   for (const option of toCommander(commonOptions)) program.addOption(option.hideHelp());
-  const nouns = new Map<string, CommanderCommand>();
-  for (const command of catalogue.commands) {
-    const [noun, verb] = command.name.split(' ') as [string, string | undefined];
-    if (verb === undefined) {
-      program.addCommand(buildCommand(command, noun, onRun));
-      continue;
-    }
-    if (!nouns.has(noun))
-      nouns.set(
-        noun,
-        program
-          .command(noun)
-          .description(catalogue.nouns[noun] ?? '')
-          .helpCommand(false),
-      );
-    nouns.get(noun)!.addCommand(buildCommand(command, verb, onRun));
+  const byNoun = [...Map.groupBy(catalogue.commands, (command) => nounAndVerb(command)[0])];
+  for (const [noun, commands] of byGroup(commandGroups, byNoun, ([word]) => word)) {
+    const about = catalogue.nouns[noun];
+    const built = about ? buildNoun(noun, commands, onRun).description(about) : buildCommand(commands[0]!, noun, onRun);
+    program.addCommand(built.helpGroup(`${groupOf(commandGroups, noun)}:`));
   }
   return program;
+}
+
+const firstSteps = ['chasqui up', 'chasqui queue create orders', `chasqui queue send orders '{"n":1}'`];
+
+/** Builds a noun with its verbs. Its help has three examples, from different groups if it has groups. */
+function buildNoun(noun: string, commands: readonly AnyCommand[], onRun: (run: Parsed) => void): CommanderCommand {
+  const groups = ['queue', 'sub', 'topic'].includes(noun) ? verbGroups : {};
+  const verbOf = (command: AnyCommand) => nounAndVerb(command)[1]!;
+  const sorted = byGroup(groups, commands, verbOf);
+  const built = new CommanderCommand(noun).helpOption('-h, --help', 'Print help').helpCommand(false);
+  for (const command of sorted) {
+    const verb = buildCommand(command, verbOf(command), onRun).aliases(verbOf(command) === 'ls' ? ['list'] : []);
+    built.addCommand(verb.helpGroup(`${groupOf(groups, verb.name()) ?? 'Commands'}:`));
+  }
+  const firsts = [...Map.groupBy(sorted, (command) => groupOf(groups, verbOf(command)) ?? command.name).values()];
+  return built.addHelpText('after', examplesText(firsts.slice(0, 3).flatMap(([first]) => first!.examples.slice(0, 1))));
 }
 
 function exitCodesText(columns: number): string {
@@ -152,6 +162,7 @@ function toCommander(options: OptionSet): CommanderOption[] {
     const built = new CommanderOption(optionFlags(key, option), describeOption(option));
     // Commander would treat --no-mouse as the opposite of an option --mouse.
     built.negate = false;
+    if (option.group !== undefined) built.helpGroup(`${option.group}:`);
     return option.placeholder === undefined ? built : built.argParser(parserOf(key, option));
   });
 }
@@ -168,8 +179,10 @@ function parserOf(key: string, option: Option<unknown>): (typed: string, previou
 }
 
 /** Formats a positional argument for a usage line: `<queue>`, or `[queue...]` for zero or more. */
-export const argumentText = (key: string, { arity }: Argument<unknown>): string =>
-  ({ one: `<${key}>`, optional: `[${key}]`, many: `<${key}...>`, any: `[${key}...]` })[arity];
+export function argumentText(key: string, { arity, names, shownAs }: Argument<unknown>): string {
+  const word = shownAs ?? (key === 'name' ? names : undefined) ?? key;
+  return { one: `<${word}>`, optional: `[${word}]`, many: `<${word}...>`, any: `[${word}...]` }[arity];
+}
 
 function toArgument(key: string, argument: Argument<unknown>): CommanderArgument {
   const built = new CommanderArgument(argumentText(key, argument), describeOption(argument));
@@ -192,11 +205,13 @@ const examplesText = (examples: readonly string[]): string =>
 
 /** Turns an error of the argument parser into one sentence that ends with the matching `--help` command. */
 function sentenceOf(error: CommanderError, argv: readonly string[], { commands }: Catalogue): string {
-  const said = error.message
+  const message = error.message
     .replace(/^error: /, '')
     .replaceAll('\n', ' ')
     .replace(/\.$/, '');
-  const hint = said.includes('Did you mean') ? '' : hintOf(error, argv, commands);
+  // A synonym is a better guess than a similar spelling.
+  const hint = hintOf(error, argv, commands);
+  const said = hint === '' ? message : message.replace(/ \(Did you mean.*/, '');
   const typed = argv.slice(0, 2).join(' ');
   const known = commands.find(({ name }) => name === typed || name === argv[0]);
   const noun = commands.some(({ name }) => name.startsWith(`${argv[0]} `)) ? `${argv[0]} ` : '';
@@ -220,7 +235,7 @@ function hintOf(
 
 /** Maps the verbs of other brokers and tools to ours, for suggestions. */
 const synonyms: Readonly<Record<string, string>> = {
-  ...{ list: 'ls', show: 'info', describe: 'info', stats: 'info', status: 'info' },
+  ...{ show: 'info', describe: 'info', stats: 'info', status: 'info' },
   ...{ new: 'create', add: 'create', declare: 'create', delete: 'rm', remove: 'rm', clear: 'purge', edit: 'update' },
   ...{ push: 'send', publish: 'send', put: 'send', pub: 'publish', send: 'publish', produce: 'publish' },
   ...{ get: 'receive', pop: 'receive', consume: 'receive', subscribe: 'receive', peek: 'browse', watch: 'tail' },

@@ -6,7 +6,7 @@ import { nounAndVerb, optionsOf } from './command.ts';
 import { bashCompletion } from './completion/bash-completion.ts';
 import { fishCompletion } from './completion/fish-completion.ts';
 import { optionName } from './option.ts';
-import { type Parsed, parseArguments } from './parse-arguments.ts';
+import { argumentText, type Parsed, parseArguments } from './parse-arguments.ts';
 import { loadCommands, nouns } from './registry.ts';
 
 const registry = await loadCommands();
@@ -88,9 +88,26 @@ test('help names every command, every argument and every option', () => {
     if (verb !== undefined) assert.match(page(noun), new RegExp(`^  ${verb}\\b`, 'm'));
     const own = page(...command.name.split(' '));
     for (const key of Object.keys(optionsOf(command))) assert.match(own, `--${optionName(key)}`);
-    for (const key of Object.keys(command.arguments)) assert.match(own, new RegExp(`^  ${key}\\b`, 'm'));
+    for (const argument of Object.entries(command.arguments))
+      assert.match(own, new RegExp(`^  ${/\w+/.exec(argumentText(...argument))}\\b`, 'm'));
     for (const example of command.examples) assert.ok(own.includes(example), example);
   }
+});
+
+test('help lists commands, verbs and options under headings, and ends with examples', () => {
+  const page = (line: string) => (parse(...line.split(' ')) as { text: string }).text;
+  assert.match(page('--help'), /\nStart:\n {2}up .*\nMessages:.*\nWatch:.*\nAccess:.*\nOperate:.*\n {2}chasqui up\n/s);
+  assert.match(page('queue --help'), /\nManage:.*\nSend and receive:.*\nInspect:.*\nSettle:.*\nRepair:.*\nDelete:/s);
+  assert.not.match(page('queue --help') + page('sub --help') + page('schedule --help'), '<name>');
+  assert.match(page('queue create --help'), /\nWebhook:\n {2}--webhook </);
+  const everyday = /\nOptions:(.*?)\n\n/s.exec(page('up --help'))![1]!.match(/^ {2}--\S+/gm);
+  assert.equal(everyday?.join(''), '  --data  --config  --listen  --nodes');
+  for (const noun of Object.keys(nouns)) assert.match(page(`${noun} --help`), /\nExamples:\n {2}\S/);
+});
+
+test('list is another name for ls, and a synonym is suggested before a similar spelling', () => {
+  assert.is((parse('sub', 'list') as Extract<Parsed, { kind: 'run' }>).command.name, 'sub ls');
+  assert.throws(() => parse('topic', 'send', 'a'), /'send' \(Did you mean publish\?\);/);
 });
 
 test('help speaks only of commands that exist', () => {

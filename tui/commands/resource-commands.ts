@@ -176,7 +176,7 @@ export const rm = (kind: ResourceKind) =>
   defineCommand({
     ...kind.rm,
     name: `${kind.noun} rm`,
-    summary: `Delete a ${kind.word} with its messages`,
+    summary: `Delete the ${kind.word} itself, with its messages`,
     arguments: nameArgument(kind),
     options: { yes: confirmFlag, ifExists: ifExistsFlag, ...kind.rm.options },
     examples: [`chasqui ${kind.noun} rm ${kind.example}`, `chasqui ${kind.noun} rm ${kind.example} --yes --if-exists`],

@@ -2,7 +2,9 @@ import type { Chasqui } from '../client/client.ts';
 import { type CommandContext, rowsOf } from './command.ts';
 import { CommandError, exitCodeOf } from './command-error.ts';
 import { openClient } from './connection/open-client.ts';
+import { missingName } from './missing-name.ts';
 import type { Parsed } from './parse-arguments.ts';
+import { describeRefusal } from './print/describe-error.ts';
 import { isRefused, type Refused, reportError, reportRefused } from './print/report-error.ts';
 import { rowPrinter } from './print/row-printer.ts';
 import { safeText } from './print/safe-text.ts';
@@ -36,6 +38,10 @@ export async function runCommand(run: Run, shell: Shell): Promise<number> {
   const work = async (): Promise<Tally> => {
     try {
       return await printRows(run, context);
+    } catch (error) {
+      const { code, detail } = error as { code?: CommandError['code']; detail?: string };
+      const named = code && !detail && !(error instanceof CommandError) && (await missingName(code, run, context));
+      throw named ? new CommandError(code, describeRefusal(code, named).message) : error;
     } finally {
       await (await opened?.catch(() => undefined))?.close();
     }
@@ -100,8 +106,11 @@ async function printRows({ command, args, options, common }: Run, context: Comma
   for await (const row of rowsOf(command.run({ args, options, context }))) {
     if (isRefused(row)) {
       refused += 1;
-      firstRefusal ??= row;
-      if (forPerson) reportRefused(row, context.shell, false);
+      const { code, detail = refused === 1 ? await missingName(code, { command, args }, context) : undefined } =
+        row.error;
+      const named = { ...row, error: { code, detail } };
+      firstRefusal ??= named;
+      if (forPerson) reportRefused(named, context.shell, false);
       else await printer.write(row);
     } else {
       done += 1;

@@ -1,9 +1,11 @@
 import type { BrowsedMessage } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { searchOption } from '../common-options.ts';
+import { reasonText } from '../message/event-text.ts';
 import { choice, integer } from '../option.ts';
 import { defined } from '../parse/defined.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
+import { ageText } from '../print/units.ts';
 import { table } from '../print/view.ts';
 import { payloadText } from '../queue/message-view.ts';
 import type { GroupKind, GroupView } from './group-kind.ts';
@@ -32,9 +34,9 @@ export const browse = (kind: GroupKind) =>
     client: true,
     view: ({ state = 'ready' }) =>
       table<BrowsedMessage>(`No message of this ${kind.word} is ${state}.`, [
-        { title: 'MESSAGE', cell: ({ id }) => id },
-        { title: 'PUBLISHED', cell: ({ publishedAt }) => publishedAt },
-        { title: 'ATTEMPTS', align: 'right', cell: ({ attempts }) => String(attempts) },
+        { title: 'ID', cell: ({ id }) => id },
+        { title: 'AGE', align: 'right', cell: ({ publishedAt }) => ageText(publishedAt) },
+        { title: 'TRIES', align: 'right', cell: (one) => String(one.attempts + Number(one.state === 'leased')) },
         ...stateColumns[state],
         { title: 'PRIORITY', align: 'right', isOptional: true, cell: ({ priority }) => String(priority ?? '') },
         { title: 'KEY', cell: ({ key = '' }) => key },
@@ -53,8 +55,9 @@ export const browse = (kind: GroupKind) =>
   });
 
 const errorOf = ({ reason = '', error = reason }: BrowsedMessage) => error;
+const causeOf = ({ reason, error }: BrowsedMessage) => [reasonText(reason), error].filter(Boolean).join(': ');
 const lastError = { title: 'ERROR', isOptional: true, cell: errorOf } as const;
-const due = { title: 'DUE', cell: ({ dueAt = '' }: BrowsedMessage) => dueAt } as const;
+const due = { title: 'DUE IN', cell: ({ dueAt }: BrowsedMessage) => ageText(dueAt, -1) } as const;
 
 const stateColumns = {
   ready: [{ title: 'BLOCKED BY', isOptional: true, cell: ({ blockedBy = '' }: BrowsedMessage) => blockedBy }],
@@ -65,9 +68,9 @@ const stateColumns = {
   ],
   leased: [
     { title: 'CONSUMER', cell: ({ consumer = '' }: BrowsedMessage) => consumer },
-    { title: 'LEASE UNTIL', cell: ({ leaseUntil = '' }: BrowsedMessage) => leaseUntil },
+    { title: 'LEASE LEFT', cell: ({ leaseUntil }: BrowsedMessage) => ageText(leaseUntil, -1) },
   ],
   scheduled: [due, lastError],
   retrying: [{ title: 'ERROR', cell: errorOf }, due],
-  dead: [{ title: 'REASON', cell: ({ reason, error }: BrowsedMessage) => [reason, error].filter(Boolean).join(': ') }],
+  dead: [{ title: 'CAUSE', cell: causeOf }],
 } as const;

@@ -4,7 +4,7 @@ import type { Chasqui, Queue, QueueClient, Subscription, SubscriptionClient } fr
 import type { Groups } from '../../client/resources/groups.ts';
 import { flag } from '../option.ts';
 import { optionColumns, optionDetails } from '../option-flags.ts';
-import { bytesText, countText, durationText, rateText } from '../print/units.ts';
+import { ageText, bytesText, countText, rateText } from '../print/units.ts';
 import { type Column, details, table } from '../print/view.ts';
 import type { ResourceKind } from '../resource-commands.ts';
 
@@ -30,7 +30,7 @@ export const groupList = (noun: GroupKind['noun']): GroupKind['ls'] => ({
 export const waitingIn = ({ counts }: GroupView): number => counts.ready + counts.leased + counts.scheduled;
 export const groupContent = (view: GroupView): string => countText(waitingIn(view) + view.counts.dead, 'message');
 
-export const countColumn = (state: keyof GroupView['counts']): Column<GroupView> => ({
+const countColumn = (state: keyof GroupView['counts']): Column<GroupView> => ({
   title: state.toUpperCase(),
   align: 'right',
   cell: ({ counts }) => String(counts[state]),
@@ -43,24 +43,19 @@ export function groupTable<View extends GroupView>(empty: string, own: readonly 
       { title: 'NAME', cell: ({ name }) => name },
       { title: 'OWNER', cell: ({ owner }) => owner },
       ...own,
-      countColumn('dead'),
+      ...(['ready', 'leased', 'scheduled', 'dead'] as const).map(countColumn),
       { title: 'IN/S', align: 'right', cell: ({ rates }) => rateText(rates.inPerSecond) },
       { title: 'OUT/S', align: 'right', cell: ({ rates }) => rateText(rates.outPerSecond) },
       { title: 'CONSUMERS', align: 'right', cell: ({ consumers }) => String(consumers) },
       ...(options.why || options.sort === 'trouble' ? [whyColumn] : []),
       ...optionColumns(groupOptions),
       ...(options.oldest || options.sort === 'oldest'
-        ? [{ title: 'OLDEST', align: 'right', cell: ageText } as const]
+        ? [{ title: 'OLDEST', align: 'right', cell: ({ oldestAt }: GroupView) => ageText(oldestAt) } as const]
         : []),
     ]);
 }
 
 const whyColumn: Column<GroupView> = { title: 'WHY', cell: ({ why }) => why?.[0]?.cause.replaceAll('_', ' ') ?? '' };
-
-function ageText({ oldestAt }: GroupView): string {
-  if (oldestAt === undefined) return '';
-  return durationText(Math.max(0, Math.floor((Date.now() - Date.parse(oldestAt)) / 1000)) * 1000);
-}
 
 const states = ['ready', 'leased', 'scheduled', 'dead', 'acked', 'expired', 'dropped', 'accepted'] as const;
 

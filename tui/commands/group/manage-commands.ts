@@ -4,7 +4,7 @@ import { CommandError, hasCode } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { choice, flag, many } from '../option.ts';
 import type { Refused } from '../print/report-error.ts';
-import { countText } from '../print/units.ts';
+import { ageText, countText } from '../print/units.ts';
 import { table, text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import { type GroupKind, waitingIn } from './group-kind.ts';
@@ -14,7 +14,7 @@ const scopes = ['waiting', 'dead', 'all'] as const;
 export const purge = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} purge`,
-    summary: `Delete the messages of a ${kind.word}`,
+    summary: `Delete all messages, and keep the ${kind.word}`,
     details:
       'Waiting messages are those that are ready, leased or scheduled; dead letters are kept unless --scope says so.',
     arguments: { name: kind.argument },
@@ -79,7 +79,7 @@ export const consumers = (kind: GroupKind) =>
         { title: 'USER', cell: ({ user }) => user },
         { title: 'WAITING', align: 'right', cell: ({ waiting }) => String(waiting) },
         { title: 'LEASED', align: 'right', cell: ({ leased }) => String(leased) },
-        { title: 'LEASE UNTIL', cell: ({ leaseUntil }) => leaseUntil ?? '' },
+        { title: 'LEASE LEFT', cell: ({ leaseUntil }) => ageText(leaseUntil, -1) },
       ]),
     async *run({ args, context }) {
       yield* await kind.calls(await context.client()).consumers(args.name, context.call);
@@ -90,7 +90,7 @@ export const consumers = (kind: GroupKind) =>
 export const deleteMessages = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} delete`,
-    summary: `Delete single messages of a ${kind.word}`,
+    summary: 'Delete single messages, by their ids',
     arguments: { name: kind.argument, id: many('Ids of messages') },
     options: { yes: confirmFlag, ifDead: flag('Check each message first, and leave it if it is not a dead letter') },
     examples: [`chasqui ${kind.noun} delete ${kind.example} 7-1234 --yes`],

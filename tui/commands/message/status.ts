@@ -1,21 +1,23 @@
 import type { MessageStatus } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
-import { countText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
 import { messageDetails } from '../queue/message-view.ts';
-import { eventText } from './event-text.ts';
+import { eventText, reasonText } from './event-text.ts';
 import { type ResultFields, resultOf, resultText } from './result-of.ts';
 
 function placeDetails(place: MessageStatus['groups'][number]): (readonly [label: string, text: string])[] {
   const { attempts, consumer, events = [], eventsMissing, expiresAt, kind, leaseUntil, name, reason, state } = place;
   const holder = consumer === undefined ? '' : `, by ${consumer} until ${leaseUntil}`;
   const end = expiresAt === undefined ? '' : `, expires at ${expiresAt}`;
-  const why = reason === undefined ? '' : `, ${reason}`;
+  const why = reason === undefined ? '' : `, ${reasonText(reason)}`;
   const blocked = place.blockedBy === undefined ? '' : `, blocked by ${place.blockedBy}`;
   const blocking = place.blocks === undefined ? '' : `, blocks ${place.blocks} more of its key`;
   return [
-    [`${kind} ${name}`, `${state}${holder}${blocked}${blocking}, ${countText(attempts, 'failed attempt')}${end}${why}`],
+    [
+      `${kind} ${name}`,
+      `${state}${holder}${blocked}${blocking}, ${attempts} failed ${attempts === 1 ? 'try' : 'tries'}${end}${why}`,
+    ],
     ...(eventsMissing ? [['', 'earlier events are no longer in the log, or too far back'] as const] : []),
     ...events.map((event) => ['', `${event.at} ${eventText(event)}`] as const),
   ];

@@ -18,6 +18,13 @@ export function durationText(ms: number): string {
   return text === '' ? '0s' : text;
 }
 
+/** Formats the time since an instant for a table, or with `sign` -1 until it. From an hour on, it has no seconds. */
+export function ageText(instant: string | undefined, sign: 1 | -1 = 1): string {
+  const ms = Math.max(0, sign * (Date.now() - Date.parse(instant ?? '')));
+  const unit = ms < 3600_000 ? 1000 : 60_000;
+  return instant === undefined ? '' : durationText(Math.round(ms / unit) * unit);
+}
+
 const byteUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'] as const;
 
 /** Formats a byte count for display: `1536` → `1.5 KiB`; never longer than seven characters. */

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { levelNeededBy } from '../../../proto/feature-level.ts';
 import { withCommands } from '../test/with-commands.ts';
 
-const terminal = { stdout: true, stderr: true };
+const terminal = { stdout: true, stderr: true, columns: 120 };
 
 test('a description is stored, shown escaped, kept by other changes, limited in length and removed by an empty text', () =>
   withCommands(async ({ run }) => {

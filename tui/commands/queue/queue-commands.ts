@@ -1,7 +1,7 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { MessageEnd, Queue, Receipt } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
-import { countColumn, type GroupKind, groupContent, groupDetails, groupList, groupTable } from '../group/group-kind.ts';
+import { type GroupKind, groupContent, groupDetails, groupList, groupTable } from '../group/group-kind.ts';
 import { payloadArgument, sendOptions } from '../message/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../message/send-payloads.ts';
 import { endsOf, resultView } from '../message/wait.ts';
@@ -31,7 +31,7 @@ export const queueKind: GroupKind & Creatable = {
   rm: { options: { ifEmpty: flag('Refuse while it holds messages', { shellOnly: true }) } },
   calls: (client) => client.queues,
   group: (client, name) => client.queue(name),
-  table: groupTable('There are no queues.', [countColumn('ready'), countColumn('leased'), countColumn('scheduled')]),
+  table: groupTable('There are no queues.', []),
   details: (queue: Queue) => groupDetails(queue, [['partition', queue.partition]]),
   content: groupContent,
 };

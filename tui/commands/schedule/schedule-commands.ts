@@ -12,7 +12,7 @@ import { givenPayload, receiptView } from '../message/send-payloads.ts';
 import { flag, integer, type OptionSet, one, text as textOption, type ValuesOf } from '../option.ts';
 import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
-import { durationText } from '../print/units.ts';
+import { ageText } from '../print/units.ts';
 import { details, table, text } from '../print/view.ts';
 import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands.ts';
 import { lastRunText, nextText, scheduleFacts, timingText } from './schedule-text.ts';
@@ -37,11 +37,8 @@ async function payloadOf(context: CommandContext, argument: string | undefined, 
 }
 
 /** Formats a time for a table: `in 2h5m` or `12s ago`. */
-function relativeText(instant: string): string {
-  const seconds = Math.round((Date.parse(instant) - Date.now()) / 1000);
-  const shown = Math.abs(seconds) < 3600 ? seconds : Math.round(seconds / 60) * 60;
-  return shown > 0 ? `in ${durationText(shown * 1000)}` : `${durationText(-shown * 1000)} ago`;
-}
+const relativeText = (instant: string): string =>
+  Date.parse(instant) > Date.now() ? `in ${ageText(instant, -1)}` : `${ageText(instant)} ago`;
 
 const stateView = (done: string) =>
   text((schedule: Schedule & { created?: boolean }) => {
@@ -54,7 +51,7 @@ export const create = defineCommand({
   name: 'schedule create',
   summary: 'Create a schedule, which sends a message again and again',
   details: 'Give --queue, and --cron or --every. At each due time the message is sent once, in your name.',
-  arguments: { name: one('Name of the schedule'), payload: payloadArgument },
+  arguments: { name: { ...one('Name of the schedule'), shownAs: 'schedule' }, payload: payloadArgument },
   options: {
     queue: textOption('name', 'The queue that gets the messages', { names: 'queue', required: true }),
     ...timingFlags,

@@ -3,15 +3,7 @@ import type { SeekResult, Subscription, SubscriptionStart } from '../../client/c
 import { defineCommand } from '../command.ts';
 import { hasCode, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
-import {
-  countColumn,
-  type GroupKind,
-  groupContent,
-  groupDetails,
-  groupList,
-  groupTable,
-  waitingIn,
-} from '../group/group-kind.ts';
+import { type GroupKind, groupContent, groupDetails, groupList, groupTable, waitingIn } from '../group/group-kind.ts';
 import { storedForm } from '../message/send-options.ts';
 import { flag, one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
@@ -46,11 +38,7 @@ export const subscriptionKind: GroupKind = {
   rm: {},
   calls: (client) => client.subscriptions,
   group: (client, name) => client.subscription(name),
-  table: groupTable<Subscription>('There are no subscriptions.', [
-    { title: 'FILTER', cell: ({ filter }) => filter },
-    countColumn('ready'),
-    countColumn('leased'),
-  ]),
+  table: groupTable<Subscription>('There are no subscriptions.', [{ title: 'FILTER', cell: ({ filter }) => filter }]),
   details: (view: Subscription) =>
     groupDetails(view, [
       ['filter', view.filter],
@@ -71,7 +59,7 @@ export const create = defineCommand({
     'Filter and start never change. If the subscription exists with the same filter and start, its options are updated.',
   ].join('\n'),
   arguments: {
-    name: one('Name of the subscription'),
+    name: { ...one('Name of the subscription'), shownAs: 'sub' },
     filter: { ...one('Addresses to match'), hint: 'Such as orders/#; * is one level, # any number' },
   },
   options: {
@@ -98,7 +86,7 @@ export const create = defineCommand({
       if (!/[/*+#]/.test(filter))
         context.note(`This leaves out messages with a path; '${filter}/#' matches all of ${filter}.`);
       if (/^[*+#]/.test(filter)) context.note('Private topics are left out: subscribe to each of them by its name.');
-      if (options.private === false && made.options.private)
+      if ((options.private === false || context.screen?.values.private === 'no') && made.options.private)
         context.note(`${name} is private, because it reads a private topic.`);
       return made;
     } catch (error) {

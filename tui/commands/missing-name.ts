@@ -1,0 +1,31 @@
+import type { AnyCommand, CommandContext } from './command.ts';
+import { liveNames } from './completion/live-names.ts';
+
+/**
+ * Returns the detail for an error such as `queue_not_found`: the name that the user typed, and a similar one that
+ * exists. Undefined with --json, for other errors, and if several arguments could be meant.
+ */
+export async function missingName(
+  code: string,
+  { command, args }: { readonly command: AnyCommand; readonly args: Readonly<Record<string, unknown>> },
+  context: CommandContext,
+): Promise<string | undefined> {
+  const [, word] = /^(queue|topic|subscription|schedule)_not_found$/.exec(code) ?? [];
+  const [found, other] = Object.entries(command.arguments).filter(([, { names }]) => names && word?.startsWith(names));
+  const typed = found && args[found[0]];
+  if (typeof typed !== 'string' || other !== undefined || context.common.json) return undefined;
+  const [name = ''] = typed.split('/');
+  // A list is cut after 100 names, so the second one looks closer to the typed name.
+  const lists = ['', name.slice(0, name.length / 2)].map((prefix) => liveNames(found![1].names!, prefix, context));
+  const meant = (await Promise.all(lists)).flat().find((each) => each !== name && isSimilar(each, name));
+  return `There is no ${word} ${name}.${meant === undefined ? '' : ` Did you mean ${meant}?`}`;
+}
+
+/** Whether two names differ only in case and in one typo: a letter more, another letter, or two letters swapped. */
+function isSimilar(first: string, second: string): boolean {
+  const [a, b] = [first.toLowerCase(), second.toLowerCase()];
+  let at = 0;
+  while (at < a.length && a[at] === b[at]) at += 1;
+  const isSwapped = a.slice(at) === `${b[at + 1]}${b[at]}${b.slice(at + 2)}`;
+  return isSwapped || [a.slice(at), a.slice(at + 1)].some((rest) => rest === b.slice(at) || rest === b.slice(at + 1));
+}

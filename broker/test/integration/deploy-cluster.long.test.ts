@@ -42,7 +42,7 @@ test('a node that was alone becomes the first of three as the guide says, and br
   withMachines(async ({ shell, here }) => {
     const alone = [
       'chasqui up --listen http://127.0.0.1:0 &',
-      ['…', 'stop     Ctrl-C, or chasqui down --data …', '…'],
+      ['…', 'stop     Ctrl-C in the foreground, or chasqui down --data …', '…'],
     ] as const;
     assert.ok((await shell.start(...alone)).fits);
     await shell.run(`chasqui queue create orders && chasqui queue send orders '{"n":0}'`);

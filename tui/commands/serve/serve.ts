@@ -1,4 +1,5 @@
 import { defineCommand } from '../command.ts';
+import { inGroups, nodeGroups } from '../help-groups.ts';
 import { flag } from '../option.ts';
 import { text } from '../print/view.ts';
 import { followParent } from './follow-parent.ts';
@@ -13,12 +14,12 @@ export const serve = defineCommand({
   details:
     'Ctrl-C or SIGTERM stops the node cleanly, and a second signal stops it at once. Without a terminal, SIGHUP reloads the certificates. Every option has a variable, such as CHASQUI_NODE_DATA for --data. --config reads a file of such variables. Options override variables, and variables override the file.',
   arguments: {},
-  options: {
+  options: inGroups(nodeGroups, {
     ...nodeOptions,
     printConfig: flag('Print each setting and where it comes from, and start nothing'),
     localAdmin: flag('Keep a session as admin in the data folder, for chasqui up on this machine'),
     stopWithParent: flag('Stop when the parent process ends; needs an IPC channel'),
-  },
+  }),
   examples: [
     'chasqui serve',
     'chasqui serve --data /var/lib/chasqui --listen http://127.0.0.1:8080',

@@ -15,7 +15,7 @@ export function servingText({ addresses, data, registration, context, attached }
           ['log in', `chasqui login USER ${at}`],
         ] as const)
       : ([['context', `chasqui context use ${context}`]] as const)),
-    ['stop', attached === true ? undefined : `Ctrl-C, or chasqui down --data ${shellWord(data)}`],
+    ['stop', attached === true ? undefined : `Ctrl-C in the foreground, or chasqui down --data ${shellWord(data)}`],
   ]);
 }
 

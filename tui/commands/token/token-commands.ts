@@ -8,7 +8,9 @@ import { plain, table, text as textView, type View } from '../print/view.ts';
 
 /** Options for the scope and the lifetime of a token. */
 export const tokenOptions = {
-  for: text('pattern', 'A name, a prefix followed by *, or an address pattern such as fleet/dev1/#; default all'),
+  for: text('pattern', 'A name, a prefix followed by *, or an address pattern such as fleet/dev1/#; default all', {
+    label: 'queues and topics',
+  }),
   ...rightOptions,
   expires: duration('Lifetime; default 90d', { min: 60_000, max: limits.serviceTokenMsMax }),
 };
@@ -24,7 +26,7 @@ export const ls = defineCommand({
     table<ServiceToken>('You have no tokens; chasqui token create makes one.', [
       { title: 'ID', cell: ({ id }) => id },
       { title: 'NAME', cell: ({ name }) => name },
-      { title: 'FOR', cell: ({ pattern }) => pattern },
+      { title: 'QUEUES AND TOPICS', cell: ({ pattern }) => pattern },
       { title: 'RIGHTS', cell: ({ rights }) => rights.join(' ') },
       { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
     ]),

@@ -14,7 +14,7 @@ import { optionColumns, optionDetails } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
 import { instantOf, unixTime } from '../parse/instant.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
-import { bytesText, countText, rateText } from '../print/units.ts';
+import { ageText, bytesText, countText, rateText } from '../print/units.ts';
 import { details, table, text } from '../print/view.ts';
 import { payloadText } from '../queue/message-view.ts';
 import { type Creatable, type ResourceKind, right } from '../resource-commands.ts';
@@ -26,7 +26,8 @@ const topicTable = table<Topic>('There are no topics.', [
   { title: 'OWNER', cell: ({ owner }) => owner || '(automatic)' },
   { title: 'PARTITIONS', align: 'right', cell: ({ partitions }) => String(partitions.length) },
   { title: 'ACCEPTED', align: 'right', cell: ({ accepted }) => String(accepted) },
-  { title: 'KEPT', align: 'right', cell: ({ bytes }) => bytesText(bytes) },
+  { title: 'KEPT', align: 'right', cell: ({ kept }) => String(kept) },
+  { title: 'BYTES', align: 'right', cell: ({ bytes }) => bytesText(bytes) },
   { title: 'IN/S', align: 'right', cell: ({ inPerSecond }) => rateText(inPerSecond) },
   ...optionColumns(topicOptions),
 ]);
@@ -40,7 +41,8 @@ function topicDetails(topic: Topic): string {
     ['partitions', topic.partitions.join(' ')],
     ...optionDetails(topicOptions, topic.options),
     ['accepted', topic.accepted],
-    ['kept', bytesText(topic.bytes)],
+    ['kept', topic.kept],
+    ['size', bytesText(topic.bytes)],
     ['retained', topic.retained && countText(topic.retained, 'message')],
     ['in', `${rateText(topic.inPerSecond)}/s`],
     ['pending', topic.pending ? 'yes, its definition has not reached its partitions yet' : undefined],
@@ -162,8 +164,8 @@ export const read = defineCommand({
   client: true,
   view: () =>
     table<TopicMessageJson>('There is no such message.', [
-      { title: 'MESSAGE', cell: ({ id }) => id },
-      { title: 'PUBLISHED', cell: ({ publishedAt }) => publishedAt },
+      { title: 'ID', cell: ({ id }) => id },
+      { title: 'AGE', align: 'right', cell: ({ publishedAt }) => ageText(publishedAt) },
       { title: 'ADDRESS', cell: ({ address = '' }) => address },
       { title: 'KEY', cell: ({ key = '' }) => key },
       { title: 'PAYLOAD', cell: payloadText },
@@ -197,7 +199,7 @@ export const latest = defineCommand({
   view: () =>
     table<TopicMessageJson>('There is no retained message.', [
       { title: 'ADDRESS', cell: ({ address = '' }) => address },
-      { title: 'PUBLISHED', cell: ({ publishedAt }) => publishedAt },
+      { title: 'AGE', align: 'right', cell: ({ publishedAt }) => ageText(publishedAt) },
       { title: 'PAYLOAD', cell: payloadText },
     ]),
   async *run({ args, options: { count = Number.POSITIVE_INFINITY }, context }) {

@@ -21,6 +21,6 @@ export function clusterText({ coordinator, zookeeper, nodes, data, pid, context,
     ['mqtt', nodes.flatMap(({ mqtt }) => mqtt ?? []).join(', ') || undefined],
     ['data', data],
     ['context', context === undefined ? `chasqui login --url ${urls}` : `chasqui context use ${context}`],
-    ['stop', attached === true ? `Ctrl-C where it was started (process ${pid})` : 'Ctrl-C'],
+    ['stop', attached === true ? `Ctrl-C where it was started (process ${pid})` : 'Ctrl-C in the foreground'],
   ]);
 }

@@ -1,14 +1,12 @@
 import type { Grant, NewServiceToken, ServiceToken } from '../../../../proto/http/access.ts';
-import { exportActions } from '../../dialogs/export.ts';
+import { showSecret } from '../../dialogs/secret.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { type Column, nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { TextPane } from '../../lists/text-pane.ts';
 import { type Action, pageOf } from '../../page.ts';
 import type { Fetch } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
-import { paragraph, span } from '../../terminal/line.ts';
 import { formatLeft } from '../../terminal/numbers.ts';
 
 const rightsColumn: Column<Grant | ServiceToken> = { title: 'rights', text: ({ rights }) => rights.join(', ') };
@@ -68,7 +66,7 @@ export function openTokens(screen: Screen): void {
     searchText: ({ name, pattern, rights }) => `${name} ${pattern} ${rights}`,
     columns: [
       nameColumn(({ name }) => name),
-      { title: 'for', cut: 'end', text: ({ pattern }) => pattern },
+      { title: 'queues and topics', cut: 'end', text: ({ pattern }) => pattern },
       rightsColumn,
       {
         title: 'expires in',
@@ -104,23 +102,5 @@ export const createToken = (screen: Screen): Action =>
     verb: 'token create',
     label: 'create',
     form: {},
-    onDone: ({ rows }) => showSecret(screen, rows[0] as NewServiceToken),
+    onDone: ({ rows }, { name }) => showSecret(screen, 'token', name!.trim(), (rows[0] as NewServiceToken).token),
   });
-
-function showSecret(screen: Screen, { name, token }: NewServiceToken): void {
-  const advice = 'This token is shown only once. Pass it to your program in CHASQUI_TOKEN.';
-  const pane = new TextPane(
-    ({ width }) => ({
-      title: [span(`Token ${name}`, 'title')],
-      lines: [...paragraph(advice, width, 'warn'), [], ...paragraph(token, width)],
-    }),
-    () =>
-      exportActions(screen, {
-        name: 'the token',
-        fileName: `${name}.token`,
-        isSecret: true,
-        bytes: () => Buffer.from(token),
-      }),
-  );
-  screen.open(pageOf(pane));
-}

@@ -144,7 +144,8 @@ async function runOnce(
         file: (await setDamagedStoreAside(settings, onWaiting, node.clock, signal)) ?? '',
       });
     }
-    await orAborted(signal, startRuntime(node));
+    // The listeners are loaded while the store opens in its own thread.
+    await orAborted(signal, Promise.all([startRuntime(node), node.loadListeners()]));
     return await orAborted(signal, serve(node));
   } catch (error) {
     node.certificates.close();
@@ -162,7 +163,10 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
   const clock = new NodeClock();
   const log = createLog(settings.node, settings.logLevel);
   const plugins = await loadPlugins(settings.plugins ?? []);
-  const listeners = settings.listen.map((address) => findListener(address, plugins));
+  const loaders = settings.listen.map((address) => findListener(address, plugins));
+  const loadListeners = () => Promise.all(loaders.map((load) => load()));
+  // Loading blocks the process, and a cluster node must answer its peers once it has joined.
+  if (settings.cluster !== undefined) await loadListeners();
   const files = readFiles(settings);
   await prepareDataFolder(settings.data);
   const onOutage = (reason: string) => log.info({ reason }, 'waiting for the database');
@@ -215,7 +219,7 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     for (const stop of watchers) stop();
   };
   const services = { clock, log, guard, runtime, metrics, certificates, waitingPages };
-  return { ...services, settings, files, listeners, failed, version, addresses, stopWatching, eventsSaved };
+  return { ...services, settings, files, loadListeners, failed, version, addresses, stopWatching, eventsSaved };
 }
 
 /** Records a store failure for the next start. It has a timeout, because the disk may hang. */
@@ -329,7 +333,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
   // The file must exist before a listener can report that the node is ready.
   if (settings.localAdmin) await keepAdminToken(auth, runtime, data, log);
   await node.waitingPages.close();
-  const open = await openListeners(node.listeners, context, mqttContext, certificates);
+  const open = await openListeners(await node.loadListeners(), context, mqttContext, certificates);
   addresses.push(...open.map(({ address }) => address));
   const { id: cluster } = runtime.cluster;
   const note = { address: addresses[0]!, addresses, ca: node.files.ca, cluster, pid: process.pid };

@@ -44,6 +44,11 @@ const fatalForReads = ['failed', 'doubtful'] as const;
 export class KnexStorageAdapter implements StorageAdapter {
   readonly supports: StorageAdapter['supports'];
   readonly #dialect: Dialect;
+  /**
+   * Memory that appends share with the dialect's thread. A new buffer for each append would keep the garbage collectors
+   * of both threads busy. Undefined while an append uses it.
+   */
+  #room: SharedArrayBuffer | undefined;
   #phase: Phase = 'closed';
   #transition: Promise<unknown> = Promise.resolve();
   #failure: StorageError | undefined;
@@ -51,6 +56,7 @@ export class KnexStorageAdapter implements StorageAdapter {
 
   constructor(dialect: Dialect) {
     this.#dialect = dialect;
+    this.#room = dialect.appendRoom;
     this.supports = { durable: true, ...dialect.statsKnow };
   }
 
@@ -99,8 +105,15 @@ export class KnexStorageAdapter implements StorageAdapter {
 
   async append(batches: readonly AppendBatch[]): Promise<void> {
     for (const batch of batches) checkBatch(batch);
-    const packed = packBatches(batches);
-    await this.#write({ kind: 'append', packed }, [packed.numbers.buffer, packed.bytes.buffer]);
+    const room = this.#room;
+    const packed = packBatches(batches, room);
+    const { buffer } = packed.bytes;
+    this.#room = undefined;
+    try {
+      await this.#write({ kind: 'append', packed }, buffer instanceof ArrayBuffer ? [buffer] : []);
+    } finally {
+      this.#room ??= room;
+    }
   }
 
   async truncate(partition: number, end: number): Promise<void> {

@@ -218,15 +218,15 @@ function damaged({ partition, lastOffset }: StoredHeads): StorageError {
   );
 }
 
-/** Batches as two buffers for transfer to another thread. Sending an object per segment costs more than storing it. */
+/** Batches as numbers and one buffer, for another thread. Sending an object per segment costs more than storing it. */
 export interface PackedBatches {
   /**
    * Per batch: partition, base offset, leader epoch, entry count, segment count. Then per segment: first offset, last
    * offset, size of the heads, size of the bodies.
    */
-  readonly numbers: Float64Array<ArrayBuffer>;
+  readonly numbers: readonly number[];
   /** The entry headers and bodies of all log segments, concatenated. */
-  readonly bytes: Uint8Array<ArrayBuffer>;
+  readonly bytes: Uint8Array;
 }
 
 export interface PackedBatch {
@@ -237,8 +237,10 @@ export interface PackedBatch {
   readonly segments: readonly LogSegment[];
 }
 
-export function packBatches(batches: readonly AppendBatch[]): PackedBatches {
-  const bytes = new Uint8Array(batches.reduce((sum, { entries }) => sum + packedSize(entries), 0));
+/** Packs batches into the start of `room` if they fit, and otherwise into a new buffer. */
+export function packBatches(batches: readonly AppendBatch[], room?: SharedArrayBuffer): PackedBatches {
+  const size = batches.reduce((sum, { entries }) => sum + packedSize(entries), 0);
+  const bytes = room !== undefined && size <= room.byteLength ? new Uint8Array(room, 0, size) : new Uint8Array(size);
   const numbers: number[] = [];
   let position = 0;
   for (const batch of batches) {
@@ -250,7 +252,7 @@ export function packBatches(batches: readonly AppendBatch[]): PackedBatches {
     }
     position += packedSize(entries);
   }
-  return { numbers: Float64Array.from(numbers), bytes };
+  return { numbers, bytes };
 }
 
 export function unpackBatches({ numbers, bytes }: PackedBatches): PackedBatch[] {

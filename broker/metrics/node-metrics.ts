@@ -1,11 +1,19 @@
+import { createRequire } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { QueueFigures, QueueMetricsQuery } from '../runtime/figures/queue-figures.ts';
 import type { NodeFigures } from '../runtime/node-runtime.ts';
 import { type Metric, nodeMetricTable, queueMetricTable } from './metric-table.ts';
 import { MqttCounts } from './mqtt-counts.ts';
 
-const metricClasses = { counter: Counter, gauge: Gauge, histogram: Histogram };
+/** Loads one class of prom-client. The package's entry would load 80 more files, which a node does not use. */
+const load = <Class>(name: string): Class => createRequire(import.meta.url)(`prom-client/lib/${name}.js`);
+const MetricRegistry = load<typeof Registry>('registry');
+const metricClasses = {
+  counter: load<typeof Counter>('counter'),
+  gauge: load<typeof Gauge>('gauge'),
+  histogram: load<typeof Histogram>('histogram'),
+};
 
 type Table = Readonly<Record<string, Metric>>;
 type Metrics<T extends Table> = { readonly [Name in keyof T]: InstanceType<(typeof metricClasses)[T[Name]['type']]> };
@@ -32,7 +40,7 @@ export class NodeMetrics {
   readonly mqtt = new MqttCounts();
   /** The node's webhooks. Undefined until the node serves. */
   webhooks: WebhookFigures | undefined;
-  readonly #registry = new Registry();
+  readonly #registry = new MetricRegistry();
   readonly #metrics = createMetrics(nodeMetricTable, this.#registry);
   readonly #figures: () => NodeFigures;
   readonly #queues: (query: QueueMetricsQuery) => Promise<readonly QueueFigures[]>;
@@ -154,7 +162,7 @@ function setByLabel(metric: Counter | Gauge, label: string, values: object): voi
 /** Renders the metrics of single queues. Each scrape gets a new registry, because callers may see different queues. */
 export async function queueMetricsText(queues: readonly QueueFigures[]): Promise<string> {
   if (queues.length === 0) return '';
-  const registry = new Registry();
+  const registry = new MetricRegistry();
   const metrics = createMetrics(queueMetricTable, registry);
   for (const { kind, name, messages, retrying, consumers, oldestAgeSeconds, totals } of queues) {
     const labels = { kind, name };

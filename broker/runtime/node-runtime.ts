@@ -37,6 +37,7 @@ import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
 import { exportSnapshot, type SnapshotChunk } from './store/snapshot.ts';
 import { SpaceWatch } from './store/space-watch.ts';
 import { type After, afterOn } from './time/clock.ts';
+import { restMs, Ticker } from './time/ticker.ts';
 
 export interface RuntimeOptions extends NodeBasics {
   /** Returns the facts that this node reports about itself. */
@@ -58,8 +59,6 @@ export interface RuntimeOptions extends NodeBasics {
 
 /** A snapshot of a node's metrics. */
 export type NodeFigures = NodeRuntime['figures'];
-
-const tickMs = 50;
 
 /** The lifecycle of a node over one store: start, timers, shutdown and failure. */
 export class NodeRuntime {
@@ -85,7 +84,7 @@ export class NodeRuntime {
   readonly #oldSeals: OldSeals;
   readonly #scheduler: Scheduler = new Scheduler(this);
   readonly #watchers = new Set<() => void>();
-  #stopTicking = () => {};
+  readonly #ticker: Ticker;
   /** The reason why a standalone node cannot start. */
   #startRefusal: Error | undefined;
   #isCreatingCluster = false;
@@ -100,6 +99,7 @@ export class NodeRuntime {
     this.#options = options;
     const { storage, clock, name, cluster } = options;
     this.after = afterOn(clock);
+    this.#ticker = new Ticker(clock, this.#tick.bind(this), this.#mayRest.bind(this));
     this.featureLevel = new FeatureLevel(this, options.maxFeatureLevel);
     this.events = options.events ?? new EventLog(name, clock);
     this.#eventWatch = new EventWatch(name, this.events);
@@ -121,6 +121,8 @@ export class NodeRuntime {
       feeds: this.feeds,
       coordinator: () => this.membership.coordinator,
       onChange: () => this.#changed(),
+      // The free space is reported every second, also to idle partitions.
+      onInput: (type) => type === 'room' || this.#ticker.wake(),
       onFull: () => this.#onDiskFull(),
       onFailure,
     });
@@ -283,7 +285,7 @@ export class NodeRuntime {
 
   /** Shuts down: hands over the leases, answers the open requests, and writes a last checkpoint. */
   async close(): Promise<void> {
-    this.#stopTicking();
+    this.#ticker.stop();
     if (this.#state !== 'failed') {
       this.#state = 'stopping';
       if (this.membership.isAlone) saveLeases(this, this.#hosted);
@@ -304,7 +306,7 @@ export class NodeRuntime {
   }
 
   async #start(identity: StorageIdentity): Promise<void> {
-    this.#stopTicking = this.#options.clock.every(tickMs, () => this.#tick());
+    this.#ticker.start();
     this.#options.cluster?.network.open({
       receive: (from, partition, message) => this.#hosted.runnerOf(partition)?.receive(from, message),
       connected: (node) => this.membership.connected(node),
@@ -410,6 +412,15 @@ export class NodeRuntime {
     for (const runner of this.#hosted.data) if (runner.isServing) this.hooks.moveDeadLetters?.(runner);
   }
 
+  /** Whether nothing is due before the next tick of a resting node. A cluster node never rests: it sends heartbeats. */
+  #mayRest(): boolean {
+    if (!this.membership.isAlone || this.#state !== 'serving' || this.inFlightBytes > 0) return false;
+    const until = this.now + restMs;
+    const isIdle = ({ machine, log }: QueueRunner) =>
+      Math.min(machine?.nextDeadline ?? 0, log.fold.schedules.earliest) > until;
+    return this.#hosted.data.every(isIdle);
+  }
+
   /** Writes a new cluster's id and settings to the catalog, if this node leads that log. */
   #createCluster(): void {
     const { isServing, log } = this.catalog;
@@ -449,7 +460,7 @@ export class NodeRuntime {
 
   #abort(): void {
     this.#state = 'failed';
-    this.#stopTicking();
+    this.#ticker.stop();
     const later = this.#failure instanceof RecordsDistrusted ? 'shutting_down' : 'storage_failed';
     // Pending writes may or may not be on disk. Only an idempotent retry can find out.
     for (const runner of this.#hosted.all) runner.close('outcome_unknown', later);

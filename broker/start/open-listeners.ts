@@ -1,33 +1,48 @@
 import type { CertificateRenewal } from '../config/certificate-renewal.ts';
-import { httpListener, httpsListener } from '../listeners/http/http-listener.ts';
 import { ListenError, type OpenListener } from '../listeners/listener.ts';
 import type { MqttContext } from '../listeners/mqtt/mqtt-context.ts';
-import { openMqttListener } from '../listeners/mqtt/mqtt-listener.ts';
-import { MqttService } from '../listeners/mqtt/mqtt-service.ts';
+import type { MqttService } from '../listeners/mqtt/mqtt-service.ts';
 import type { PluginListener } from '../plugins/load-plugins.ts';
 import type { NodeContext } from '../plugins/session.ts';
 
-/** Opens the listener for one address. */
-export type ListenerOpener = (context: NodeContext, mqtt: () => MqttService) => Promise<OpenListener>;
+/** Opens the listener for one address. `mqtt` returns the service that all MQTT listeners share. */
+type OpenAddress = (context: NodeContext, mqtt: (Service: typeof MqttService) => MqttService) => Promise<OpenListener>;
+/** Loads the code of a listener. A node loads only the protocols that it serves. */
+export type ListenerLoader = () => Promise<OpenAddress>;
 
+const httpSchemes = ['http', 'https'];
 const mqttSchemes = ['mqtt', 'mqtts', 'ws', 'wss'];
 
 /** Finds the listener for the scheme of an address. @throws ListenError */
-export function findListener(address: string, plugins: readonly PluginListener[]): ListenerOpener {
-  const all = [httpListener, httpsListener, ...plugins];
+export function findListener(address: string, plugins: readonly PluginListener[]): ListenerLoader {
   const url = URL.parse(address);
-  const listener = all.find(({ scheme }) => url?.protocol === `${scheme}:`);
-  if (url !== null && listener !== undefined) return (context) => listener.open(url, context);
-  // Plugins come first, so a plugin for one of these schemes replaces the built-in listener.
-  if (url !== null && mqttSchemes.includes(url.protocol.slice(0, -1)))
-    return (context, mqtt) => openMqttListener(url, context, mqtt());
-  const known = [...all.map(({ scheme }) => scheme), ...mqttSchemes].map((scheme) => `${scheme}://`).join(', ');
+  if (url !== null) {
+    const scheme = url.protocol.slice(0, -1);
+    if (httpSchemes.includes(scheme)) return () => loadHttp(url);
+    // A plugin for one of MQTT's schemes replaces the built-in listener.
+    const plugin = plugins.find((plugin) => plugin.scheme === scheme);
+    if (plugin !== undefined) return async () => (context) => plugin.open(url, context);
+    if (mqttSchemes.includes(scheme)) return () => loadMqtt(url);
+  }
+  const schemes = [...httpSchemes, ...plugins.map(({ scheme }) => scheme), ...mqttSchemes];
+  const known = schemes.map((scheme) => `${scheme}://`).join(', ');
   throw new ListenError('bad_url', `No listener speaks "${address}"; an address begins with one of ${known}`);
+}
+
+async function loadHttp(url: URL): Promise<OpenAddress> {
+  const { httpListener, httpsListener } = await import('../listeners/http/http-listener.ts');
+  return (context) => (url.protocol === 'http:' ? httpListener : httpsListener).open(url, context);
+}
+
+async function loadMqtt(url: URL): Promise<OpenAddress> {
+  const { openMqttListener } = await import('../listeners/mqtt/mqtt-listener.ts');
+  const { MqttService } = await import('../listeners/mqtt/mqtt-service.ts');
+  return (context, mqtt) => openMqttListener(url, context, mqtt(MqttService));
 }
 
 /** Opens all listeners. If one fails, closes the others again. */
 export async function openListeners(
-  openers: readonly ListenerOpener[],
+  openers: readonly OpenAddress[],
   context: NodeContext,
   mqttContext: MqttContext,
   certificates: CertificateRenewal,
@@ -35,8 +50,8 @@ export async function openListeners(
   const { tls } = context;
   const listeners: OpenListener[] = [];
   let service: MqttService | undefined;
-  const mqtt = () => {
-    service ??= new MqttService(mqttContext);
+  const mqtt = (Service: typeof MqttService) => {
+    service ??= new Service(mqttContext);
     return service;
   };
   try {

@@ -38,7 +38,7 @@ export class Webhooks {
   readonly #pool: SlotPool;
   /** The monotonic time before which each event is not reported again. */
   readonly #quietUntil = { webhooks_limited: 0, webhooks_out_of_files: 0 };
-  readonly #stopTicking: () => void;
+  #stopTicking = () => {};
   /** All queues and subscriptions of the cluster that have a webhook, by id. */
   readonly #records = new Map<number, GroupRecord>();
   readonly #pushers = new Map<number, Pusher>();
@@ -54,7 +54,7 @@ export class Webhooks {
     this.#ports = new PartitionPorts(node.runtime);
     this.#pool = new SlotPool(node.connectionsMax ?? defaultSlots(), () => node.clock.steady());
     this.#client = new WebhookClient(node.guard, node.runtime.after, this.#pool.max);
-    this.#stopTicking = node.clock.every(tickMs, () => this.#tick());
+    this.#startTicking();
     node.runtime.addHooks({ webhookSymptoms: (group) => this.#pushers.get(group)?.symptoms });
   }
 
@@ -79,9 +79,19 @@ export class Webhooks {
     this.#client.close();
   }
 
+  #startTicking(): void {
+    this.#stopTicking = this.#node.clock.every(tickMs, () => this.#tick());
+  }
+
   #tick(): void {
     this.#readCatalog();
-    if (this.#records.size + this.#pushers.size === 0) return;
+    if (this.#records.size + this.#pushers.size === 0) {
+      if (!this.#node.runtime.membership.isAlone) return;
+      // Without webhooks, a standalone node needs no timer until something changes.
+      this.#stopTicking();
+      this.#stopTicking = this.#node.runtime.onChange(() => this.#startTicking());
+      return;
+    }
     this.#pool.tick();
     if (this.#pool.waiting > 0) this.#report('webhooks_limited');
     const leaders = this.#ports.all.map(({ partition }) => this.#leaderOf(partition));

@@ -9,6 +9,8 @@ import type { StorageAdapter, StorageIdentity, StorageStats } from '../storage-a
 export interface Dialect {
   /** Whether this database can report its free space and its exact size. */
   readonly statsKnow: Pick<StorageAdapter['supports'], 'freeBytes' | 'exactBytes'>;
+  /** Memory into which one append at a time may be packed. The dialect no longer reads it once the write has ended. */
+  readonly appendRoom?: SharedArrayBuffer;
   /** Locks the database, checks durability, migrates, records this start and drops work that a crash interrupted. */
   open(): Promise<StorageIdentity>;
   /** Waits for running calls, then closes the database and releases its exclusive lock. */

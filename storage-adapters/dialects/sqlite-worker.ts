@@ -142,12 +142,14 @@ export class SqliteSession {
 /** Opens the SQLite file for reading, and returns the functions that the main thread may call on this worker. */
 function openForReading(path: string) {
   const connection = openReader(path);
-  const session = new SqliteSession(connection);
+  return { ...readerCalls(new SqliteSession(connection)), close: (): void => void connection.close() };
+}
+
+function readerCalls(session: SqliteSession) {
   return {
     read: (operation: ReadOperation) => packAnswer(operation.kind, session.read(performRead(operation))),
     copyWal: () => session.copyWal(),
     freePages: () => session.freePages(),
-    close: () => void connection.close(),
   };
 }
 
@@ -207,6 +209,7 @@ function writerCalls(session: SqliteSession, path: string) {
     room.committed(wal.bytes);
   };
   return {
+    ...readerCalls(session),
     identity: () => store.identity,
     copyWal() {
       wal = session.copyWal();

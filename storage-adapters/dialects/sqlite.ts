@@ -12,6 +12,8 @@ import { pageSize, sqliteError, syncFolder } from './sqlite-connection.ts';
 import type { Answer, Calls, ReaderCalls, WalLength, WriterCalls } from './sqlite-worker.ts';
 
 const readerCount = 2;
+/** The writer thread serves this many reads itself. A store with little work so saves the readers' 20 MB of memory. */
+const readsOnWriterMax = 200;
 /** The write-ahead log is copied into the database when this much of it is new. */
 const uncopiedBytesDue = 8 * 1024 * 1024;
 /** Reader threads checkpoint the WAL until this much is left, for the writer thread to copy between two commits. */
@@ -31,14 +33,19 @@ type Reader = SqliteThread<ReaderCalls>;
 let idleThreads: { readonly writer: Writer; readonly readers: Reader[] } | undefined;
 
 /**
- * Runs a store on SQLite, with one writer thread and several reader threads. SQLite blocks its caller, so none of it
- * runs in the main thread.
+ * Runs a store on SQLite, with one writer thread and, once it is busy, several reader threads. SQLite blocks its
+ * caller, so none of it runs in the main thread.
  */
 export class SqliteDialect implements Dialect {
   readonly statsKnow = { freeBytes: true, exactBytes: true };
+  /** Holds the journal's usual transactions. Only the pages that were used take memory. */
+  readonly appendRoom = new SharedArrayBuffer(3 * 1024 * 1024);
   #path: string;
   #writer: Writer | undefined;
+  /** The reader threads that have opened the store. */
   #readers: Reader[] = [];
+  #startingReaders: Promise<unknown> | undefined;
+  #reads = 0;
   #durability: StorageStats['durability'] = {};
   #fullSeen = 0;
   #copyingWal: Promise<void> | undefined;
@@ -59,7 +66,9 @@ export class SqliteDialect implements Dialect {
     this.#failure = undefined;
     this.#isClosing = false;
     this.#writer = idleThreads?.writer ?? new SqliteThread('writer');
-    this.#readers = idleThreads?.readers ?? Array.from({ length: readerCount }, () => new SqliteThread('reader'));
+    this.#readers = idleThreads?.readers ?? [];
+    this.#startingReaders = undefined;
+    this.#reads = 0;
     idleThreads = undefined;
     for (const { worker } of [this.#writer, ...this.#readers]) worker.ref();
     try {
@@ -77,6 +86,7 @@ export class SqliteDialect implements Dialect {
     this.#isClosing = true;
     await this.#releasing;
     await this.#copyingWal;
+    await this.#startingReaders;
     // Close the writer last: it holds the lock, and the last connection copies the log into the database.
     const closed = await Promise.allSettled(this.#readers.map((reader): unknown => reader.call('close', [])));
     closed.push(...(await Promise.allSettled([this.#writer?.call('close', [])])));
@@ -106,6 +116,7 @@ export class SqliteDialect implements Dialect {
   }
 
   async read(operation: ReadOperation): Promise<ReadResult> {
+    if (++this.#reads > readsOnWriterMax) this.#startReaders();
     const answer = await this.#idlestReader().call('read', [operation]);
     return unpackAnswer(operation.kind, answer);
   }
@@ -161,6 +172,7 @@ export class SqliteDialect implements Dialect {
     try {
       let wal: WalLength;
       let passes = 0;
+      await this.#startReaders();
       do {
         wal = await this.#idlestReader().call('copyWal', []);
         passes += 1;
@@ -185,9 +197,22 @@ export class SqliteDialect implements Dialect {
     return this.#writer;
   }
 
+  /** Starts the missing reader threads, once. If one cannot open the store, the other threads do its work. */
+  #startReaders(): Promise<unknown> {
+    const start = async () => {
+      const reader: Reader = new SqliteThread('reader');
+      await reader.call('open', [this.#path]).then(
+        () => this.#readers.push(reader),
+        () => reader.worker.terminate(),
+      );
+    };
+    this.#startingReaders ??= Promise.allSettled(Array.from({ length: readerCount - this.#readers.length }, start));
+    return this.#startingReaders;
+  }
+
   #idlestReader(): Reader {
-    if (this.#failure !== undefined) throw this.#failure;
-    if (this.#readers.length === 0) throw new StorageError('closed', 'the store is not open');
+    const writer = this.#openWriter();
+    if (this.#readers.length === 0) return writer;
     return this.#readers.reduce((idlest, reader) => (reader.waiting < idlest.waiting ? reader : idlest));
   }
 }
@@ -200,8 +225,9 @@ class SqliteThread<Api extends Calls> {
 
   constructor(role: 'writer' | 'reader') {
     const program = new URL(`./sqlite-worker${extname(import.meta.filename)}`, import.meta.url);
+    const resourceLimits = { maxYoungGenerationSizeMb: 3 }; // No object lives longer than a call.
     // Tools such as `top` show the thread under this name.
-    this.worker = new Worker(program, { workerData: role, name: `sqlite-${role}` });
+    this.worker = new Worker(program, { workerData: role, name: `sqlite-${role}`, resourceLimits });
     this.worker.on('message', (answer: Answer) => this.#pending.shift()?.(answer));
     this.worker.on('messageerror', (error) => this.#end(`the storage thread failed: ${String(error)}`));
     this.worker.on('error', (error) => this.#end(`the storage thread failed: ${String(error)}`));

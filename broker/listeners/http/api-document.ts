@@ -1,5 +1,6 @@
-import swagger from '@fastify/swagger';
-import type { FastifyInstance } from 'fastify';
+import { createRequire } from 'node:module';
+import type { SwaggerOptions } from '@fastify/swagger';
+import type { FastifyInstance, RouteOptions } from 'fastify';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import * as access from '../../../proto/http/access.ts';
 import * as clients from '../../../proto/http/clients.ts';
@@ -91,7 +92,28 @@ export function describeApi(app: FastifyInstance, version: string): void {
     users,
   ].flatMap(Object.values);
   for (const schema of exported) if (schema.$id !== undefined) app.addSchema(schema);
-  app.register(swagger, {
+  const routes: RouteOptions[] = [];
+  app.addHook('onRoute', (route) => void routes.push(route));
+  let document: unknown;
+  app.decorate('swagger', (() => (document ??= generateDocument(app, routes, documentOptions(version)))) as never);
+}
+
+/**
+ * Generates the OpenAPI document. Most nodes are never asked for it, so the generator is loaded only now. It is a
+ * plugin, and a running app accepts none: a stand-in for the app shows it the routes and schemas.
+ */
+function generateDocument(app: FastifyInstance, routes: readonly RouteOptions[], options: SwaggerOptions): unknown {
+  const given: Record<string, (argument?: unknown) => unknown> = {};
+  const keep = (name: string, callback: () => unknown) => Object.assign(given, { [name]: callback });
+  const standIn = { addHook: keep, decorate: keep, getSchemas: () => app.getSchemas() };
+  createRequire(import.meta.url)('@fastify/swagger')(standIn, options, () => {});
+  for (const route of routes) given.onRoute!(route);
+  given.onReady!(() => {});
+  return given.swagger!();
+}
+
+function documentOptions(version: string): SwaggerOptions {
+  return {
     convertConstToEnum: false,
     openapi: {
       openapi: '3.1.0',
@@ -111,5 +133,5 @@ export function describeApi(app: FastifyInstance, version: string): void {
       // A relative URL also works behind a proxy's base path.
       return { ...(document as { openapiObject: object }).openapiObject, servers: [{ url: './' }] };
     },
-  });
+  };
 }

@@ -1,3 +1,5 @@
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import type { NodeSettings, RunningNode } from '../../../broker/main.ts';
 import { unlessAborted } from '../../client/transport/timers.ts';
 import type { CommandContext } from '../command.ts';
@@ -35,6 +37,8 @@ export async function* runNode(
     node = await startNode(settings, undefined, stopped).catch((error: unknown) => {
       throw stopped.aborted ? error : refusalToStart(error);
     });
+    // A cluster node must not pause, because it already answers its peers.
+    if (settings.cluster === undefined) releaseStartMemory();
     yield { addresses: node.addresses, data: settings.data, pid: process.pid, registration: settings.registration };
     failure = await unlessAborted(node.failed, stopped).catch(() => undefined);
   } finally {
@@ -42,6 +46,19 @@ export async function* runNode(
     await node?.close();
   }
   if (failure !== undefined) throw new CommandError('node_failed', `The node cannot go on: ${failure.message}`);
+}
+
+/** A larger heap is left to V8, because collecting it would delay the start noticeably. */
+const collectedBytesMax = 100 * 1024 * 1024;
+
+/** Returns the 30 MB that loading the program has left in the heap. V8 would keep them for minutes. */
+function releaseStartMemory(): void {
+  if (getHeapStatistics().used_heap_size > collectedBytesMax) return;
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('globalThis.gc') as NodeJS.GCFunction | undefined;
+  // With changed flags, V8 would refuse cached code.
+  if (globalThis.gc === undefined) setFlagsFromString('--no-expose-gc');
+  collect?.({ type: 'major', execution: 'sync', flavor: 'last-resort' });
 }
 
 /** Converts an error from starting a node or opening its store to a CommandError. */

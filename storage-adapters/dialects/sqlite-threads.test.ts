@@ -1,0 +1,25 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { plainRows, sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
+import { openStorage } from '../open-storage.ts';
+
+test('concurrent appends keep their bytes, and reads see them before and after the reader threads start', () =>
+  withTemporaryFolder(async (folder) => {
+    const store = openStorage(`sqlite:${folder}/store.db`);
+    await store.open();
+    try {
+      for (let from = 0; from < 80; from++) {
+        const batches = [1, 2, 3].map((partition) => ({ partition, from, size: 65_536 }));
+        await Promise.all(batches.map((batch) => store.append([sampleBatch(batch)])));
+        for (const batch of batches) {
+          const [row] = plainRows(await store.read(batch.partition, from, from + 1, unlimited));
+          assert.is(Buffer.compare(row!.bytes, sampleRows(batch)[0]!.bytes), 0);
+        }
+      }
+    } finally {
+      await store.close();
+    }
+  }));
+
+test.run();

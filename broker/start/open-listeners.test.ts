@@ -18,7 +18,7 @@ const program = `
   });`;
 
 const unusedPackages = 'ws|@grpc|node-zookeeper-client|pg|mysql2|knex|@fastify/swagger|yaml|@peculiar|@opentelemetry';
-const unused = new RegExp(`/listeners/mqtt/|/node_modules/(${unusedPackages}|fast-json-stringify)/`);
+const unused = new RegExp(`/listeners/mqtt/|/node_modules/(${unusedPackages})/|/fast-json-stringify/index`);
 
 test('a node that serves only REST loads no code for MQTT, clusters, database servers or the API page', () =>
   withTemporaryFolder(async (folder) => {

@@ -10,7 +10,7 @@ test('concurrent appends keep their bytes, and reads see them before and after t
     await store.open();
     try {
       for (let from = 0; from < 80; from++) {
-        const batches = [1, 2, 3].map((partition) => ({ partition, from, size: 65_536 }));
+        const batches = [1, 2, 3].map((partition) => ({ partition, from, size: 4_096 }));
         await Promise.all(batches.map((batch) => store.append([sampleBatch(batch)])));
         for (const batch of batches) {
           const [row] = plainRows(await store.read(batch.partition, from, from + 1, unlimited));

@@ -1,4 +1,3 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type RuntimeRig, withRuntime } from '../test/with-runtime.ts';
@@ -9,7 +8,7 @@ async function ticksIn({ runtime, clock }: RuntimeRig, ms: number): Promise<numb
   runtime.addHooks({ tickQuotas: () => void ticks++ });
   for (let passed = 0; passed < ms; passed += 50) {
     clock.tick(50);
-    await nextTurn();
+    await new Promise(setImmediate);
   }
   return ticks;
 }

@@ -7,6 +7,7 @@ import { copies, failover, forward, partitions } from './cluster.bench.ts';
 import { costs } from './costs.bench.ts';
 import { edge } from './edge.bench.ts';
 import { guards } from './guards.bench.ts';
+import { idle } from './idle.bench.ts';
 import { fleet, mqtt } from './mqtt.bench.ts';
 import { neighbour } from './neighbour.bench.ts';
 import { receive, send, stores } from './node.bench.ts';
@@ -17,7 +18,7 @@ import { screen } from './screen.bench.ts';
 
 const questions: readonly Question[] = [send, receive];
 /** These benches run only when they are named. */
-const longQuestions: readonly Question[] = [neighbour, stores, guards, screen, mqtt, fleet, peers, costs, edge];
+const longQuestions: readonly Question[] = [neighbour, stores, guards, screen, mqtt, fleet, peers, costs, edge, idle];
 /** The benches for `--cluster`. */
 const clusterQuestions: readonly Question[] = [copies, forward, failover, partitions, clusterPeers];
 

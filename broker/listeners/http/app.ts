@@ -80,7 +80,10 @@ function createFastify(
       sendFailure(reply, { code: 'invalid_request', detail: 'The path cannot be decoded.' });
     },
     clientErrorHandler: answerBrokenRequest,
-    schemaController: { compilersFactory: { buildValidator: buildExactValidator } },
+    schemaController: {
+      // Without a serializer of its own, Fastify would load one that is never used.
+      compilersFactory: { buildValidator: buildExactValidator, buildSerializer: () => () => JSON.stringify },
+    },
   });
 }
 

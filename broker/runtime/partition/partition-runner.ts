@@ -240,6 +240,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     const byMs = clock.setBy - this.#clockSetBy;
     this.#clockSetBy = clock.setBy;
     if (byMs !== 0) this.#perform(machine.step({ type: 'clockSet', byMs }, clock.now()));
+    this.#tools.onInput?.((input as CommonInput).type);
     const effects = machine.step(input, clock.now());
     // A commit that answers nobody, such as that of an expiry, is a change too.
     if (effects.length === 0 && (input as CommonInput).type === 'committed') this.#tools.onChange();

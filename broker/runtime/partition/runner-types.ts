@@ -50,6 +50,8 @@ export interface RunnerTools extends StoreTools, ReadTools {
   onLoaded(partition: number, checkpointOffset: number): void;
   /** Called when the state of a partition has changed. */
   onChange(): void;
+  /** Called for each input of the leader's state machine, because any of them may set a deadline. */
+  onInput?(type: string): void;
   /** Called when a write has failed because the disk is full. */
   onFull(): void;
   /** Called at a fatal error in a partition, to stop the node. */

@@ -102,7 +102,12 @@ export const rooms: readonly Room[] = [
     packages: ['@grpc/grpc-js', 'protobufjs', 'type:pino'],
     node: true,
   },
-  { at: ['broker/metrics/'], ours: ['proto/', 'type:broker/runtime/'], packages: ['prom-client'], node: true },
+  {
+    at: ['broker/metrics/'],
+    ours: ['proto/', 'type:broker/runtime/'],
+    packages: ['prom-client', '(computed)'],
+    node: true,
+  },
   {
     at: ['broker/plugins/'],
     ours: [
@@ -162,7 +167,7 @@ export const rooms: readonly Room[] = [
       'proto/',
       ...coreErrors,
     ],
-    packages: ['fastify', '@fastify/ajv-compiler', '@fastify/swagger', 'type:pino', 'typebox'],
+    packages: ['fastify', '@fastify/ajv-compiler', '@fastify/swagger', '(computed)', 'type:pino', 'typebox'],
     node: true,
   },
   {

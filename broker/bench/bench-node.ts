@@ -1,9 +1,11 @@
 // The program of a node under measurement. It takes its settings as JSON and sends its address when it serves.
 import { Session } from 'node:inspector/promises';
-import { type NodeSettings, startNode } from '../main.ts';
+import { type NodeSettings, startNode, tuneCollector } from '../main.ts';
 import { startProfile } from './measure.ts';
 
-const nodes = [await startNode(JSON.parse(process.argv[2]!) as NodeSettings)];
+const first = JSON.parse(process.argv[2]!) as NodeSettings;
+const nodes = [await startNode(first)];
+tuneCollector(first);
 let stopProfile: () => Promise<string>;
 
 /** The requests that the bench can send over the IPC channel. */

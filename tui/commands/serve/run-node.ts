@@ -25,7 +25,7 @@ export async function* runNode(
   { signal, shell }: CommandContext,
   stop?: AbortSignal,
 ): AsyncGenerator<Serving, void, undefined> {
-  const { startNode } = await import('../../../broker/main.ts');
+  const { startNode, tuneCollector } = await import('../../../broker/main.ts');
   const stopped = stop === undefined ? signal : AbortSignal.any([signal, stop]);
   let node: RunningNode | undefined;
   // Listen before the start: a reload may arrive while the node is not serving yet.
@@ -35,6 +35,7 @@ export async function* runNode(
     node = await startNode(settings, undefined, stopped).catch((error: unknown) => {
       throw stopped.aborted ? error : refusalToStart(error);
     });
+    tuneCollector(settings);
     yield { addresses: node.addresses, data: settings.data, pid: process.pid, registration: settings.registration };
     failure = await unlessAborted(node.failed, stopped).catch(() => undefined);
   } finally {

@@ -1,0 +1,23 @@
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+/** Prepares V8's garbage collector for a process that runs only a node. Call it when the node has started. */
+export function tuneCollector({ cluster }: { readonly cluster?: unknown }): void {
+  // A cluster node must not pause, because it already answers its peers.
+  if (cluster === undefined) releaseStartMemory();
+  // V8 14 collects the whole heap after every 64 MB of buffers, which takes most of the CPU with large messages.
+  if (process.versions.v8.startsWith('14.')) setFlagsFromString('--external-memory-accounted-in-global-limit');
+}
+
+/** A larger heap is left to V8, because collecting it would delay the start noticeably. */
+const collectedBytesMax = 100 * 1024 * 1024;
+
+/** Returns the 30 MB that loading the program has left in the heap. V8 would keep them for minutes. */
+function releaseStartMemory(): void {
+  if (getHeapStatistics().used_heap_size > collectedBytesMax) return;
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('globalThis.gc') as NodeJS.GCFunction | undefined;
+  // With changed flags, V8 would refuse cached code.
+  if (globalThis.gc === undefined) setFlagsFromString('--no-expose-gc');
+  collect?.({ type: 'major', execution: 'sync', flavor: 'last-resort' });
+}

@@ -31,6 +31,7 @@ import { keepNode, type RunningNode } from './start/keep-node.ts';
 import { keepAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
 import { readFiles, readPeerTls } from './start/setting-files.ts';
+import { tuneCollector } from './start/tune-collector.ts';
 import { WaitingPages } from './start/waiting-pages.ts';
 import { AddressGuard } from './webhooks/address-guard.ts';
 import { Webhooks } from './webhooks/webhooks.ts';
@@ -96,7 +97,7 @@ export interface NodeSettings {
   readonly hashCost?: HashCost | undefined;
 }
 
-export type { RunningNode };
+export { type RunningNode, tuneCollector };
 
 const closeDeadlineMs = 5_000;
 /** The interval between log lines while a starting node waits. */
@@ -387,5 +388,3 @@ async function programVersion(): Promise<string> {
   const text = await readFile(new URL(`${up}/package.json`, import.meta.url), 'utf8');
   return (JSON.parse(text) as { version: string }).version;
 }
-
-export { tuneCollector } from './start/tune-collector.ts';

@@ -3,6 +3,30 @@ import type { Mutant } from './mutant.ts';
 /** Bugs in MQTT sessions, webhooks, results, key order, recovery and rights. */
 export const featureMutants: readonly Mutant[] = [
   {
+    name: 'socket: a cancellation that crosses the answer leaves the messages leased',
+    find: '(this.#open.get(id) ?? this.#cancellable.get(id))',
+    replace: 'this.#open.get(id)',
+    killer: { test: 'http/socket-calls.test' },
+  },
+  {
+    name: 'socket: a call is not validated',
+    find: 'if (validate?.(call[part]) === false)',
+    replace: "if (part !== 'params' && validate?.(call[part]) === false)",
+    killer: { test: 'http/socket-calls.test' },
+  },
+  {
+    name: 'gathered sends: another request overtakes them',
+    find: 'this.#gathered.passOn();\n      this.tell({ ...input, id } as I);',
+    replace: 'this.tell({ ...input, id } as I);',
+    killer: { test: 'partition/partition-runner.test' },
+  },
+  {
+    name: 'gathered sends: refused ones are stored in the next term',
+    find: 'this.machine = undefined;\n      this.#gathered.forget();',
+    replace: 'this.machine = undefined;',
+    killer: { test: 'partition/partition-runner.test' },
+  },
+  {
     name: 'sessions: overlapping filters deliver a message twice',
     find: 'matches.length === 1 ? matches : [...new Set(matches)]',
     replace: 'matches',

@@ -1,5 +1,5 @@
 import { teamsFeatureLevel } from '../../proto/feature-level.ts';
-import { CreateTopic, TopicOptionsPatch } from '../../proto/http/topics.ts';
+import { type AddressesQuery, type AddressPage, CreateTopic, TopicOptionsPatch } from '../../proto/http/topics.ts';
 import { reservedTopic } from '../../proto/mqtt-names.ts';
 import type { TopicOptions } from '../../proto/options.ts';
 import { newTopicOptions, withDefaults } from '../../proto/options.ts';
@@ -15,15 +15,18 @@ import { listPage } from './lists/listing.ts';
 import type { TopicView } from './lists/view-types.ts';
 import { topicView, topicViews } from './lists/views.ts';
 import { readOwnPart } from './messages/read-messages.ts';
+import { AddressTree } from './topics/address-tree.ts';
 import { topicUpdate } from './topics/automatic-topics.ts';
 import { readRetained } from './topics/read-retained.ts';
 import type * as api from './topics/topic-types.ts';
 
 export class RoutedTopics implements api.TopicCalls {
   readonly #directory: Directory;
+  readonly #tree: AddressTree;
 
   constructor(directory: Directory) {
     this.#directory = directory;
+    this.#tree = new AddressTree(directory);
   }
 
   async create(actor: Actor, name: string, given: api.CreateTopic = {}): Promise<TopicView> {
@@ -84,6 +87,10 @@ export class RoutedTopics implements api.TopicCalls {
 
   latest(actor: Actor, query: api.ReadRetained): Promise<Page<api.TopicMessage>> {
     return readRetained(this.#directory, actor, query);
+  }
+
+  addresses(actor: Actor, query: AddressesQuery): Promise<AddressPage> {
+    return this.#tree.list(actor, query);
   }
 
   /** Creates a topic. If an MQTT client has already auto-created it, the actor adopts that topic. */

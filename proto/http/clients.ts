@@ -28,6 +28,10 @@ export const ListClientsQuery = exact({
   }),
   client: optionalString({ maxLength: nameLengthMax, description: 'Only clients with exactly this id' }),
   connected: optionalBoolean({ description: 'true: only connected clients; false: only the others' }),
+  receives: optionalString({
+    maxLength: limits.addressBytesMax,
+    description: 'Only clients whose filters and rights cover this address. `TOPIC/#` means any address of the topic',
+  }),
   search: optionalString({ maxLength: 256, description: 'Words that must all be in `user/client`; ! negates one' }),
   ...PageQuery,
   part: ListQuery.part,

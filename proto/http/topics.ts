@@ -103,3 +103,43 @@ export const TopicMessages = component('TopicMessages', {
   cursor: optionalString(),
 });
 export type TopicMessages = { messages: TopicMessage[]; looked?: number; cursor?: string };
+
+const address = (description: string) => Type.String({ minLength: 1, maxLength: limits.addressBytesMax, description });
+const branches = (description: string) =>
+  Type.Optional(Type.Array(address(description), { maxItems: limits.pageLimitDefault }));
+export const AddressesQuery = exact({
+  under: Type.Optional(address('Only this topic or address, and the addresses below it')),
+  search: optionalString({ maxLength: 256, description: 'Words that must all be in the address; ! negates one' }),
+  openUpTo: optionalInteger({ minimum: 0, description: 'Closes branches with more addresses, except a sole top row' }),
+  open: branches('A branch that is open in spite of `openUpTo`'),
+  closed: branches('A branch that is closed'),
+  values: optionalInteger({ minimum: 1, maximum: limits.addressValuesMax, description: 'Messages per row; default 1' }),
+  limit: PageQuery.limit,
+  cursor: Type.Optional(address('The `cursor` of the previous page')),
+  part: ListQuery.part,
+  around: Type.Optional(address('Instead of a cursor: the page centred on this address')),
+});
+export type AddressesQuery = Static<typeof AddressesQuery>;
+const { id, publishedAt, publishedBy, client } = MessageFields;
+const payloadBase64 = Type.String({ description: 'The payload, or its start if `size` is larger' });
+const AddressRow = exact({
+  address: Type.String(),
+  name: Type.String({ description: 'The levels of the address below its branch' }),
+  depth: Counter,
+  open: optionalBoolean({ description: 'Only for a branch: whether its rows follow' }),
+  addresses: { ...Counter, description: 'The addresses at and below this row. `lastAt` and the rate cover them too' },
+  lastAt: Type.Optional(Instant),
+  inPerSecond: Type.Number({ description: 'An average over about a minute' }),
+  retained: Type.Boolean({ description: 'Whether the address has a retained message' }),
+  values: Type.Array(exact({ id, publishedAt, publishedBy, client, size: Counter, payloadBase64 }), {
+    description: 'The latest messages of this address, newest first',
+  }),
+});
+export type AddressRow = Static<typeof AddressRow>;
+export const AddressPage = component('AddressPage', {
+  rows: Type.Array(AddressRow),
+  ...{ start: Counter, total: Counter, cursor: ListPlace.cursor },
+  addresses: { ...Counter, description: 'The number of addresses in the whole tree' },
+  incomplete: Type.Optional(oneOf(['reading', 'unavailable', 'memory'], 'Why addresses may be missing or out of date')),
+});
+export type AddressPage = Static<typeof AddressPage>;

@@ -11,12 +11,15 @@ export class ClientCounts {
   dropped = 0;
   /** The latest distinct problems, oldest first. */
   problems: readonly { readonly at: number; readonly count: number; readonly text: string }[] = [];
+  /** The meter of the client's user, for the broker's totals. */
+  readonly deliveries: { count(): void };
   readonly #context: MqttContext;
   readonly #log: (problem: string) => void;
 
   /** `log` is called for each problem that is not in the list yet. */
-  constructor(context: MqttContext, log: (problem: string) => void) {
+  constructor(context: MqttContext, user: string, log: (problem: string) => void) {
     this.#context = context;
+    this.deliveries = context.router.clients.meterOf(user);
     this.#log = log;
   }
 

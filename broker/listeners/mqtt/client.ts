@@ -98,7 +98,7 @@ export class Client implements ClientState, ConnectionHandler {
     this.actor = Object.assign(login.identity(), { client: this.id });
     if (this.actor.scope?.rights.every((right) => right === 'watch'))
       throw new MqttError('notAuthorized', 'This token may only watch. MQTT needs the right publish or consume.');
-    this.counts = new ClientCounts(this.context, (problem) => host.logProblem(connection, problem));
+    this.counts = new ClientCounts(this.context, this.actor.user, (problem) => host.logProblem(connection, problem));
     this.memory = this.context.router.memory.connections.hold(this.actor.user, 0);
     this.queued = this.context.router.memory.queued.hold(this.actor.user, 0);
     this.#input = this.context.router.memory.uploads.hold(this.actor.user, 0);

@@ -96,7 +96,7 @@ export class Outbox {
   }
 
   /** Sends a PUBLISH. Returns false, and counts a drop, if the message has expired or is too large for the client. */
-  publish(publication: Publication, how: Sending, packetId = 0): boolean {
+  publish(publication: Publication, how: Sending, packetId = 0, isShared = false): boolean {
     const connection = this.#connection;
     const { expiresAt } = publication.message;
     const secondsLeft = expiresAt ? Math.max(0, Math.ceil((expiresAt - this.#context.now()) / 1000)) : undefined;
@@ -114,6 +114,8 @@ export class Outbox {
     if (how.qos > 0) this.#await(packetId, how.qos === 1 ? 'puback' : 'pubrec');
     this.#counts.sent += 1;
     this.#context.counts.messages.out += 1;
+    // The totals count a shared message at its ack, as for any subscription.
+    if (!isShared && !publication.topic.startsWith('$SYS/')) this.#counts.deliveries.count();
     connection.write(packet);
     return true;
   }

@@ -145,7 +145,7 @@ export class SharedConsumer implements Source {
     if (verdict !== 'wanted') return;
     const how = sendingOf(publication, this.options);
     const packetId = how.qos === 0 ? 0 : outbox.reserve(this);
-    if (!outbox.publish(publication, how, packetId)) {
+    if (!outbox.publish(publication, how, packetId, true)) {
       outbox.free(packetId);
       const { expiresAt = Number.POSITIVE_INFINITY } = publication.message;
       // The leader ends an expired message as the subscription's `expiredTo` says.

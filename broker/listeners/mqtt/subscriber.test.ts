@@ -21,9 +21,9 @@ async function catchUp(qos: Qos, topicWithGap: string) {
   const context = {
     now: () => 0,
     counts: new MqttCounts(),
-    router: { memory: new NodeMemory(), mqttTopics: { mayRead: () => true } },
+    router: { memory: new NodeMemory(), mqttTopics: { mayRead: () => true }, clients: { meterOf() {} } },
   };
-  const counts = new ClientCounts(context as never, () => {});
+  const counts = new ClientCounts(context as never, 'ana', () => {});
   const connection = { close: ({ reason, message }: MqttError) => events.push(`${reason}: ${message}`) };
   const outbox = {
     addSource() {},

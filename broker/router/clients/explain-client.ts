@@ -1,8 +1,15 @@
 // Explains why an MQTT client gets no messages, in sentences for people.
-import { matchesMqttFilter, nameOfAddress, topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
+import {
+  firstLevel,
+  matchesMqttFilter,
+  nameOfAddress,
+  parseShare,
+  topicOfMqttFilter,
+} from '../../../proto/mqtt-names.ts';
+import { storedActor } from '../../core/catalog/allowed.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { readableParts } from '../../core/catalog/readers.ts';
+import { mayRead, readableParts } from '../../core/catalog/readers.ts';
 import type { ClientView } from '../client-types.ts';
 import { type Directory, Target } from '../directory.ts';
 import { readTopic } from '../messages/read-messages.ts';
@@ -28,6 +35,26 @@ export function explainClient(
     [dropped > 0, `Messages were dropped: ${dropped}.`],
   ];
   return reasons.flatMap(([holds, sentence]) => (holds ? [sentence] : []));
+}
+
+/** Whether a client's filters and rights cover an address, or with `TOPIC/#` any address of that topic. */
+export function getsMessages(
+  { catalog }: Directory,
+  { user, client, filters }: Pick<ClientView, 'user' | 'client' | 'filters'>,
+  address: string,
+): boolean {
+  const topic = catalog.topics.get(firstLevel(address));
+  const actor = filters.length === 0 ? undefined : storedActor(catalog, user, undefined, client);
+  if (topic === undefined || actor === undefined) return false;
+  const isInTopic = (filter: string) => (topicOfMqttFilter(filter) ?? topic.name) === topic.name;
+  return filters.some((given) => {
+    const filter = parseShare(given.filter)?.filter ?? given.filter;
+    const byWildcard = topicOfMqttFilter(filter) === undefined;
+    if (address !== `${topic.name}/#`)
+      return matchesMqttFilter(filter, nameOfAddress(address)) && mayRead(actor, 'browse', topic, address, byWildcard);
+    const parts = isInTopic(filter) ? readableParts(actor, 'browse', byWildcard ? undefined : topic, filter) : [];
+    return parts.some((part) => isInTopic(part.filter) && (!byWildcard || part.isGranted || !topic.options.private));
+  });
 }
 
 /** Explains why an MQTT client's topic filters may deliver nothing. Reveals only topics that its user may read. */

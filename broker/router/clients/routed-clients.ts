@@ -1,9 +1,10 @@
 import { mqttFeatureLevel } from '../../../proto/feature-level.ts';
 import type { ClientsQuestion } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { type Actor, mustBeAllowed } from '../../core/catalog/may.ts';
+import { type Actor, may, mustBeAllowed } from '../../core/catalog/may.ts';
 import { NamedRecords } from '../../core/catalog/named-records.ts';
 import { type ClientRecord, clientName } from '../../core/session/client-record.ts';
+import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type {
   ClientCalls,
@@ -14,19 +15,27 @@ import type {
   LocalConnections,
 } from '../client-types.ts';
 import type { Directory } from '../directory.ts';
+import type { StatsView } from '../lists/list-types.ts';
 import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
 import type { ClientSessions } from '../sessions/client-sessions.ts';
-import { explainClient, explainFilters } from './explain-client.ts';
+import { DeliveryMeter } from './delivery-meter.ts';
+import { explainClient, explainFilters, getsMessages } from './explain-client.ts';
 
 /** A node that takes longer to list its connections counts as down. */
 const answerMs = 3_000;
+/** The totals wait this long for a node's deliveries. */
+const deliveriesMs = 500;
 /** The session expiry interval that means "never". */
 const neverMs = 0xffff_ffff * 1000;
+
+/** The deliveries of a node to one user's MQTT clients: their rate, and their number in each second. */
+type Deliveries = { readonly perSecond: number; readonly counts: number[] };
 
 /** Lists and manages MQTT clients. Sessions come from the catalog, and connections from the nodes that hold them. */
 export class RoutedClients implements ClientCalls {
   readonly #directory: Directory;
   readonly #sessions: ClientSessions;
+  readonly #meters = new Map<string, DeliveryMeter>();
   /** This node's own MQTT connections. Undefined if it has no MQTT listener. */
   local: LocalConnections | undefined;
 
@@ -41,12 +50,13 @@ export class RoutedClients implements ClientCalls {
       client,
       connected,
       search,
+      receives,
       ...paging
     } = this.#directory.resolveOwner(given);
     this.#mustManage(actor, owner);
-    const { answers, downNodes } = await this.#askNodes<string>({ what: 'names', user: owner });
+    const { answers, downNodes } = await this.#askNodes<string>({ what: 'names', user: owner, receives });
     const online = new Set([...answers.values()].flat());
-    const stored = this.#directory.catalog.clients.sorted().filter(({ user }) => user === (owner ?? user));
+    const stored = this.#directory.catalog.clients.sorted().filter((one) => this.#isWanted(one, owner, receives));
     const names = new NamedRecords<{ name: string }>();
     for (const name of [...stored.map((record) => record.name), ...online]) {
       if (online.has(name) !== (connected ?? online.has(name))) continue;
@@ -59,7 +69,7 @@ export class RoutedClients implements ClientCalls {
       page.items.map(({ name }) => name),
       [...answers.keys()],
     );
-    return { ...page, items: views, downNodes };
+    return { ...page, items: views.filter((view) => this.#isWanted(view, owner, receives)), downNodes };
   }
 
   async get(actor: Actor, user: string, client: string): Promise<ClientView> {
@@ -94,16 +104,47 @@ export class RoutedClients implements ClientCalls {
     return [...(await this.#askNodes<string>({ what: 'names', user })).answers.values()];
   }
 
+  /** The meter of this node's deliveries to the clients of a user. */
+  meterOf(user: string): DeliveryMeter {
+    if (!this.#meters.has(user)) this.#meters.set(user, new DeliveryMeter(this.#directory.runtime));
+    return this.#meters.get(user)!;
+  }
+
+  /** Adds the deliveries to the MQTT clients that the actor may see to the outgoing traffic of the totals. */
+  async withDeliveries(actor: Actor, stats: StatsView): Promise<StatsView> {
+    if (!may(actor, 'manageOwnClients')) return stats;
+    const { traffic } = stats.node;
+    const until = traffic ? Date.parse(traffic.until) / 1000 : 0;
+    const span: TrafficSpan = { from: until - (traffic?.out.length ?? 0), until };
+    const user = may(actor, 'manageClients') ? undefined : actor.user;
+    const { answers } = await this.#askNodes<Deliveries>({ what: 'deliveries', user, names: [], span });
+    let { outPerSecond } = stats.node;
+    for (const { perSecond, counts } of [...answers.values()].flat()) {
+      outPerSecond += perSecond;
+      for (const [at, count] of counts.entries()) if (traffic && traffic.out[at] !== null) traffic.out[at]! += count;
+    }
+    return { ...stats, node: { ...stats.node, outPerSecond } };
+  }
+
   /** Lists, describes or closes this node's MQTT connections for a cluster-wide call. The caller checks the rights. */
-  answer(question: ClientsQuestion): readonly (string | ConnectionFacts)[] {
+  answer(question: ClientsQuestion): readonly (string | ConnectionFacts | Deliveries)[] {
     const { local } = this;
     if (local === undefined) return [];
+    if (question.what === 'deliveries') {
+      const [{ user, span }, { now }] = [question, this.#directory.runtime];
+      const busy = [...this.#meters].filter(([name, { lastAt }]) => name === (user ?? name) && now - lastAt < 300_000);
+      return busy.map(([, meter]) => ({ perSecond: meter.rate(now), counts: meter.history(span.from, span.until) }));
+    }
     if (question.what === 'names') {
-      const own = [...local.list()].filter(({ user }) => user === (question.user ?? user));
+      const own = [...local.list()].filter((one) => this.#isWanted(one, question.user, question.receives));
       return own.map(({ user, client }) => clientName(user, client));
     }
     if (question.what === 'disconnect') return question.names.filter((name) => local.disconnect(...splitName(name)));
     return question.names.flatMap((name) => local.get(...splitName(name)) ?? []);
+  }
+
+  #isWanted(one: Pick<ClientView, 'user' | 'client' | 'filters'>, user = one.user, receives?: string): boolean {
+    return one.user === user && (receives === undefined || getsMessages(this.#directory, one, receives));
   }
 
   /** Throws unless the actor may manage the clients of this user, or with `undefined` of all users. */
@@ -125,7 +166,9 @@ export class RoutedClients implements ClientCalls {
     const all = nodes ?? [...new Set([name, ...(asksPeers ? membership.nodes.keys() : [])])];
     const asking = all.map((node) => {
       const call = membership.calls.ask(node, { type: 'clients', question }).catch(() => undefined);
-      return withinTime<unknown>(after, answerMs, call) as Promise<T[] | undefined>;
+      return withinTime<unknown>(after, question.what === 'deliveries' ? deliveriesMs : answerMs, call) as Promise<
+        T[] | undefined
+      >;
     });
     const results = await Promise.all(asking);
     const answers = new Map(results.flatMap((result, index) => (result ? [[all[index]!, result]] : [])));

@@ -1,3 +1,4 @@
+import type { AddressesQuery, AddressPage } from '../../../proto/http/topics.ts';
 import type { TopicOptions } from '../../../proto/options.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ListPage, ListRequest, Page, SearchedPage } from '../lists/list-types.ts';
@@ -37,4 +38,6 @@ export interface TopicCalls {
   read(actor: Actor, name: string, query: ReadTopic): Promise<SearchedPage<TopicMessage>>;
   /** Reads the retained message of each address that matches the filter. An empty page may still have a cursor. */
   latest(actor: Actor, query: ReadRetained): Promise<Page<TopicMessage>>;
+  /** Lists the addresses that the actor may read as the rows of a tree, with their latest messages. */
+  addresses(actor: Actor, query: AddressesQuery): Promise<AddressPage>;
 }

@@ -45,7 +45,7 @@ export async function readNewest(source: QuerySource, query: QueryOf<'newest'>):
   let examined = 0;
   let read = 0;
   while (found.length < limit && examined < examinedMax && read < readAtOnce.bytes) {
-    const offsets = await lastMatches(source, topic, below);
+    const offsets = await lastMatches(source, { topic, from: 0, below }, sliceRows);
     if (offsets.length === 0) break;
     const rows = await source.storage.readOffsets(source.partition, offsets, wholeSlice);
     for (const { offset, bytes } of rows.toReversed()) {
@@ -59,22 +59,24 @@ export async function readNewest(source: QuerySource, query: QueryOf<'newest'>):
   return found.slice(0, limit);
 }
 
-/** The offsets of a topic's last messages before `below`, ascending. It widens its search until it has enough. */
-async function lastMatches(source: QuerySource, topic: number, below: number): Promise<number[]> {
-  const first = topicIn(source, topic).trimmed;
-  for (let width = 4 * sliceRows; ; width *= 8) {
-    const from = Math.max(first, below - width);
-    const found = await lastBetween(source, topic, from, below);
-    if (found.length >= sliceRows || from === first) return found;
+type Range = Readonly<Record<'topic' | 'from' | 'below', number>>;
+
+/** The offsets of a topic's last `count` messages in [from, below), ascending. It widens its search until it has enough. */
+export async function lastMatches(source: QuerySource, range: Range, count: number): Promise<number[]> {
+  const first = Math.max(range.from, topicIn(source, range.topic).trimmed);
+  for (let width = 4 * count; ; width *= 8) {
+    const from = Math.max(first, range.below - width);
+    const found = await lastBetween(source, { ...range, from }, count);
+    if (found.length >= count || from === first) return found;
   }
 }
 
-async function lastBetween(source: QuerySource, topic: number, from: number, below: number): Promise<number[]> {
+async function lastBetween(source: QuerySource, { topic, from, below }: Range, count: number): Promise<number[]> {
   let last: number[] = [];
   for (let position = from; position < below; ) {
-    const run = await matchesFrom(source, topic, position, readAtOnce.rows);
+    const run = await matchesFrom(source, topic, position, Math.max(count, readAtOnce.rows));
     if (run === undefined) break;
-    last = [...last, ...run.offsets.filter((offset) => offset < below)].slice(-sliceRows);
+    last = [...last, ...run.offsets.filter((offset) => offset < below)].slice(-count);
     position = run.offsets.at(-1)! + 1;
   }
   return last;

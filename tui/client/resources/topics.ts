@@ -2,6 +2,8 @@ import type { ExplainQuery, RouteExplanation } from '../../../proto/http/explain
 import { topicPaths } from '../../../proto/http/paths.ts';
 import type { PurgeResult } from '../../../proto/http/queues.ts';
 import type {
+  AddressesQuery,
+  AddressPage,
   CreateTopic,
   ListNamesQuery,
   ReadTopicQuery,
@@ -82,6 +84,11 @@ export class Topics extends RestCalls {
    */
   latest(query: RetainedQuery, options: CallOptions = {}): Promise<TopicMessages> {
     return this.calls.ask({ ...options, method: 'GET', path: topicPaths.retained, query, repeatable: true });
+  }
+
+  /** Lists one page of the address tree: each address that you may read, with its latest message, retained or not. */
+  addresses(query: AddressesQuery = {}, options: CallOptions = {}): Promise<AddressPage> {
+    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.addresses, query, repeatable: true });
   }
 
   /**

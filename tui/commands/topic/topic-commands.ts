@@ -13,6 +13,7 @@ import { type Argument, flag, integer, type Option, one, text as textOption } fr
 import { optionColumns, optionDetails } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
 import { instantOf, unixTime } from '../parse/instant.ts';
+import { safeText } from '../print/safe-text.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
 import { bytesText, countText, rateText } from '../print/units.ts';
 import { details, table, text } from '../print/view.ts';
@@ -118,6 +119,25 @@ export const publish = defineCommand({
   sentence: ([receipt], { args, options }) => receiptText('Published', receipt!, args.address, options.delay),
   run: ({ args: { address, payload }, options, context }) =>
     sendPayloads(context, { ...parseAddress(address), ...(options.retain && { retain: true }) }, payload, options),
+});
+
+export const clear = defineCommand({
+  name: 'topic clear',
+  summary: 'Clear the retained message of an address',
+  details: 'It publishes an empty retained message, which subscribers get too.',
+  arguments: { address: one('Topic and path, like home/kitchen/temperature', 'topic') },
+  options: { yes: confirmFlag },
+  examples: ['chasqui topic clear home/kitchen/temperature', 'chasqui topic clear home/door --yes'],
+  client: true,
+  needs: ({ address }) => ({ action: 'send', kind: 'topic', name: address && storedForm(address).split('/')[0] }),
+  question: ({ args: { address } }) => `Clear the retained message of ${address}? Subscribers get an empty message.`,
+  view: () => text(({ address }: { address: string }) => `Retained message of ${safeText(address)} cleared.`),
+  async run({ args: { address }, context }) {
+    const { topic, path = '' } = parseAddress(address);
+    const client = await context.client();
+    await context.confirm();
+    return { address, ...(await client.topic(topic).publish(path, { payload: new Uint8Array(), retain: true })) };
+  },
 });
 
 const countDefault = 100;

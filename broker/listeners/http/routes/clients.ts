@@ -21,8 +21,9 @@ export const clientRoutes = [
     querystring: schemas.ListClientsQuery,
     answers: { 200: { description: 'A page', schema: schemas.MqttClientPage } },
     errors: ['invalid_cursor'],
-    async handle({ router }, { identity, query: { client, connected, search, ...query } }) {
-      const page = await router.clients.list(identity, { ...toListQuery(query, identity), client, connected, search });
+    async handle({ router }, { identity, query: { client, connected, search, receives, ...query } }) {
+      const filters = { client, connected, search, receives };
+      const page = await router.clients.list(identity, { ...toListQuery(query, identity), ...filters });
       return { ...toListJson('clients', page, toJson), downNodes: page.downNodes };
     },
   }),

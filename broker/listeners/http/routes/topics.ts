@@ -92,6 +92,15 @@ export const topicRoutes = [
     },
   }),
 
+  route('GET /v1/addresses', 'listAddresses', {
+    summary: 'List the addresses of all topics as a tree, with their latest messages',
+    description: 'Only addresses that the caller may read. While `incomplete` is `reading`, a later call finds more.',
+    querystring: schemas.AddressesQuery,
+    answers: { 200: { description: 'A page of the rows of the tree', schema: schemas.AddressPage } },
+    errors: ['topic_not_found', 'upgrade_needed'],
+    handle: ({ router }, { identity, query }) => router.topics.addresses(identity, query),
+  }),
+
   route('GET /v1/route', 'explainRoute', {
     summary: 'Say who would get a message to an address, and who would not and why',
     description: 'Nothing is published. Subscriptions and MQTT clients that the caller may not see are left out.',

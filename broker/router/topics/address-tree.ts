@@ -1,0 +1,215 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { addressTreeFeatureLevel } from '../../../proto/feature-level.ts';
+import type { AddressesQuery, AddressPage, AddressRow } from '../../../proto/http/topics.ts';
+import { limits } from '../../../proto/limits.ts';
+import { firstLevel } from '../../../proto/mqtt-names.ts';
+import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
+import { type Actor, may } from '../../core/catalog/may.ts';
+import { mustReadPart, readableParts, toMqttFilter } from '../../core/catalog/readers.ts';
+import { formatMessageId } from '../../core/routing/message-id.ts';
+import { withinTime } from '../../runtime/time/clock.ts';
+import type { Directory } from '../directory.ts';
+import { invalidField } from '../input-checks.ts';
+import { wordSearch } from '../lists/page-of-names.ts';
+import { Survey } from '../lists/survey.ts';
+import type { PartitionPort } from '../partition-ports.ts';
+import { AddressIndex, addressOf, type IndexedAddress, keyOf, rateOf, type TopicPart } from './known-addresses.ts';
+
+/** A call waits `waitMs` for unread messages. Reading goes on for `readMs` after it, and the indexes stay for `keepMs`. */
+const times = { waitMs: 150, readMs: 2_000, keepMs: 5 * 60_000 };
+
+/** A row of the tree. It stands for the sorted addresses [from, to). Its own levels begin at `start` in its key. */
+interface Branch extends Readonly<Record<'from' | 'to' | 'start' | 'depth', number>> {
+  readonly key: string;
+  readonly open: boolean | undefined;
+}
+
+/** Lists the addresses of all topics as a tree. It reads the topics only while somebody asks, so publishing pays nothing. */
+export class AddressTree {
+  readonly #directory: Directory;
+  readonly #indexes = new Map<number, AddressIndex>();
+  /** The one reader of each partition, with the topics that it has yet to read. */
+  readonly #readers = new Map<PartitionPort, { readonly parts: Set<TopicPart>; done?: Promise<void> }>();
+  #askedAt = 0;
+  #expiry: NodeJS.Timeout | undefined;
+
+  constructor(directory: Directory) {
+    this.#directory = directory;
+  }
+
+  async list(actor: Actor, query: AddressesQuery): Promise<AddressPage> {
+    const directory = this.#directory;
+    const { under, part, around, cursor, limit = limits.pageLimitDefault, values = 1 } = query;
+    if (limit * values > limits.pageLimitMax)
+      throw invalidField('/query/values', `times the limit must be at most ${limits.pageLimitMax}: lower one of them`);
+    directory.mustServe();
+    await directory.catchUp();
+    await directory.runtime.featureLevel.ensure(addressTreeFeatureLevel);
+    const [topics, survey] = [this.#topicsOf(actor, under), new Survey(directory)];
+    const indexes = await this.#refresh(topics, survey);
+    const all = topics.map((topic, at) => select(indexes[at]!.sorted, actor, topic, query));
+    const addresses = ([] as IndexedAddress[]).concat(...all.filter(({ length }) => length > 0));
+    const isRead = indexes.every(({ parts }) => parts.every(({ isRead }) => isRead));
+    const rows = branches(addresses, query);
+    const sought = keyOf(cursor ?? around ?? '');
+    const after = part === 'last' ? rows.length : rows.findLastIndex(({ key }) => key <= sought) + 1;
+    const start = cursor ? after : Math.max(0, Math.min(after - Math.ceil(limit / 2), rows.length - limit));
+    const page = await this.#describe(addresses, rows.slice(start, start + limit), values, survey);
+    const isFull = indexes.some(({ isFull }) => isFull);
+    const incomplete = survey.missing.size > 0 ? 'unavailable' : isRead ? isFull && 'memory' : 'reading';
+    return {
+      ...{ rows: page, start, total: rows.length, addresses: addresses.length, ...(incomplete && { incomplete }) },
+      ...(start + limit < rows.length && { cursor: page.at(-1)!.address }),
+    };
+  }
+
+  /** The topics of which the actor may read a part, sorted by name. */
+  #topicsOf(actor: Actor, under: string | undefined): TopicRecord[] {
+    const whole = ({ name }: TopicRecord) => (name[0] === '@' ? '#' : toMqttFilter([name, '#']));
+    if (under === undefined) {
+      const all = this.#directory.catalog.topics.sorted().filter((topic) => may(actor, 'see', topic));
+      return all.filter((one) => may(actor, 'browse', one) || readableParts(actor, 'browse', one, whole(one)).length);
+    }
+    const topic = this.#directory.find(actor, 'see', 'topic', firstLevel(under));
+    if (!may(actor, 'browse', topic)) mustReadPart(actor, 'browse', topic, whole(topic));
+    return [topic];
+  }
+
+  /** Asks the leaders what is new in these topics, and waits a moment for it to be read. Returns their indexes. */
+  async #refresh(topics: readonly TopicRecord[], survey: Survey): Promise<AddressIndex[]> {
+    const { runtime, catalog } = this.#directory;
+    this.#askedAt = runtime.steadyNow;
+    this.#expiry ??= setTimeout(() => this.#forget(() => true), times.keepMs).unref();
+    this.#expiry.refresh();
+    this.#forget((id) => catalog.topicById(id) === undefined);
+    for (const topic of topics)
+      if (!this.#indexes.has(topic.id)) this.#indexes.set(topic.id, new AddressIndex(this.#directory, topic));
+    const indexes = topics.map(({ id }) => this.#indexes.get(id)!);
+    const all = indexes.flatMap(({ parts }) => parts);
+    const asking = [...Map.groupBy(all, ({ port }) => port)].map(async ([port, parts]) => {
+      const spans = await survey.ask(port, { type: 'topicSpans', ids: parts.map(({ topic }) => topic) });
+      if (spans === undefined) return;
+      const byId = new Map(spans.map((span) => [span.id, span]));
+      for (const part of parts) if (byId.has(part.topic)) part.update(byId.get(part.topic)!);
+      const unread = parts.filter(({ isRead }) => !isRead);
+      if (unread.length === 0) return;
+      const reader = this.#readers.get(port) ?? { parts: new Set() };
+      this.#readers.set(port, reader);
+      for (const part of unread) reader.parts.add(part);
+      reader.done ??= this.#read(port, reader.parts);
+      await withinTime(runtime.after, times.waitMs, reader.done);
+    });
+    await Promise.all(asking);
+    return indexes;
+  }
+
+  /** Reads a partition's topics in turns. It rests a third of the time, so that publishing goes on beside it. */
+  async #read(port: PartitionPort, parts: Set<TopicPart>): Promise<void> {
+    const { runtime } = this.#directory;
+    let restedAt = runtime.steadyNow;
+    for (const part of parts) {
+      parts.delete(part);
+      try {
+        await part.read();
+        if (!part.isRead) parts.add(part);
+      } catch {
+        // The topic was deleted, or its leader has changed. The next call tries again.
+      }
+      const busyMs = runtime.steadyNow - restedAt;
+      if (busyMs < 20 || parts.size === 0) continue;
+      if (runtime.steadyNow - this.#askedAt > times.readMs || runtime.notServing !== undefined) break;
+      await pause(Math.min(busyMs / 2, times.waitMs));
+      restedAt = runtime.steadyNow;
+    }
+    this.#readers.delete(port);
+  }
+
+  #forget(isUnwanted: (topic: number) => boolean): void {
+    for (const [id, { memory }] of this.#indexes)
+      if (isUnwanted(id) && this.#indexes.delete(id)) memory[Symbol.dispose]();
+  }
+
+  /** Sums the addresses of each row, and fetches the latest values of the row's own address. */
+  async #describe(all: readonly IndexedAddress[], rows: readonly Branch[], count: number, survey: Survey) {
+    const own = rows.map(({ key, from }) => (all[from]!.key === key ? { ...all[from]! } : undefined));
+    const ofPorts = Map.groupBy(own, (address) => address?.part.port);
+    const asking = [...ofPorts].map(async ([port, addresses]) => {
+      const offsets = addresses.flatMap((address) => address?.offsets.slice(0, count) ?? []);
+      const found = port && (await survey.ask(port, { type: 'addressValues', offsets }));
+      return (found ?? []).map((row) => [formatMessageId(port!.partition, row.offset), row] as const);
+    });
+    const [byId, { now }] = [new Map((await Promise.all(asking)).flat()), this.#directory.runtime];
+    return rows.map(({ key, from, to, start, depth, open }, at): AddressRow => {
+      let [inPerSecond, lastAt, retained] = [0, 0, false];
+      for (let index = from; index < to; index++) {
+        inPerSecond += rateOf(all[index]!, now);
+        lastAt = Math.max(lastAt, all[index]!.lastAt);
+      }
+      const values = (own[at]?.offsets.slice(0, count) ?? []).flatMap((offset) => {
+        const id = formatMessageId(own[at]!.part.port.partition, offset);
+        if (byId.get(id)?.topic !== own[at]!.part.topic) return [];
+        const { publishedAt, publishedBy, client, size, payload, isRetained } = byId.get(id)!;
+        [lastAt, retained] = [Math.max(lastAt, publishedAt), isRetained];
+        const content = { size, payloadBase64: Buffer.from(payload).toString('base64') };
+        return [{ id, publishedAt: instant(publishedAt), publishedBy, ...(client && { client }), ...content }];
+      });
+      return {
+        ...{ address: addressOf(key), name: addressOf(key.slice(start)), depth, addresses: to - from },
+        ...{ ...(open !== undefined && { open }), ...(lastAt > 0 && { lastAt: instant(lastAt) }) },
+        ...{ inPerSecond: Number(inPerSecond.toFixed(4)), retained, values },
+      };
+    });
+  }
+}
+
+const instant = (ms: number): string => new Date(ms).toISOString();
+const isAtOrBelow = (key: string, branch: string): boolean =>
+  (key.length === branch.length || key.charCodeAt(branch.length) === 0) && key.slice(0, branch.length) === branch;
+
+/** The place of the first sorted address that is not before `key`. */
+function placeOf(all: readonly IndexedAddress[], key: string): number {
+  let [low, high] = [0, all.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (all[middle]!.key < key) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Chooses the addresses that the actor may read and asks for. Everything else in an answer is computed from them. */
+function select(all: readonly IndexedAddress[], actor: Actor, topic: TopicRecord, { under, search }: AddressesQuery) {
+  const matches = wordSearch(keyOf(search ?? ''));
+  const below = under ? all.slice(placeOf(all, keyOf(under)), placeOf(all, `${keyOf(under)}\x01`)) : all;
+  const found = search ? below.filter(({ key }) => matches(key)) : below;
+  return may(actor, 'browse', topic) ? found : found.filter(({ key }) => may(actor, 'browse', topic, addressOf(key)));
+}
+
+/** Arranges sorted addresses in the rows of a tree. Levels without a fork share a row. */
+function branches(all: readonly IndexedAddress[], { open, closed, openUpTo = Infinity }: AddressesQuery): Branch[] {
+  const rows: Branch[] = [];
+  const isOpen = (address: string, size: number): boolean =>
+    !closed?.includes(address) && (size <= openUpTo || size === all.length || open?.includes(address) === true);
+  const add = (first: number, end: number, start: number, depth: number): void => {
+    for (let from = first; from < end; ) {
+      const { key, to } = branchAt(all, from, start);
+      const row = { key, from, to, start, depth, open: to - from > 1 ? isOpen(addressOf(key), to - from) : undefined };
+      rows.push(row);
+      if (row.open) add(from + Number(all[from]!.key === key), to, key.length + 1, depth + 1);
+      from = to;
+    }
+  };
+  add(0, all.length, 0, 0);
+  return rows;
+}
+
+/** Finds the end of the addresses that share their level at `start` with the one at `from`, and their common levels. */
+function branchAt(all: readonly IndexedAddress[], from: number, start: number): Pick<Branch, 'key' | 'to'> {
+  let { key } = all[from]!;
+  const cut = key.indexOf('\0', start);
+  const level = cut < 0 ? key : key.slice(0, cut);
+  if (!isAtOrBelow(all[from + 1]?.key ?? '', level)) return { key, to: from + 1 };
+  const to = placeOf(all, `${level}\x01`);
+  while (!isAtOrBelow(all[to - 1]!.key, key)) key = key.slice(0, key.lastIndexOf('\0'));
+  return { key, to };
+}

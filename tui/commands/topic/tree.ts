@@ -1,0 +1,58 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { limits } from '../../../proto/limits.ts';
+import type { AddressRow } from '../../client/client.ts';
+import { defineCommand } from '../command.ts';
+import { type PageRequest, pageByPage } from '../connection/page-by-page.ts';
+import { storedForm } from '../message/send-options.ts';
+import { integer, optional, text } from '../option.ts';
+import { defined } from '../parse/defined.ts';
+import { table } from '../print/view.ts';
+import { payloadText } from '../queue/message-view.ts';
+
+/** The reasons why a tree may lack addresses. */
+export const incompleteText = {
+  reading: 'Still reading …',
+  unavailable: 'A partition is unavailable.',
+  memory: 'Some are missing: the node needs a larger heap.',
+};
+
+/** A rate that suits slow devices too: `12/s`, `3/min`. Empty below one message in two minutes. */
+export function paceText(perSecond: number): string {
+  if (perSecond >= 0.95) return `${Math.round(perSecond)}/s`;
+  return perSecond * 60 < 0.5 ? '' : `${Math.round(perSecond * 60)}/min`;
+}
+
+const valueText = ({ values: [value], addresses }: AddressRow): string =>
+  value ? payloadText({ ...value, contentType: 'binary data' }) : `(${addresses} addresses)`;
+
+export const tree = defineCommand({
+  name: 'topic tree',
+  summary: 'Show the addresses of all topics with their latest values, retained or not',
+  arguments: { address: optional('Show only this topic or address, and the addresses below it') },
+  options: {
+    search: text('words', 'Only addresses that contain all these words; ! negates one'),
+    count: integer('Show at most this many rows; default all'),
+  },
+  examples: ['chasqui topic tree', 'chasqui topic tree home/kitchen', 'chasqui topic tree --search battery'],
+  client: true,
+  view: () =>
+    table<AddressRow>('There are no addresses.', [
+      { title: 'ADDRESS', cell: ({ depth, name }) => '  '.repeat(depth) + name },
+      { title: 'LAST', cell: ({ lastAt = '' }) => lastAt },
+      { title: 'RATE', align: 'right', cell: ({ inPerSecond }) => paceText(inPerSecond) },
+      { title: 'VALUE', cell: valueText },
+    ]),
+  async *run({ args: { address }, options: { search, count = Number.POSITIVE_INFINITY }, context }) {
+    const query = defined({ under: address && storedForm(address).replace(/\/#?$/, ''), search });
+    const { topics } = await context.client();
+    const ask = async (page: PageRequest) => {
+      let answer = await topics.addresses({ ...query, ...page }, context.call);
+      // A very busy topic is never read to its end.
+      for (let tries = 0; page.cursor === undefined && answer.incomplete === 'reading' && tries < 20; tries++)
+        answer = await pause(300).then(() => topics.addresses({ ...query, ...page }, context.call));
+      if (answer.incomplete && page.cursor === undefined) context.note(incompleteText[answer.incomplete]);
+      return answer;
+    };
+    yield* pageByPage(count, 'rows', ask, limits.pageLimitMax);
+  },
+});

@@ -21,6 +21,12 @@ export function feedAction(screen: Screen, source: Source): Action {
   return { key: 'feed', label: 'live feed', inFooter: true, run: () => openFeed(screen, source) };
 }
 
+/** The column of addresses in a list of one topic. It does not repeat the topic. */
+export const pathColumn = (screen: Screen): Column<Message> => ({
+  ...messageColumns(screen).address,
+  text: ({ address = '' }) => address.slice(address.indexOf('/') + 1),
+});
+
 interface FeedRow extends Message {
   /** The number of messages that were skipped before this one. NaN if nobody counted them. */
   skipped?: number;
@@ -56,7 +62,8 @@ class Feed implements Page {
   constructor(screen: Screen, source: Source) {
     this.#screen = screen;
     const name = 'queue' in source ? source.queue : source.filter;
-    const address = 'queue' in source ? [] : [messageColumns(screen).address];
+    const address =
+      'queue' in source ? [] : [/^[*+#]/.test(source.filter) ? messageColumns(screen).address : pathColumn(screen)];
     this.#list = new MessageList(screen, {
       title: `Live feed of ${name}`,
       noun: 'message',

@@ -1,7 +1,9 @@
+import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/mqtt-names.ts';
 import type { MessageStatus } from '../../client/client.ts';
 import { eventText, reasonText } from '../../commands/message/event-text.ts';
 import { resultOf, resultText } from '../../commands/message/result-of.ts';
 import { errorText } from '../connection.ts';
+import type { CallOptions } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { hanging } from '../terminal/facts.ts';
 import { type Line, span } from '../terminal/line.ts';
@@ -26,32 +28,74 @@ export const preciseTime = (instant: string): string => formatTime(Date.parse(in
 /** The local date as 2030-01-31, which is the Swedish format. */
 const dayOf = (instant: string): string => new Date(instant).toLocaleDateString('sv');
 
-/** Draws the life of a message: its publication, then what happened in each queue and subscription that got it. */
-export function lifeLines(screen: Screen, { id, publishedAt, publishedBy }: Message, width: number): Line[] {
-  const now = screen.connection.now();
-  const day = dayOf(publishedAt);
-  const age = formatAge(now - Date.parse(publishedAt));
-  const published = `published ${day} ${preciseTime(publishedAt)}, ${age} ago, by ${publishedBy}`;
-  const lines = hanging([span(' ● ', 'accent')], published, width);
-  const { deliveries, result, error } = readLife(screen, id);
+/**
+ * Draws the life of a message: its publication, what happened in each queue and subscription that got it, and the MQTT
+ * clients of its address. `isLatest` is for the newest message of an address: it has no history, and changes often.
+ */
+export function lifeLines(screen: Screen, message: Message, width: number, isLatest = false): Line[] {
+  const [now, day] = [screen.connection.now(), dayOf(message.publishedAt)];
+  const time = isLatest ? '' : `published ${day} ${preciseTime(message.publishedAt)}, `;
+  const lines = hanging([span(' ● ', 'accent')], time + senderText(message, now), width);
+  const { deliveries, result, error } = isLatest ? readLatest(screen, message) : readLife(screen, message.id);
   const end = span(' └ ', 'muted');
   if (error !== undefined) return [...lines, ...hanging([end], errorText(error), width)];
-  if (!deliveries?.length) return [...lines, [end, span(deliveries ? 'no subscription got it' : '…', 'muted')]];
-  for (const delivery of deliveries) {
-    const isLast = delivery === deliveries.at(-1);
-    const stem = isLast ? '     ' : ' │   ';
-    const branch = [isLast ? end : span(' ├ ', 'muted'), signs[delivery.state]];
-    lines.push(...hanging(branch, stateText(delivery, now), width, stem));
-    if (delivery.eventsMissing) lines.push([span(`${stem}earlier events are no longer known`, 'muted')]);
-    for (const event of delivery.events ?? []) {
-      const time = `${dayOf(event.at)} ${preciseTime(event.at)}`.replace(`${day} `, '');
-      lines.push(...hanging([span(`${stem}${time} `, 'muted')], eventText(event), width, stem));
-    }
-  }
+  const clients = clientTexts(screen, message, isLatest ? 3 : 20);
+  const receivers = [deliveries ?? [], clients ?? []].flat();
+  if (receivers.length === 0) lines.push(...hanging([end], deliveries && clients ? nobody : '…', width));
+  const linesOf = (receiver: Delivery | string): Line[] => {
+    const [branch, stem] = receiver === receivers.at(-1) ? [end, '     '] : [span(' ├ ', 'muted'), ' │   '];
+    if (typeof receiver === 'string') return hanging([branch, span('→ ', 'accent')], receiver, width, stem);
+    const state = hanging([branch, signs[receiver.state]], stateText(receiver, now), width, stem);
+    return [...state, ...eventLines(receiver, day, stem, width)];
+  };
+  lines.push(...receivers.flatMap(linesOf));
   if (result) lines.push(...hanging([span('     result ', 'muted')], shortened(resultText(result)), width, '     '));
   return lines;
 }
 
+function senderText({ publishedAt, publishedBy, client }: Message, now: number): string {
+  return `${formatAge(now - Date.parse(publishedAt))} ago, by ${publishedBy}${client ? `, MQTT client ${client}` : ''}`;
+}
+
+function eventLines({ events = [], eventsMissing }: Delivery, day: string, stem: string, width: number): Line[] {
+  const lines = events.flatMap((event) => {
+    const time = `${dayOf(event.at)} ${preciseTime(event.at)}`.replace(`${day} `, '');
+    return hanging([span(`${stem}${time} `, 'muted')], eventText(event), width, stem);
+  });
+  return eventsMissing ? [[span(`${stem}earlier events are no longer known`, 'muted')], ...lines] : lines;
+}
+
+/** The MQTT clients that get the messages of an address, or of `TOPIC/#`. An older node answers with an `error`. */
+export function mqttReceivers(screen: Screen, receives: string, limit: number) {
+  const fetch = (call: CallOptions) => screen.client.clients.list({ receives, limit, part: 'first' }, call);
+  const { value, error } = screen.read(`receivers ${limit} ${receives}`, fetch, { everyMs: 3_000, delayMs: 100 });
+  if (value === undefined) return error === undefined ? undefined : { clients: [], more: 0, error };
+  return { clients: value.clients, more: Math.max(0, (value.total ?? 0) - limit) };
+}
+
+/** Describes the MQTT clients that subscribe to a message's address now. Deliveries to them are not recorded. */
+function clientTexts(screen: Screen, { address, publishedAt }: Message, limit: number): string[] | undefined {
+  if (address === undefined) return [];
+  const receivers = mqttReceivers(screen, address, limit);
+  if (receivers?.error) return ['MQTT clients cannot be listed here'];
+  const texts = receivers?.clients.map(({ name, filters, connected, connectedAt = '', waiting }) => {
+    const own = filters.find(({ filter }) =>
+      matchesMqttFilter(parseShare(filter)?.filter ?? filter, nameOfAddress(address)),
+    );
+    const state = connected ? connectedAt > publishedAt && 'connected after this message' : `away, ${waiting} waiting`;
+    return [`MQTT client ${name}: filter ${own?.filter}, QoS ${own?.qos}`, state].filter(Boolean).join(', ');
+  });
+  return receivers?.more ? [...texts!, `and ${receivers.more} more MQTT clients`] : texts;
+}
+
+/** Polls the state of an address's newest message. The poll outlives the message, so the pane does not flicker. */
+function readLatest(screen: Screen, { id, address }: Message) {
+  const fetch = async (call: CallOptions) => (await screen.client.messages.status(id, call)).groups;
+  const { value, error } = screen.read(`latest ${address}`, fetch, { delayMs: 100 });
+  return { deliveries: value, result: undefined, error };
+}
+
+const nobody = 'no subscription got it, and no MQTT client that you can see subscribes to it now';
 const resultLengthMax = 1_000;
 
 const shortened = (text: string): string =>

@@ -1,7 +1,9 @@
 // Draws payloads. JSON is never parsed into values, because that would round long numbers.
 import { isUtf8 } from 'node:buffer';
 import { prettyJson } from '../../../proto/json-format.ts';
-import { tokensOf } from '../../../proto/json-text.ts';
+import { isNestedDeeper, tokensOf } from '../../../proto/json-text.ts';
+import { limits } from '../../../proto/limits.ts';
+import { isJson as isJsonText } from '../../commands/parse/payload.ts';
 import type { LazyLines } from '../lists/text-pane.ts';
 import type { Size } from '../terminal/box.ts';
 import { type Line, span } from '../terminal/line.ts';
@@ -11,9 +13,20 @@ import type { Message } from './message.ts';
 
 export type Format = 'JSON' | 'text' | 'bytes';
 
+const recognised = new WeakMap<Buffer, boolean>();
+
+/** Whether a payload is JSON by its type, or is a JSON object or list. MQTT 3.1.1 has no content types. */
+function hasJson({ bytes, isJson }: Message): boolean {
+  if (isJson || !/^\s*[[{]/.test(bytes.toString('latin1', 0, 64))) return isJson;
+  if (!recognised.has(bytes))
+    recognised.set(bytes, isUtf8(bytes) && !isNestedDeeper(bytes, limits.jsonDepthMax) && isJsonText(bytes.toString()));
+  return recognised.get(bytes)!;
+}
+
 /** The formats in which a payload can be shown, the best first. */
-export function formatsOf({ bytes, isJson }: Message): readonly [Format, ...Format[]] {
-  if (isJson) return ['JSON', 'text', 'bytes'];
+export function formatsOf(message: Message): readonly [Format, ...Format[]] {
+  const { bytes } = message;
+  if (hasJson(message)) return ['JSON', 'text', 'bytes'];
   const hasControlBytes = bytes.subarray(0, 1024).some((byte) => byte < 9 || (byte > 13 && byte < 32));
   return hasControlBytes || !isUtf8(bytes) ? ['bytes', 'text'] : ['text', 'bytes'];
 }
@@ -42,8 +55,8 @@ export function summaryOf(message: Message): string {
 }
 
 function summarize(message: Message): string {
-  const { bytes, isJson } = message;
-  if (!isJson)
+  const { bytes } = message;
+  if (!hasJson(message))
     return formatsOf(message)[0] === 'text' ? bytes.toString('utf8', 0, summaryLength) : hex(bytes.subarray(0, 64));
   const tokens = firstTokens(bytes, summaryLength);
   const values = tokens.filter((token, index) => !'{}[],:'.includes(token) && tokens[index + 1] !== ':');
@@ -52,9 +65,10 @@ function summarize(message: Message): string {
 
 /** The start of a payload. JSON is indented if all of it fits, and fills the rows otherwise. */
 export function previewLines(message: Message, { width, height }: Size): Line[] {
-  const { bytes, isJson } = message;
+  const { bytes } = message;
   const room = width * height;
-  if (!isJson) return payloadLines(bytes.subarray(0, 4 * room), formatsOf(message)[0], width).slice(0, height);
+  if (!hasJson(message))
+    return payloadLines(bytes.subarray(0, 4 * room), formatsOf(message)[0], width).slice(0, height);
   const pretty = prettyJson(firstTokens(bytes, room).join(''));
   const indented = rowsOf(pretty, width);
   const rows = indented.length <= height ? indented : wrapWords(pretty.replace(/\n */g, ' '), width - 2);

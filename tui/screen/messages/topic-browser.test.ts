@@ -13,7 +13,7 @@ async function given(client: Chasqui): Promise<void> {
 
 test('a topic shows its newest message, until the user moves into the list', () =>
   withScreen({ view: 'topics', given }, async (ui) => {
-    assert.match(await ui.press('phello<shift-tab><end>/us<enter>'), /▸ .*shop\/us .*hello/);
+    assert.match(await ui.press('phello<shift-tab><end>/us<enter>'), /▸ .* us .*hello/);
     assert.match(await ui.press('<tab>pagain<enter>'), /again.*\n.*▸ .*hello/);
   }));
 
@@ -30,7 +30,7 @@ test('retained messages have a tab of their own', () =>
   withScreen({ view: 'topics', given }, async (ui, client) => {
     for (const path of ['door', 'lamp']) await client.topic('shop').publish(path, { payload: 'on', retain: true });
     await ui.until(/retained 2/);
-    assert.match(await ui.press('<tab>h/address:*/lamp<enter>'), /\[retained 2\].*shop\/lamp.* 1 of 1 /s);
+    assert.match(await ui.press('<tab>h/address:*/lamp<enter>'), /\[retained 2\].* lamp .* 1 of 1 /s);
   }));
 
 test('a subscription delivers like a queue, and the life of its message names every subscription', () =>

@@ -3,7 +3,7 @@ import { formField, openForm } from '../dialogs/form.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { feedAction } from './feed.ts';
+import { feedAction, pathColumn } from './feed.ts';
 import { Loader } from './loader.ts';
 import { messageMatcher, toMessage } from './message.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
@@ -25,7 +25,6 @@ export class TopicBrowser {
     this.#screen = screen;
     this.#parent = parent;
     this.#loader = new Loader(screen);
-    const { age, address } = messageColumns(screen);
     this.pane = new MessageList(screen, {
       title: (width) => this.#tabs().title(width),
       noun: 'message',
@@ -35,7 +34,7 @@ export class TopicBrowser {
       rows: (query) => this.#read(query),
       total: () => (this.pane.search === '' && !this.#tab.startsWith('from') ? this.#total : undefined),
       follows: () => (this.pane.hasFocus ? undefined : 'first'),
-      columns: () => [age, address],
+      columns: () => [messageColumns(screen).age, pathColumn(screen)],
       empty: () =>
         parent.selected === undefined
           ? ['The messages of the selected row appear here.']

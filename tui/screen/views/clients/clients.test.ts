@@ -10,7 +10,8 @@ test('the view lists clients, says why one gets nothing, disconnects it and dele
     const { accessToken } = await node.call('POST', '/sessions', { ...ana, password: String(ana.password) });
     await using client = await connect({ nodes: node.url('http'), token: accessToken });
     await using ui = new TestScreen(client, { views: [clientsView], view: 'clients', isSteady: true });
-    await ui.until(/No MQTT clients/);
+    await ui.until(/No addresses yet/);
+    assert.match(await ui.press('<tab>'), /No MQTT clients/);
     const away = await node.connect({ clientId: 'thermostat', clean: false, protocolVersion: 4 });
     const lamp = await node.connect({ clientId: 'lamp', keepalive: 600 });
     await away.subscribe('home/+/set');

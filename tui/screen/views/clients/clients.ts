@@ -2,21 +2,65 @@ import type { MqttClient } from '../../../client/client.ts';
 import { clientFacts, downText, filtersText, stateOf } from '../../../commands/client/client-commands.ts';
 import { type Column, countText } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
-import type { ListSpec } from '../../lists/list.ts';
-import type { Action } from '../../page.ts';
+import { List, type ListSpec } from '../../lists/list.ts';
+import type { Action, Page } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
-import { span } from '../../terminal/line.ts';
-import { formatRelative } from '../../terminal/numbers.ts';
+import { splitRows } from '../../terminal/box.ts';
+import { clickable, type Line, span } from '../../terminal/line.ts';
+import { formatCount, formatRelative } from '../../terminal/numbers.ts';
+import { AddressesPage } from '../addresses/addresses.ts';
 
 export const clientsView: View = {
   name: 'clients',
   tab: 'mqtt',
-  open: (screen) => detailsPage(screen, { list: clientList(screen), details: clientDetails, actions: clientActions }),
+  open: mqttPage,
 };
 
-function countOf(title: string, field: 'inFlight' | 'waiting' | 'dropped'): Column<MqttClient> {
-  return { title, align: 'right', text: (client) => countText(client[field]) };
+/** Two tabs: the address tree and the clients. A short tree leaves its spare rows to the clients. */
+function mqttPage(screen: Screen): Page {
+  let tab: 'addresses' | 'clients' | undefined;
+  const show = (chosen: typeof tab) => () => {
+    tab = chosen;
+  };
+  const tabs = (open: typeof tab) => (): Line =>
+    (['addresses', 'clients'] as const).flatMap((each) => {
+      const text =
+        each === 'addresses' && each === open && tree.answer ? `${each} ${formatCount(tree.answer.addresses)}` : each;
+      return clickable([each === open ? span(`[${text}]`, 'title') : span(` ${text} `, 'muted')], show(each));
+    });
+  // On an older node, the view opens with the clients.
+  const tree: AddressesPage = new AddressesPage(screen, tabs('addresses'), () => {
+    tab ??= 'clients';
+  });
+  const list = clientList(screen, tabs('clients'));
+  const clients = detailsPage(screen, { list, details: clientDetails, actions: clientActions });
+  const title = () => [span('MQTT clients', 'title'), span('  Tab opens them', 'muted')];
+  const glance = new List(screen, { ...clientList(screen, title), columns: glanceColumns });
+  return {
+    layout: (area) => {
+      if (tab === 'clients') return clients.layout(area);
+      const [first, ...others] = tree.layout(area);
+      const [upper, lower] = splitRows(first![1], Math.max(10, (tree.answer?.total ?? 0) + 3));
+      if (lower.height < 6) return [first!, ...others];
+      return [[tree.list, upper], ...others, [{ draw: (size) => glance.draw(size, false) }, lower]];
+    },
+    actions: () => {
+      const other = tab === 'clients' ? 'addresses' : 'clients';
+      return [
+        { key: 'nextPane', label: other, inFooter: true, isInstant: true, run: show(other) },
+        ...(tab === 'clients' ? clients : tree).actions!(),
+      ];
+    },
+    select: (name) => {
+      tab = 'clients';
+      clients.select!(name);
+    },
+  };
+}
+
+function countOf(title: string, field: 'inFlight' | 'waiting' | 'dropped' | 'received' | 'sent'): Column<MqttClient> {
+  return { title, align: 'right', text: (client) => countText(client[field] ?? 0) };
 }
 
 const columns: readonly Column<MqttClient>[] = [
@@ -35,10 +79,12 @@ const columns: readonly Column<MqttClient>[] = [
   { title: 'filters', cut: 'end', drop: 1, text: filtersText },
 ];
 
-function clientList(screen: Screen): ListSpec<MqttClient> {
+const glanceColumns = [columns[0]!, countOf('published', 'received'), countOf('delivered', 'sent'), columns.at(-1)!];
+
+function clientList(screen: Screen, title: () => Line): ListSpec<MqttClient> {
   let down: readonly string[] = [];
   return {
-    title: () => [span('MQTT clients', 'title'), span(down.length === 0 ? '' : `  ${downText(down)}`, 'warn')],
+    title: () => [...title(), span(down.length === 0 ? '' : `  ${downText(down)}`, 'warn')],
     noun: 'client',
     id: ({ name }) => name,
     copy: ({ client }) => [client, client],

@@ -7,14 +7,14 @@ import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 import { paragraph, span } from '../../terminal/line.ts';
 
-/** Asks for an address, which starts with the selected topic, and shows who would get a message to it. */
-export function explainAction(screen: Screen, topic: string | undefined): Action {
+/** Asks for an address, which starts with `address`, and shows who would get a message to it. */
+export function explainAction(screen: Screen, address: string): Action {
   return verbAction(screen, {
     verb: 'route explain',
     key: 'explain',
     label: 'who gets it',
     changes: false,
-    form: { title: 'Who would get a message?', values: { address: topic === undefined ? '' : `${topic}/` } },
+    form: { title: 'Who would get a message?', values: { address } },
     onDone: ({ rows }, { key }) => openExplanation(screen, rows[0] as RouteExplanation, key?.trim()),
   });
 }

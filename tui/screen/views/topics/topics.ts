@@ -1,5 +1,6 @@
+import { parseShare, topicOfMqttFilter } from '../../../../proto/mqtt-names.ts';
 import { topicOptions } from '../../../../proto/options.ts';
-import type { Topic } from '../../../client/client.ts';
+import type { MqttClient, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../commands/group/group-kind.ts';
 import { optionDetails } from '../../../commands/option-flags.ts';
 import { bytesText, durationText } from '../../../commands/print/units.ts';
@@ -7,13 +8,15 @@ import { allPages } from '../../lists/all-pages.ts';
 import { type Column, countColumn, countText, nameColumn, plainTable, rateColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { openFeed } from '../../messages/feed.ts';
+import { mqttReceivers } from '../../messages/life.ts';
 import { TopicBrowser } from '../../messages/topic-browser.ts';
 import type { Action, Page } from '../../page.ts';
 import type { CallOptions } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { paragraph } from '../../terminal/line.ts';
-import { formatCount } from '../../terminal/numbers.ts';
+import { counted, formatCount } from '../../terminal/numbers.ts';
+import { treeLines } from '../addresses/addresses.ts';
 import {
   createAction,
   type Details,
@@ -102,7 +105,7 @@ function topicActions(screen: Screen, name: string | undefined, isInList: boolea
       alternatives: [purge],
     }),
     verbAction(screen, { ...purge, label: 'purge', refusal }),
-    explainAction(screen, name),
+    explainAction(screen, name === undefined ? '' : `${name}/`),
   ];
 }
 
@@ -157,10 +160,31 @@ const readerColumns: readonly Column<Reader>[] = [
   countColumn('waiting', ({ waiting }) => waiting),
 ];
 
+function clientColumns(topic: string): Column<MqttClient>[] {
+  const isHere = (filter: string) => (topicOfMqttFilter(parseShare(filter)?.filter ?? filter) ?? topic) === topic;
+  return [
+    nameColumn(({ client, connected }) => (connected ? client : `${client} (away)`), { title: 'MQTT client' }),
+    {
+      title: 'filter',
+      cut: 'end',
+      text: ({ filters }) =>
+        filters
+          .map(({ filter }) => filter)
+          .filter(isHere)
+          .join(', '),
+    },
+    countColumn('waiting', ({ waiting }) => waiting),
+  ];
+}
+
 function topicDetails(screen: Screen, topic: Topic, width: number): Details {
   const { name, kept, accepted, bytes, partitions, retained, options, owner } = topic;
+  const [readers, mqtt] = [readersOf(screen, name), mqttReceivers(screen, `${name}/#`, 50)];
+  const counts = { subscription: readers?.length, 'MQTT client': mqtt && mqtt.clients.length + mqtt.more };
+  const to = Object.entries(counts).flatMap(([noun, count]) => (count ? counted(count, noun) : []));
+  const nobody = readers && mqtt ? `No subscriptions${mqtt.error ? '' : ' or MQTT clients'}. S subscribes.` : '…';
   return {
-    verdict: [],
+    verdict: paragraph(to.length > 0 ? `Goes to ${to.join(' and ')}.` : nobody, width),
     series: [{ name: 'in', perSecond: topic.inPerSecond, samples: topic.traffic?.in ?? [] }],
     counts: [
       ['kept', formatCount(kept)],
@@ -174,12 +198,13 @@ function topicDetails(screen: Screen, topic: Topic, width: number): Details {
       topic.automatic ? 'created automatically' : `owner ${owner}`,
     ],
     table: () => {
-      const readers = readersOf(screen, name);
       // A backlog that is read rarely would mislead.
       const columns = readersEveryMs(screen) > 10_000 ? readerColumns.slice(0, -1) : readerColumns;
-      return readers?.length === 0
-        ? paragraph('No subscriptions. S subscribes.', width, 'muted')
-        : plainTable(columns, readers ?? [], width);
+      return [
+        ...(readers?.length ? plainTable(columns, readers, width) : []),
+        ...(mqtt?.clients.length ? plainTable(clientColumns(name), mqtt.clients, width) : []),
+        ...(screen.size.height >= 50 ? [[], ...treeLines(screen, name, width, 12)] : []),
+      ];
     },
   };
 }

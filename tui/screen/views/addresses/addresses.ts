@@ -1,0 +1,197 @@
+import { limits } from '../../../../proto/limits.ts';
+import type { AddressesQuery, AddressPage, AddressRow } from '../../../client/client.ts';
+import { hasCode } from '../../../commands/command-error.ts';
+import { incompleteText, paceText } from '../../../commands/topic/tree.ts';
+import { type Column, nothing, plainTable } from '../../lists/columns.ts';
+import { List, type WindowQuery } from '../../lists/list.ts';
+import { TextPane } from '../../lists/text-pane.ts';
+import { feedAction } from '../../messages/feed.ts';
+import { lifeLines } from '../../messages/life.ts';
+import { summaryOf } from '../../messages/payload.ts';
+import type { Action, Page, Placed } from '../../page.ts';
+import type { CallOptions } from '../../polls.ts';
+import { verbAction } from '../../run-verb.ts';
+import type { Screen } from '../../screen.ts';
+import { type Area, type Box, type Size, splitColumns, splitRows } from '../../terminal/box.ts';
+import { type Line, span } from '../../terminal/line.ts';
+import { formatAge, formatCount } from '../../terminal/numbers.ts';
+import { truncateName } from '../../terminal/text.ts';
+import { explainAction } from '../topics/explain.ts';
+import { valueLines, valuesOf } from './values.ts';
+
+/** A branch with more addresses starts closed. */
+const openUpTo = 50;
+/** The most characters of the branches that the user has opened or closed. They must fit in a URL. */
+const choicesLengthMax = 8_000;
+
+const countText = ({ addresses }: AddressRow): string => `${formatCount(addresses)} addresses`;
+
+function columnsOf({ connection }: Screen): Column<AddressRow>[] {
+  const sign = ({ open }: AddressRow) => (open === undefined ? ' ' : open ? '▾' : '▹');
+  return [
+    {
+      title: 'address',
+      cut: 'middle',
+      minWidth: 16,
+      text: (row) => `${'  '.repeat(row.depth)}${sign(row)} ${row.name || '(empty level)'}`,
+      token: ({ open }) => (open === undefined ? undefined : 'accent'),
+      spoken: ({ address }) => address,
+    },
+    {
+      title: 'latest value',
+      cut: 'end',
+      minWidth: 12,
+      text: (row) => valuesOf(row).map(summaryOf)[0] ?? (row.addresses > 1 ? countText(row) : ''),
+      token: ({ values }) => (values.length === 0 ? 'muted' : undefined),
+    },
+    {
+      title: 'age',
+      align: 'right',
+      minWidth: 4,
+      text: ({ lastAt }) => (lastAt ? formatAge(connection.now() - Date.parse(lastAt)) : ''),
+    },
+    { title: 'rate', align: 'right', minWidth: 6, text: ({ inPerSecond }) => paceText(inPerSecond) || nothing },
+    { title: 'retained', drop: 1, text: ({ retained }) => (retained ? 'yes' : ''), token: () => 'muted' },
+  ];
+}
+
+function readRows(screen: Screen, query: AddressesQuery): readonly AddressRow[] {
+  const fetch = async (call: CallOptions, tries = 1): Promise<AddressPage> => {
+    const page = await screen.client.topics.addresses(query, call);
+    return page.total === 0 && page.incomplete === 'reading' && tries < 50 ? fetch(call, tries + 1) : page;
+  };
+  return screen.read(`addresses ${JSON.stringify(query)}`, fetch, { delayMs: 100 }).value?.rows ?? [];
+}
+
+/** Draws the first rows of a branch, without a cursor. */
+export function treeLines(screen: Screen, under: string, width: number, limit: number): Line[] {
+  const rows = readRows(screen, { under, limit, openUpTo });
+  return rows.length === 0 ? [] : plainTable(columnsOf(screen), rows, width);
+}
+
+/** The addresses of all topics as a tree, with the values of the selected one. */
+export class AddressesPage implements Page {
+  readonly list: List<AddressRow>;
+  /** The node's last answer. */
+  answer: AddressPage | undefined;
+  readonly #screen: Screen;
+  readonly #details = new TextPane((size) => this.#detailsBox(this.list.selected!, size));
+  /** The branches that the user has opened (true) or closed, the latest last. */
+  readonly #choices = new Map<string, boolean>();
+  #wasSearch = false;
+
+  /** `onOldNode` is called if the node cannot list addresses. */
+  constructor(screen: Screen, title: () => Line, onOldNode: () => void) {
+    this.#screen = screen;
+    this.list = new List(screen, {
+      title: () => [
+        ...title(),
+        span(this.answer?.incomplete ? ` ${incompleteText[this.answer.incomplete]}` : '', 'warn'),
+      ],
+      noun: 'address',
+      id: ({ address }) => address,
+      columns: columnsOf(screen),
+      window: async ({ search, at, limit }, call) => {
+        const query = { ...this.#shape(search, at), limit, ...(typeof at === 'string' ? { part: at } : at) };
+        this.answer = await screen.client.topics.addresses(query, call).catch((error: unknown) => {
+          if (hasCode(error, 'route_not_found') || hasCode(error, 'upgrade_needed')) onOldNode();
+          throw error;
+        });
+        return { ...this.answer, items: this.answer.rows };
+      },
+      onMove: () => {
+        this.#details.top = 0;
+      },
+      empty: () => [
+        this.answer?.incomplete ? 'No addresses found so far.' : 'No addresses yet.',
+        'An address is listed while its topic keeps a message for it, and you may read it.',
+        '',
+        'p  publish a message',
+        'Tab  show the MQTT clients',
+      ],
+      actions: (row) => (row === undefined ? [] : this.#treeActions(row)),
+    });
+  }
+
+  layout(area: Area): Placed[] {
+    if (this.list.selected === undefined) return [[this.list, area]];
+    const [first, second] =
+      area.width >= 110
+        ? splitColumns(area, Math.floor(area.width * 0.52))
+        : splitRows(area, Math.min(Math.max(5, this.answer!.total + 3), Math.ceil(area.height * 0.55)));
+    return [
+      [this.list, first],
+      [this.#details, second],
+    ];
+  }
+
+  actions(): Action[] {
+    const screen = this.#screen;
+    const { address = '', retained = false, open } = this.list.selected ?? {};
+    const values = { address, ...(retained && { retain: 'yes' }) };
+    const form = { title: 'Publish', values, focus: address === '' || open !== undefined ? 'address' : 'payload' };
+    const refusal = !retained && 'The selected address has no retained message.';
+    const clear = { verb: 'topic clear', label: 'clear retained', values: { address } } as const;
+    return [
+      verbAction(screen, { verb: 'topic publish', key: 'send', label: 'publish', inFooter: true, form }),
+      { ...feedAction(screen, { filter: `${address}/#` }), refusal: address === '' && 'No address is selected.' },
+      verbAction(screen, { ...clear, key: 'delete', inFooter: true, refusal }),
+      explainAction(screen, address),
+    ];
+  }
+
+  #choose(address: string, isOpen: boolean): void {
+    this.#choices.delete(address);
+    this.#choices.set(address, isOpen);
+    const length = () => encodeURIComponent([...this.#choices.keys()].join()).length;
+    for (const oldest of this.#choices.keys())
+      if (this.#choices.size > limits.pageLimitDefault || length() > choicesLengthMax) this.#choices.delete(oldest);
+  }
+
+  /** The query fields that say which rows the tree has. When a search ends, the branches above the cursor open. */
+  #shape(search: string, at: WindowQuery['at']) {
+    const levels = this.#wasSearch && search === '' && typeof at === 'object' ? at.around.split('/') : [];
+    for (let depth = 1; depth < levels.length; depth++) this.#choose(levels.slice(0, depth).join('/'), true);
+    this.#wasSearch = search !== '';
+    const chosen = (isOpen: boolean) => [...this.#choices.keys()].filter((one) => this.#choices.get(one) === isOpen);
+    return search === '' ? { openUpTo, open: chosen(true), closed: chosen(false) } : { search };
+  }
+
+  #treeActions({ address, open, depth, name }: AddressRow): Action[] {
+    const choose = (isOpen: boolean) => () => {
+      this.#choose(address, isOpen);
+      this.list.search = '';
+      this.list.select(address);
+    };
+    const toParent = () => this.list.select(address.slice(0, -name.length - 1));
+    const toDetails = () => this.#screen.focus(this.#details);
+    return [
+      {
+        key: 'open',
+        label: open === undefined ? 'details' : 'open or close',
+        run: open === undefined ? toDetails : choose(!open),
+      },
+      {
+        key: 'right',
+        label: 'open',
+        inFooter: open === false,
+        run: open === false ? choose(true) : () => open && this.list.move(1),
+      },
+      open
+        ? { key: 'left', label: 'close', inFooter: true, run: choose(false) }
+        : { key: 'left', label: 'go to the branch', refusal: depth === 0 && 'This is a top row.', run: toParent },
+    ];
+  }
+
+  #detailsBox(listed: AddressRow, { width, height }: Size): Box {
+    const screen = this.#screen;
+    const { address: under, values } = listed;
+    const title = [span(truncateName(under, width - 12), 'accent'), span(listed.retained ? '  retained' : '', 'muted')];
+    if (values.length === 0) return { title, lines: treeLines(screen, under, width, 200) };
+    const rows = readRows(screen, { under, limit: 1, values: limits.addressValuesMax });
+    const known = valuesOf(rows[0]?.address === under && rows[0].values.length > 0 ? rows[0] : listed);
+    const life = lifeLines(screen, known[0]!, width, true);
+    const lines = valueLines(known, { width, height: height - life.length });
+    return { title, lines: [...life, ...lines] };
+  }
+}

@@ -30,6 +30,8 @@ export const teamsFeatureLevel = 5;
 export const leasesFeatureLevel = 5;
 /** The feature level from which every leader can list retrying messages and make them ready early. */
 export const retryFeatureLevel = 5;
+/** The feature level from which every leader answers the queries of the address tree. */
+export const addressTreeFeatureLevel = 5;
 
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;

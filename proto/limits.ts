@@ -70,6 +70,8 @@ export const limits = {
   pageLimitDefault: 100,
   pageLimitMax: 500,
   browsePayloadsMax: 100,
+  /** The most values of one address that the address tree shows. */
+  addressValuesMax: 40,
   /** Characters in a search text. */
   searchLengthMax: 1024,
   searchTermsMax: 16,

@@ -6,7 +6,7 @@ import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
 import type { TravellingReply } from '../runtime/membership/travelling-reply.ts';
 import type { Requests } from '../runtime/partition/partition-runner.ts';
-import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
+import type { PartitionQuery, TrafficSpan } from '../runtime/queries/partition-query.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import type { PeerClock } from '../runtime/time/compare-clocks.ts';
 
@@ -34,7 +34,9 @@ export interface NewConnection {
 
 /** Asks a node for the names (`user/client`) of its MQTT connections, for facts about some, or to close them. */
 export type ClientsQuestion =
-  | { readonly what: 'names'; readonly user: string | undefined }
+  | { readonly what: 'names'; readonly user: string | undefined; readonly receives?: string | undefined }
+  /** An older node takes this for `facts`, and so answers nothing. */
+  | { readonly what: 'deliveries'; readonly user: string | undefined; readonly names: []; readonly span: TrafficSpan }
   | { readonly what: 'facts' | 'disconnect'; readonly names: readonly string[] };
 
 /**

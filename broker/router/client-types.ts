@@ -57,6 +57,8 @@ export interface ListClients extends Pick<ListNames, 'limit' | 'cursor' | 'part'
   /** Lists only the clients with exactly this id. */
   readonly client?: string | undefined;
   readonly connected?: boolean | undefined;
+  /** Lists only the clients that get the messages of this address, or with `TOPIC/#` some of that topic. */
+  readonly receives?: string | undefined;
   /** Words that `user/client` must all contain, ignoring case. `!word` must be absent. */
   readonly search?: string | undefined;
 }

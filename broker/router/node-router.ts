@@ -165,7 +165,7 @@ export class NodeRouter implements Router {
 
   async stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView> {
     this.#directory.mustServe();
-    return statistics(this.#directory, actor, query, signal);
+    return statistics(this.#directory, actor, query, signal).then((stats) => this.clients.withDeliveries(actor, stats));
   }
 
   async feed(actor: Actor, query: FeedQuery, signal: AbortSignal): Promise<FeedView> {

@@ -37,6 +37,7 @@ export class NodeMemory {
   readonly connections = partOfHeap('connections', 0.3);
   readonly definitions = partOfHeap('definitions', 0.2, undefined, () => this.#catalog?.().bytes ?? new Tally());
   readonly retained = partOfHeap('retained', 0.08, undefined, () => this.#retained);
+  readonly addresses = partOfHeap('addresses', 0.1);
   readonly uploads = partOfHeap('uploads', 0.15, limits.bodiesBytesMax);
   readonly feeds = partOfHeap('feeds', 0.05, limits.feedsBytesMax);
   readonly queued = partOfHeap('queued', 0.07, limits.mqttQueuedBytesMax);

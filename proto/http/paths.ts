@@ -51,6 +51,7 @@ export const subscriptionPaths = {
 export const topicPaths = {
   all: '/v1/topics',
   retained: '/v1/retained',
+  addresses: '/v1/addresses',
   explain: '/v1/route',
   one: (name: string) => `/v1/topics/${segment(name)}`,
   purge: (name: string) => `/v1/topics/${segment(name)}/purge`,

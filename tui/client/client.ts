@@ -65,6 +65,9 @@ export type {
   SubscriptionStart,
 } from '../../proto/http/subscriptions.ts';
 export type {
+  AddressesQuery,
+  AddressPage,
+  AddressRow,
   CreateTopic,
   ListNamesQuery,
   ReadTopicQuery,

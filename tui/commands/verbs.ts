@@ -40,7 +40,7 @@ export const verbs = {
   ...verbsOf('queue ', { ...commandsOf(queueKind, { create, ...ofGroups }), send, move }),
   ...verbsOf('sub ', { ...commandsOf(sub.subscriptionKind, ofGroups), create: sub.create, seek: sub.seek }),
   ...verbsOf('topic ', commandsOf(topic.topicKind, { create, update, rm })),
-  ...verbsOf('topic ', { purge: topic.purge, publish: topic.publish }),
+  ...verbsOf('topic ', { purge: topic.purge, publish: topic.publish, clear: topic.clear }),
   ...verbsOf('schedule ', { create: schedule.create, update: schedule.update, rm: schedule.rm }),
   ...verbsOf('schedule ', { pause: schedule.pause, resume: schedule.resume, run: schedule.run }),
   ...verbsOf('route ', { explain }),

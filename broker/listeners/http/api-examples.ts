@@ -185,6 +185,7 @@ export const apiExamples = {
   TopicPage: { topics: [topic] } satisfies topics.TopicPage,
   TopicOptionsPatch: { retentionMs: 2_592_000_000 } satisfies topics.TopicOptionsPatch,
   TopicMessages: { messages: [{ ...published, offset: 88 }] } satisfies topics.TopicMessages,
+  AddressPage: { rows: [], start: 0, total: 0, addresses: 0, incomplete: 'reading' },
   RouteExplanation: {
     address: 'shop/eu/created',
     receivers: [

@@ -108,6 +108,7 @@ const easyRouter: EdgeScript['router'] = {
     update: async () => topic,
     delete: async () => {},
     purge: async () => ({ dropped: 0 }),
+    addresses: async () => ({ rows: [], start: 0, total: 0, addresses: 0 }),
     latest: async () => ({ items: [], cursor: undefined }),
     read: async () => ({ items: [], looked: undefined, cursor: undefined }),
   },

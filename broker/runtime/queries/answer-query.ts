@@ -1,4 +1,5 @@
 import { scheduleParts } from '../schedules/schedule-parts.ts';
+import { addressAnswers } from './address-pages.ts';
 import { browseGroup } from './browse-group.ts';
 import { readLive } from './live-pages.ts';
 import { messageEnds } from './message-ends.ts';
@@ -33,6 +34,7 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   topicPage: readTopicPage,
   newest: readNewest,
   retained: readRetained,
+  ...addressAnswers,
   live: readLive,
 };
 

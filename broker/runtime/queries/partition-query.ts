@@ -5,6 +5,7 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { MessageResult } from '../../core/partition/partition-input.ts';
 import type { InboxCounts } from '../../core/session/inbox.ts';
 import type { SchedulePart } from '../schedules/schedule-parts.ts';
+import type { AddressAnswers, AddressQuery } from './address-queries.ts';
 
 export type BrowseState = 'ready' | 'leased' | 'scheduled' | 'dead';
 export type MessageState = BrowseState | 'acked' | 'expired' | 'dropped';
@@ -76,6 +77,7 @@ export interface TrafficPart {
  * older release ignores the fields that it does not know.
  */
 export type PartitionQuery =
+  | AddressQuery
   | {
       readonly type: 'groups';
       readonly ids: readonly number[];
@@ -330,7 +332,7 @@ export interface PageOf<Row> {
   readonly next: number | undefined;
 }
 
-export interface Answers {
+export interface Answers extends AddressAnswers {
   /** The statistics of the requested groups that exist in this partition. */
   readonly groups: readonly GroupPart[];
   readonly topics: readonly TopicPart[];

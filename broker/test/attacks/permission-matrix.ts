@@ -158,6 +158,7 @@ const table: Readonly<Record<string, Row>> = {
   getTopic: { needs: 'see' },
   explainRoute: { needs: 'see', query: ({ topic }) => `?address=${topic}` },
   readRetained: { needs: 'consume', query: ({ topic }) => `?filter=${topic}` },
+  listAddresses: { needs: 'consume', query: ({ topic }) => `?under=${topic}` },
   readTopic: { needs: 'consume' },
   publishToTopic: { needs: 'publish', json: () => messages },
   updateTopic: { needs: 'admin', json: () => ({ retentionMs: 2_000 }) },

@@ -19,12 +19,12 @@ export type MessageActions = (messages: readonly Message[], onDone?: () => void)
 
 /** The actions that copy, save, page and pipe a payload. */
 export function payloadActions(screen: Screen, message: Message): Action[] {
-  const { id, bytes, isJson } = message;
+  const { id, bytes } = message;
   return exportActions(screen, {
     name: id,
     fileName: `message-${id}.${{ JSON: 'json', text: 'txt', bytes: 'bin' }[formatsOf(message)[0]]}`,
     bytes: () => bytes,
-    readable: () => (isJson ? Buffer.from(`${prettyJson(bytes.toString())}\n`) : bytes),
+    readable: () => (formatsOf(message)[0] === 'JSON' ? Buffer.from(`${prettyJson(bytes.toString())}\n`) : bytes),
   });
 }
 

@@ -157,7 +157,13 @@ export function messageColumns({ connection }: Screen) {
       text: ({ error, reason }) => error || reasonText(reason),
       token: () => 'warn',
     },
-    address: { title: 'address', cut: 'end', minWidth: 14, text: ({ address = '' }) => address, token: () => 'accent' },
+    address: {
+      title: 'address',
+      cut: 'middle',
+      minWidth: 14,
+      text: ({ address = '' }) => address,
+      token: () => 'accent',
+    },
   } satisfies Record<string, Column<Message>>;
 }
 

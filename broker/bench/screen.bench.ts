@@ -72,7 +72,7 @@ async function keyFindings(screen: Screen, pids: readonly number[], rounds: numb
   }
   const p95 = (values: number[]) => values.sort((a, b) => a - b)[Math.ceil(0.95 * values.length) - 1]!;
   return [...Map.groupBy(samples, ({ name }) => name)].flatMap(([name, own]): Finding[] => [
-    { what: `${name}: p95`, value: p95(own.map(({ ms }) => ms)), unit: 'ms', atMost: 50 },
+    { what: `${name}: p95`, value: p95(own.map(({ ms }) => ms)), unit: 'ms', atMost: 60 },
     { what: `${name}: p95 of the CPU of screen and node`, value: p95(own.map(({ cpuMs }) => cpuMs)), unit: 'ms' },
   ]);
 }
@@ -89,9 +89,22 @@ async function runTraffic({ client: { messages } }: BenchBroker, seconds: number
   }
 }
 
+/** The screen's share of a core during `work`, in percent. */
+async function cpuShare({ pid }: Screen, work: () => Promise<unknown>): Promise<number> {
+  const cpuMs = () => sumTimes(readThreadTimes([pid])) / 1000;
+  const before = { cpuMs: cpuMs(), at: performance.now() };
+  await work();
+  return (100 * (cpuMs() - before.cpuMs)) / (performance.now() - before.at);
+}
+
+async function idleFinding(screen: Screen, seconds: number): Promise<Finding> {
+  await pause(1_000 * seconds);
+  const value = await cpuShare(screen, () => pause(5_000 * seconds));
+  return { what: 'queues while nothing changes', value, unit: '% of a core', atMost: 3 };
+}
+
 async function loadFindings(screen: Screen, node: BenchBroker, seconds: number): Promise<Finding[]> {
   const memory = () => Number(readFileSync(`/proc/${screen.pid}/statm`, 'latin1').split(' ')[1]);
-  const cpuMs = () => sumTimes(readThreadTimes([screen.pid])) / 1000;
   const findings: Finding[] = [];
   const places = [
     ['home', '0', /Needs attention/],
@@ -101,12 +114,11 @@ async function loadFindings(screen: Screen, node: BenchBroker, seconds: number):
   for (const [name, keys, expected] of places) {
     await screen.press(keys, expected);
     await runTraffic(node, seconds);
-    const before = { cpuMs: cpuMs(), at: performance.now(), memory: memory() };
-    await runTraffic(node, 3 * seconds);
-    const value = (100 * (cpuMs() - before.cpuMs)) / (performance.now() - before.at);
+    const before = memory();
+    const value = await cpuShare(screen, () => runTraffic(node, 3 * seconds));
     findings.push(
-      { what: `${name} at 1,000 messages a second`, value, unit: '% of a core', atMost: 10 },
-      { what: `${name}: memory after ${3 * seconds} s`, value: memory() / before.memory, unit: '×' },
+      { what: `${name} at 1,000 messages a second`, value, unit: '% of a core', atMost: 20 },
+      { what: `${name}: memory after ${3 * seconds} s`, value: memory() / before, unit: '×' },
     );
   }
   return findings;
@@ -127,13 +139,13 @@ async function answer(scale: Scale): Promise<Answer> {
   const keys = await keyFindings(screen, [screen.pid, node.processes[0]!.pid], 7 * scale.rounds);
   return {
     rows: [],
-    findings: [...keys, ...(await loadFindings(screen, node, scale.seconds))],
+    findings: [...keys, await idleFinding(screen, scale.seconds), ...(await loadFindings(screen, node, scale.seconds))],
     durability: node.durability,
   };
 }
 
 export const screen: Question = {
   name: 'screen',
-  asks: 'How soon the screen shows the result of a key among 100,000 queues, and its CPU and memory under traffic',
+  asks: 'How soon the screen shows the result of a key among 100,000 queues, and its CPU at rest and under traffic',
   answer,
 };

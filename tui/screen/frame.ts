@@ -1,9 +1,30 @@
 import { footerLine, statusLines, tabsLine, topLine } from './bars.ts';
 import type { Screen } from './screen.ts';
-import { type Box, isTooSmall, smallestSize, withBorder } from './terminal/box.ts';
+import { type Area, type Box, insideOf, isTooSmall, type Size, smallestSize, withBorder } from './terminal/box.ts';
 import { fitLine, type Line, lineText, overlayLine, paragraph, span } from './terminal/line.ts';
 
+/** The content of a pane, and its place. */
+export interface DrawnPane extends Box {
+  readonly area: Area;
+  readonly isFocused: boolean;
+  /** Whether the pane hides other panes. */
+  readonly isDialog: boolean;
+}
+
+/** The records that the components in terminal/components/ draw. */
+export interface Picture {
+  readonly size: Size;
+  /** The top line and the tabs. */
+  readonly header: readonly Line[];
+  /** A later pane lies over the earlier ones. */
+  readonly panes: readonly DrawnPane[];
+  /** The status and the keys. A long status lies over the panes. */
+  readonly footer: readonly Line[];
+}
+
 export interface Frame {
+  readonly picture: Picture;
+  /** The picture as rows, for clicks and for snapshots, which do not load Ink. */
   readonly rows: readonly Line[];
   /** The frame for a screen reader: the focused pane, the status and the keys. */
   spoken(): string;
@@ -19,44 +40,14 @@ interface InputState {
   press(key: string): void;
 }
 
-/** Draws the whole screen. Ink could overlay the panes, but it measures some scripts differently from terminals. */
+/** Collects the content of the bars and of the visible panes. */
 export function drawFrame(screen: Screen, { waiting, inputCount, press }: InputState): Frame {
-  const { width, height } = screen.size;
-  if (isTooSmall(screen.size)) return tooSmallFrame(screen);
-  let rows = Array.from({ length: height }, () => fitLine([], width));
-  const put = (lines: readonly Line[], top: number, left = 0): void => {
-    for (const [index, line] of lines.slice(0, height - top).entries())
-      rows[top + index] = overlayLine(rows[top + index]!, left, line);
-  };
-  const { pages } = screen;
+  const { size, pages } = screen;
+  if (isTooSmall(size)) return tooSmallFrame(screen);
   const focused = screen.focused();
-  let focusedBox: Box = { title: [], lines: [] };
-  let hasPrompt = false;
-  for (const [pane, area] of pages
-    .slice(pages.findLastIndex((page) => !page.isDialog))
-    .flatMap((page) => screen.layout(page))) {
-    const isBare = area.height === 1;
-    const inside = isBare ? area : { width: area.width - 2, height: area.height - 2 };
-    if (pane === focused && screen.page.isDialog && !isBare) rows = rows.map(dimmed);
-    const box = pane.draw(inside, pane === focused);
-    put(
-      isBare ? [fitLine(box.lines[0] ?? [], area.width)] : withBorder(box, inside, pane === focused),
-      area.top,
-      area.left,
-    );
-    if (pane === focused) focusedBox = box;
-    hasPrompt ||= area.top === height - 2;
-  }
-  const status = hasPrompt ? [] : statusLines(screen, waiting);
-  const footer = footerLine(screen, press);
-  put(
-    [topLine(screen), tabsLine(screen)].map((line) => fitLine(line, width)),
-    0,
-  );
-  put(
-    [...status, footer].map((line) => fitLine(line, width)),
-    height - 1 - status.length,
-  );
+  const panes = drawPanes(screen);
+  const hasPrompt = panes.some(({ area }) => area.top === size.height - 2);
+  const footer = [...(hasPrompt ? [] : statusLines(screen, waiting)), footerLine(screen, press)];
   const { answer, notice } = screen.activity;
   const moment = [
     inputCount,
@@ -66,22 +57,65 @@ export function drawFrame(screen: Screen, { waiting, inputCount, press }: InputS
     notice?.text,
     !screen.connection.totals().error,
   ];
-  return { rows, moment: moment.join(), spoken: () => spokenText(focusedBox, status, footer) };
+  const picture = { size, header: [topLine(screen), tabsLine(screen)], panes, footer };
+  return frameOf(picture, moment.join(), () => spokenText(picture));
 }
 
-const dimmed = (line: Line): Line => [span(lineText(line), 'muted')];
+function drawPanes(screen: Screen): DrawnPane[] {
+  const { pages } = screen;
+  const focused = screen.focused();
+  const visible = pages.slice(pages.findLastIndex((page) => !page.isDialog));
+  const placed = visible.flatMap((page) => screen.layout(page).map(([pane, area]) => ({ page, pane, area })));
+  const dialog = placed.findIndex(({ page, pane, area }) => pane === focused && page.isDialog && area.height > 1);
+  return placed.map(({ page: { isDialog = false }, pane, area }, index) => {
+    const box = pane.draw(insideOf(area), pane === focused);
+    return { ...(index < dialog ? dimmed(box) : box), area, isFocused: pane === focused, isDialog };
+  });
+}
 
-function tooSmallFrame({ size: { width, height }, activity }: Screen): Frame {
+function dimmed({ title, foot = [], lines }: Box): Box {
+  const dim = (line: Line): Line => [span(lineText(line), 'muted')];
+  return { title: dim(title), foot: dim(foot), lines: lines.map(dim) };
+}
+
+function frameOf(picture: Picture, moment: string, spoken: () => string): Frame {
+  let rows: Line[] | undefined;
+  return {
+    picture,
+    moment,
+    spoken,
+    get rows() {
+      rows ??= rowsOf(picture);
+      return rows;
+    },
+  };
+}
+
+function rowsOf({ size: { width, height }, header, panes, footer }: Picture): Line[] {
+  const rows = Array.from({ length: height }, (_, row) => fitLine(header[row] ?? [], width));
+  for (const pane of panes) {
+    const { left, top } = pane.area;
+    for (const [row, line] of withBorder(pane, pane.area, pane.isFocused)
+      .slice(0, height - top)
+      .entries())
+      rows[top + row] = overlayLine(rows[top + row]!, left, line);
+  }
+  return [...rows.slice(0, height - footer.length), ...footer.map((line) => fitLine(line, width))];
+}
+
+function tooSmallFrame({ size, activity }: Screen): Frame {
+  const { width, height } = size;
   const text = `chasqui\ntoo small: ${width}×${height}\nneeds ${smallestSize.width}×${smallestSize.height}\n${activity.answer?.text ?? 'q quits'}`;
-  return { rows: paragraph(text, width).slice(0, height), moment: text, spoken: () => text };
+  return frameOf({ size, header: paragraph(text, width).slice(0, height), panes: [], footer: [] }, text, () => text);
 }
 
-function spokenText({ title, lines, spoken }: Box, status: readonly Line[], footer: Line): string {
+function spokenText({ panes, footer }: Picture): string {
+  const { title = [], lines = [], spoken } = panes.find(({ isFocused }) => isFocused) ?? {};
   const texts = [
     lineText(title),
     ...(spoken === undefined ? lines.map(lineText) : [spoken]),
-    ...status.map(lineText),
-    `Keys: ${lineText(footer)}`,
+    ...footer.slice(0, -1).map(lineText),
+    `Keys: ${lineText(footer.at(-1)!)}`,
   ];
   return texts
     .map((text) => text.replace(/[\s\u2500-\u259f·]+/g, ' ').trim())

@@ -57,7 +57,7 @@ export class Screen {
   readonly options: ScreenOptions;
   readonly terminal: Terminal;
   readonly activity = new Activity(() => this.redraw());
-  /** Asks for a new frame. Keys and polls do so themselves. Frames that are not urgent come ten times a second. */
+  /** Asks for a new frame. Keys and polls do so themselves. Frames that are not urgent come at most four times a second. */
   readonly redraw: (isUrgent?: boolean) => void;
   size: Size = { width: 80, height: 24 };
   connection: Connection;

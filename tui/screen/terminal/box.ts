@@ -42,13 +42,21 @@ export function centered(area: Area, size: Size): Area {
 export const contains = ({ left, top, width, height }: Area, column: number, row: number): boolean =>
   column >= left && column < left + width && row >= top && row < top + height;
 
-/** Draws a border around a box whose inside has this size. */
-export function withBorder({ title, foot = [], lines }: Box, { width, height }: Size, isFocused: boolean): Line[] {
+/** The space inside the border. An area of one row has no border. */
+export const insideOf = ({ width, height }: Size): Size =>
+  height === 1 ? { width, height } : { width: width - 2, height: height - 2 };
+
+/** A title or a foot, cut to fit into a border of this inner width. */
+export const borderLabel = (line: Line, width: number): Line =>
+  lineWidth(line) === 0 ? [] : [span(' '), ...fitLine(line, Math.min(lineWidth(line), width - 2)), span(' ')];
+
+/** Draws a box of this outer size as rows. */
+export function withBorder({ title, foot = [], lines }: Box, size: Size, isFocused: boolean): Line[] {
+  const { width, height } = insideOf(size);
+  if (size.height === 1) return [fitLine(lines[0] ?? [], width)];
   const border = (text: string) => span(text, isFocused ? 'border-focused' : 'border');
-  const label = (line: Line): Line =>
-    lineWidth(line) === 0 ? [] : [span(' '), ...fitLine(line, Math.min(lineWidth(line), width - 2)), span(' ')];
   const rule = (beside: Line) => border('─'.repeat(Math.max(0, width - lineWidth(beside))));
-  const [upper, lower, side] = [label(title), label(foot), border('│')];
+  const [upper, lower, side] = [borderLabel(title, width), borderLabel(foot, width), border('│')];
   return [
     [border('╭'), ...upper, rule(upper), border('╮')],
     ...Array.from({ length: height }, (_, row) => [side, ...fitLine(lines[row] ?? [], width), side]),

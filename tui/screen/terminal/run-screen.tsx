@@ -1,4 +1,4 @@
-import { Box, render, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste } from 'ink';
+import { render, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste } from 'ink';
 import { useEffect, useRef, useState } from 'react';
 import { CommandError } from '../../commands/command-error.ts';
 import type { Frame } from '../frame.ts';
@@ -6,10 +6,9 @@ import type { ScreenOptions, Terminal } from '../screen.ts';
 import { Session } from '../session.ts';
 import { views } from '../views/views.ts';
 import { copyToClipboard } from './clipboard.ts';
+import { FullScreen } from './components/full-screen.tsx';
 import { mouseEvents, splitKeys } from './input.ts';
 import { InterruptMute } from './interrupt-mute.ts';
-import { paintLine } from './line.ts';
-import { RowStandIns } from './row-stand-ins.ts';
 
 export interface RunOptions extends ScreenOptions {
   readonly noMouse?: boolean | undefined;
@@ -37,12 +36,11 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
   };
   const session = new Session(views, options, terminal, (frame) => ink.show(frame));
   const modes = terminalModes(session, !options.noMouse);
-  const standIns = new RowStandIns();
-  const undos = [listen(session, ending.reject), holdStderr(session), rewriteOutput(standIns)];
+  const undos = [listen(session, ending.reject), holdStderr(session)];
   // Ink sets raw mode only after its first frame. Until then, typed keys would be echoed.
   stdin.setRawMode(true);
   modes.set();
-  const instance = render(<App session={session} ink={ink} standIns={standIns} mute={mute} />, {
+  const instance = render(<App session={session} ink={ink} mute={mute} />, {
     alternateScreen: true,
     incrementalRendering: true,
     // The session limits the frames for new data. The frame for a key must not wait.
@@ -70,11 +68,10 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
 interface AppProps {
   readonly session: Session;
   readonly ink: InkLink;
-  readonly standIns: RowStandIns;
   readonly mute: InterruptMute;
 }
 
-function App({ session, ink, standIns, mute }: AppProps) {
+function App({ session, ink, mute }: AppProps) {
   const [frame, show] = useState<Frame>();
   const { suspendTerminal } = useApp();
   const isSpoken = useIsScreenReaderEnabled();
@@ -94,12 +91,7 @@ function App({ session, ink, standIns, mute }: AppProps) {
     if (spoken.current.moment !== frame.moment) spoken.current = { moment: frame.moment, text: frame.spoken() };
     return <Text>{spoken.current.text}</Text>;
   }
-  const hasColor = !process.env.NO_COLOR;
-  return (
-    <Box {...session.screen.size} flexShrink={0}>
-      <Text>{standIns.of(frame.rows.map((line) => paintLine(line, hasColor)))}</Text>
-    </Box>
-  );
+  return <FullScreen {...frame.picture} />;
 }
 
 function resize(session: Session): void {
@@ -187,15 +179,5 @@ function holdStderr({ screen: { activity } }: Session): () => void {
   };
   return () => {
     stderr.write = write;
-  };
-}
-
-/** Replaces the stand-ins in Ink's output with their rows. Returns the undo. */
-function rewriteOutput(standIns: RowStandIns): () => void {
-  const { write } = stdout;
-  stdout.write = (chunk: string | Uint8Array, ...rest: never[]): boolean =>
-    write.call(stdout, typeof chunk === 'string' ? standIns.replacedIn(chunk) : chunk, ...rest);
-  return () => {
-    stdout.write = write;
   };
 }

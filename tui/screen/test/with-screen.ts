@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../../client/client.ts';
@@ -21,6 +22,14 @@ const framesFolder = join(import.meta.dirname, '../../../../tui/screen/test/fram
 
 /** Removes the row of tabs and their keys, so that a new view does not change the frames of all others. */
 const withoutTabs = (frame: string): string => frame.replace(/\n.*/, '').replace(/0-\d switch/, '');
+
+const textOf = ({ rows }: Frame): string => rows.map((line) => lineText(line).trimEnd()).join('\n');
+
+/** The text that the components draw. Ink is loaded only by the tests that need it, because that takes a second. */
+export async function drawnByInk({ picture }: Frame): Promise<string> {
+  const { inkText } = await import('../terminal/components/test/ink-text.tsx');
+  return stripVTControlCharacters(inkText(picture)).replace(/ +$/gm, '');
+}
 
 /** A screen of 120×40 without a terminal. */
 export class TestScreen implements AsyncDisposable {
@@ -49,7 +58,7 @@ export class TestScreen implements AsyncDisposable {
   }
 
   get text(): string {
-    return this.frame.rows.map((line) => lineText(line).trimEnd()).join('\n');
+    return textOf(this.frame);
   }
 
   /** Types keys at once, such as `corders<enter>` or `<ctrl-r>`. Returns the text once the screen has settled. */
@@ -93,18 +102,20 @@ export class TestScreen implements AsyncDisposable {
     for (const size of sizes) {
       const [width, height] = size.split('x').map(Number) as [number, number];
       const text = `${await this.resize(width, height)}\n`.replace(/\d\d:\d\d:\d\d/g, '12:00:00');
+      const { frame } = this;
       const file = join(framesFolder, `${name}-${size}.txt`);
       const { UPDATE_FRAMES, FRAME_PICTURES } = process.env;
       assert.ok(
-        this.frame.rows.every((line) => lineWidth(line) === width),
+        frame.rows.every((line) => lineWidth(line) === width),
         `a row has the wrong width in\n${text}`,
       );
+      assert.snapshot(await drawnByInk(frame), textOf(frame), `Ink draws ${name}-${size} differently`);
       if (UPDATE_FRAMES) mkdirSync(framesFolder, { recursive: true });
       if (UPDATE_FRAMES) writeFileSync(file, text);
       if (FRAME_PICTURES)
         writeFileSync(
           join(FRAME_PICTURES, `${name}-${size}.ansi`),
-          this.frame.rows.map((line) => paintLine(line, true)).join('\n'),
+          frame.rows.map((line) => paintLine(line, true)).join('\n'),
         );
       assert.snapshot(withoutTabs(text), withoutTabs(readFileSync(file, 'utf8')), `${name}-${size}`);
     }

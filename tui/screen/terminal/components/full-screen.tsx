@@ -1,0 +1,33 @@
+// biome-ignore-all lint/suspicious/noArrayIndexKey: rows and panes are identified by their place
+import { Box } from 'ink';
+import type { Picture } from '../../frame.ts';
+import { type Area, contains } from '../box.ts';
+import type { Line } from '../line.ts';
+import { Pane } from './pane.tsx';
+import { memoByContent, Row } from './row.tsx';
+
+/** The whole screen. If nothing in it has changed, Ink does no work. */
+export const FullScreen = memoByContent(function FullScreen({ size, header, panes, footer }: Picture) {
+  const isHidden = (area: Area, index: number) => panes.slice(index + 1).some((over) => covers(over.area, area));
+  return (
+    <Box {...size} flexShrink={0} flexDirection="column" justifyContent="space-between">
+      <Bar lines={header} width={size.width} />
+      {panes.map((pane, index) => !isHidden(pane.area, index) && <Pane key={index} {...pane} />)}
+      <Bar lines={footer} width={size.width} />
+    </Box>
+  );
+});
+
+const covers = (over: Area, { left, top, width, height }: Area): boolean =>
+  contains(over, left, top) && contains(over, left + width - 1, top + height - 1);
+
+/** The rows at the top or at the bottom. More than two of them reach into the panes. */
+const Bar = memoByContent(function Bar({ lines, width }: { readonly lines: readonly Line[]; readonly width: number }) {
+  return (
+    <Box flexDirection="column">
+      {lines.map((line, row) => (
+        <Row key={row} line={line} width={width} isOpaque={lines.length > 2} />
+      ))}
+    </Box>
+  );
+});

@@ -1,0 +1,40 @@
+import { Box, type BoxProps } from 'ink';
+import type { DrawnPane } from '../../frame.ts';
+import { borderLabel, insideOf } from '../box.ts';
+import { type Line, lineWidth } from '../line.ts';
+import { memoByContent, Row } from './row.tsx';
+
+/** A pane or a dialog: a border with a title and a foot, around the rows of a table, a chart or a text. */
+export const Pane = memoByContent(function Pane({ area, title, foot = [], lines, isFocused, isDialog }: DrawnPane) {
+  const { width, height } = insideOf(area);
+  const rows = Array.from({ length: isDialog ? height : Math.min(height, lines.length) }, (_, row) => (
+    // biome-ignore lint/suspicious/noArrayIndexKey: a row is identified by its place
+    <Row key={row} line={lines[row] ?? []} width={width} isOpaque={isDialog} />
+  ));
+  if (area.height === 1)
+    return (
+      <Box position="absolute" {...area}>
+        {rows}
+      </Box>
+    );
+  const border = isFocused ? { borderColor: process.env.NO_COLOR ? '' : 'cyan' } : { borderDimColor: true };
+  return (
+    <Box position="absolute" {...area} flexDirection="column" borderStyle="round" {...border}>
+      {rows}
+      <Label line={borderLabel(title, width)} place={{ top: -1, left: 0 }} />
+      <Label line={borderLabel(foot, width)} place={{ bottom: -1, right: 0 }} />
+    </Box>
+  );
+});
+
+/** A text on a border. */
+function Label({ line, place }: { readonly line: Line; readonly place: BoxProps }) {
+  const width = lineWidth(line);
+  return (
+    width > 0 && (
+      <Box position="absolute" width={width} {...place}>
+        <Row line={line} width={width} isOpaque />
+      </Box>
+    )
+  );
+}

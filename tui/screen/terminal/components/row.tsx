@@ -1,0 +1,33 @@
+import { Text } from 'ink';
+import { type FunctionComponent, memo } from 'react';
+import { fitLine, type Line, paintLine } from '../line.ts';
+
+/** Memoises a component by the content of its props, because views make new records for each frame. */
+export const memoByContent = <Props extends object>(component: FunctionComponent<Props>) => memo(component, isSame);
+
+/** Compares records deeply. Functions are not drawn, so they count as equal. */
+function isSame(a: unknown, b: unknown): boolean {
+  if (a === b || (typeof a === 'function' && typeof b === 'function')) return true;
+  if (!(a instanceof Object && b instanceof Object)) return false;
+  const keys = Object.keys(a) as (keyof typeof a)[];
+  return keys.length === Object.keys(b).length && keys.every((key) => key in b && isSame(a[key], b[key]));
+}
+
+interface RowProps {
+  readonly line: Line;
+  readonly width: number;
+  /** Whether the blanks at the end are drawn, to hide what lies below. Ink spends time on each of them. */
+  readonly isOpaque?: boolean;
+}
+
+/** One row of a table, a chart, a text or a bar. */
+export const Row = memoByContent(function Row({ line, width, isOpaque }: RowProps) {
+  const text = separated(paintLine(fitLine(line, width), !process.env.NO_COLOR));
+  return <Text wrap="truncate">{isOpaque ? text : text.trimEnd() || ' '}</Text>;
+});
+
+/** Splits the joined letters of Indic scripts, Thai and Lao. Ink gives such a pair one column, and terminals two. */
+const separated = (text: string): string =>
+  text
+    .replace(/(?<=\u094d|\u09cd|\u0acd|\u0b4d|\u0c4d|\u0d4d|\u1039|\u17d2)(?=\p{Lo})/gu, '\u200c')
+    .replace(/[\u0e33\u0eb3]/g, (vowel) => vowel.normalize('NFKC'));

@@ -3,7 +3,6 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { stripVTControlCharacters } from 'node:util';
 import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, queue, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
@@ -13,30 +12,57 @@ import type { Answer, Finding, Question, Scale } from './question.ts';
 const program = join(import.meta.dirname, '..', '..', 'tui', `main${extname(import.meta.filename)}`);
 const escapeKey = '\x1b';
 
+// biome-ignore lint/suspicious/noControlCharactersInRegex: escape sequences begin with one
+const pieces = /\x1b\[([\d;?]*)([a-zA-Z])|\x1b\].*?\x1b\\|(\n)|([^\x1b\r\n]+)/g;
+
+/** The text in a terminal. Ink writes only the changed end of a row, so its output alone does not show a result. */
+class ShownText {
+  readonly rows: string[] = [];
+  #row = 0;
+  #column = 0;
+  #unread = '';
+
+  write(chunk: string): void {
+    // A chunk may end inside an escape sequence.
+    const output = this.#unread + chunk;
+    const last = output.lastIndexOf(escapeKey);
+    const end = last >= 0 && !/[a-zA-Z\\]/.test(output.slice(last)) ? last : output.length;
+    this.#unread = output.slice(end);
+    for (const [, count, command, newLine, text] of output.slice(0, end).matchAll(pieces))
+      this.#apply(newLine ? 'E' : command, Number(count || 1), text);
+  }
+
+  #apply(command: string | undefined, count: number, text = ''): void {
+    if (text !== '' || command === 'K')
+      this.rows[this.#row] = (this.rows[this.#row] ?? '').slice(0, this.#column).padEnd(this.#column) + text;
+    this.#column += text.length;
+    if (command === 'A' || command === 'E') this.#row += command === 'A' ? -count : count;
+    if (command === 'G' || command === 'E') this.#column = command === 'G' ? count - 1 : 0;
+  }
+}
+
 /** Runs the real screen in a pseudo-terminal of 120×40, which `script` from util-linux provides. */
 async function openScreen({ token, url, folder }: BenchBroker) {
   const connection = { CHASQUI_URL: url, CHASQUI_TOKEN: token, CHASQUI_CONFIG_DIR: join(folder, 'config') };
   const env = { ...connection, PATH: process.env.PATH, TERM: 'xterm-256color', NODE: process.execPath, MAIN: program };
   const command = 'stty cols 120 rows 40; echo "pid $$"; exec "$NODE" "$MAIN" ui --view queues';
   const child = spawn('script', ['-qfc', command, '/dev/null'], { env });
-  let output = '';
-  child.stdout.setEncoding('utf8').on('data', (text) => {
-    output = (output + text).slice(-100_000);
-  });
+  const terminal = new ShownText();
+  const shown = () => terminal.rows.join('\n');
+  child.stdout.setEncoding('utf8').on('data', (text) => terminal.write(text));
   /** Types keys, and returns the ms until the screen has drawn the expected text. */
   const press = async (keys: string, expected: RegExp): Promise<number> => {
     const [since, signal] = [performance.now(), AbortSignal.timeout(60_000)];
-    output = '';
     child.stdin.write(keys);
-    while (!expected.test(stripVTControlCharacters(output))) {
+    while (!expected.test(shown())) {
       await once(child.stdout, 'data', { signal }).catch(() => {
-        throw new Error(`The screen did not draw ${expected}:\n${stripVTControlCharacters(output).slice(-5_000)}`);
+        throw new Error(`The screen did not draw ${expected}:\n${shown()}`);
       });
     }
     return performance.now() - since;
   };
-  await press('', /pid \d+\s/);
-  return { pid: Number(/pid (\d+)/.exec(output)![1]), press, [Symbol.dispose]: () => void child.kill() };
+  await press('', /pid \d+/);
+  return { pid: Number(/pid (\d+)/.exec(shown())![1]), press, [Symbol.dispose]: () => void child.kill() };
 }
 
 type Screen = Awaited<ReturnType<typeof openScreen>>;
@@ -46,7 +72,7 @@ const steps: readonly (readonly [name: string, keys: string, expected: RegExp])[
   ['j', 'j', / 2 of /],
   ['PgDn', '\x1b[6~', / \d\d of /],
   ['G', 'G', / ([\d,]+) of \1 /],
-  ['g', 'g', / 1 of /],
+  ['g', 'g', /▸[^\n]*q-000077/],
   ['s', 's', /Sort by/],
   ['Enter on another order', 'j\r', /▸[^\n]*orders/],
   ['', 's', /Sort by/],
@@ -54,10 +80,10 @@ const steps: readonly (readonly [name: string, keys: string, expected: RegExp])[
   ['', '/', /is:dead/],
   ['a letter of a filter', 'o', / 1 of 1 /],
   ['Esc from a filter', escapeKey, / of [\d,]{3,}/],
-  ['', 'g', / 1 of /],
+  ['', 'g', /▸[^\n]*q-000077/],
   ['the colon key', ':', /Go to/],
   ['a name after the colon key', 'q-000042', /queue q-000042/],
-  ['', escapeKey, /quit/],
+  ['', escapeKey, /q quit/],
 ];
 
 async function keyFindings(screen: Screen, pids: readonly number[], rounds: number): Promise<Finding[]> {
@@ -109,7 +135,7 @@ async function loadFindings(screen: Screen, node: BenchBroker, seconds: number):
   const places = [
     ['home', '0', /Needs attention/],
     ['queues', '1j', /▸[^\n]*orders/],
-    ['the feed', 'f', /feed/i],
+    ['the feed', 'f', /Live feed of/],
   ] as const;
   for (const [name, keys, expected] of places) {
     await screen.press(keys, expected);

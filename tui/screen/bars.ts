@@ -12,10 +12,12 @@ import { clamp, counted, formatAge, formatCount, formatShort } from './terminal/
 import { truncateName, truncateText, wrapWords } from './terminal/text.ts';
 import { clusterProblems } from './views/cluster/problems.ts';
 
-/** The context, its health and the rates. When space is short, the address goes first, then the charts. */
-export function topLine({ client, connection, options, size: { width } }: Screen): Line {
+/** The user, the context, its health and the rates. When space is short, the address goes first, then the charts. */
+export function topLine(screen: Screen): Line {
+  const { client, connection, options } = screen;
+  const { width } = screen.size;
   const { color, protected: isProtected } = connection.mark;
-  const name = truncateName(connection.broker.contextName, 24);
+  const name = whoAndWhere(screen);
   const context = [
     span(' chasqui ', 'accent'),
     color === undefined ? span(name, 'title') : span(` ${name} `, `context-${color}`),
@@ -30,6 +32,17 @@ export function topLine({ client, connection, options, size: { width } }: Screen
   const left = [long, short].find((line) => lineWidth(line) + lineWidth(charts) < width);
   const right = left === undefined ? rateLine(series, 0) : charts;
   return [...fitLine(left ?? short, width - lineWidth(right) - 1), ...right];
+}
+
+/** The user and the context, such as `bob@local`. A context that is named after its user stands alone. */
+function whoAndWhere({ client, connection }: Screen): string {
+  const { contextName } = connection.broker;
+  const { value, error } = connection.totals();
+  const hasUser = value !== undefined && !(error !== undefined && isLoggedOut(error));
+  const me = hasUser ? connection.polls.read('me', (call) => client.users.me(call), { everyMs: 5_000 }) : undefined;
+  const user = me?.value?.username;
+  if (user === undefined || contextName.split('@')[0] === user) return truncateName(contextName, 32);
+  return `${truncateName(user, 16)}@${truncateName(contextName, 24)}`;
 }
 
 function healthLine(connection: Connection): Line {
@@ -67,43 +80,59 @@ function tab(screen: Screen, view: View, index: number, { format, width, named =
   const totals = screen.connection.totals().value;
   const count = totals && view.count?.(totals);
   const name = (width && view.narrowTab) ?? view.tab ?? view.name;
-  const suffix = count && format ? ` ${format(count)}` : '';
+  const suffix = count && format ? ` (${format(count)})` : '';
   if (view === screen.view) return [span(`[${index} ${name}${suffix}]`, 'tab')];
-  // In a tight row, a bracket replaces the space. A count keeps its gap, because the next key is a digit too.
-  const before = width === 'tight' && screen.views[index - 1] === screen.view ? '' : ' ';
-  const after = width === 'tight' && suffix === '' ? '' : ' ';
-  return [span(before + index, 'key'), span(index < named ? ` ${name}` : ''), span(suffix + after, 'muted')];
+  const margin = width === 'tight' ? '' : ' ';
+  return [span(margin + index, 'key'), span(index < named ? ` ${name}` : ''), span(suffix + margin, 'muted')];
 }
 
-/** The tabs, in the widest style that fits. */
+/** The tabs, in the widest style that fits. Tight tabs have a margin only if there is room for it. */
 export function tabsLine(screen: Screen): Line {
-  const lines = tabStyles.map((style) =>
-    screen.views.flatMap((view, index) => clickable(tab(screen, view, index, style), () => screen.show(view.name))),
-  );
-  return lines.find((line) => lineWidth(line) <= screen.size.width) ?? lines.at(-1)!;
+  let line: Line = [];
+  for (const style of tabStyles) {
+    line = screen.views.flatMap((view, index) => [
+      span(style.width === 'tight' && index > 0 ? ' ' : ''),
+      ...clickable(tab(screen, view, index, style), () => screen.show(view.name)),
+    ]);
+    const spare = screen.size.width - lineWidth(line);
+    if (spare >= 0) return style.width === 'tight' && spare > 0 ? [span(' '), ...line] : line;
+  }
+  return line;
+}
+
+/** The time at which each report about a missing leader was first drawn. */
+const leaderlessSince = new WeakMap<Report, number>();
+
+/** Hides a report about a missing leader when all partitions have one again, and the user had time to read it. */
+function unlessHealed(report: Report | undefined, connection: Connection): Report | undefined {
+  if (!report?.text.includes('has no leader')) return report;
+  if (!leaderlessSince.has(report)) leaderlessSince.set(report, connection.now());
+  const isHealed = connection.cluster().value?.partitions.every(({ leader }) => leader !== '');
+  return isHealed && connection.now() - leaderlessSince.get(report)! > 3_000 ? undefined : report;
 }
 
 /** The most urgent message. A long one takes up to three rows, because its end often names the way out. */
-export function statusLines(
-  { activity, connection, options, size: { width } }: Screen,
-  waiting: number | undefined,
-): Line[] {
+export function statusLines(screen: Screen, waiting: number | undefined): Line[] {
+  const { activity, connection } = screen;
+  const { width } = screen.size;
   const { error } = connection.totals();
   const job = activity.undoable ?? activity.running;
   const typed = waiting ? ` ${counted(waiting, 'key')} typed ahead.` : '';
   const reports: (Report | undefined | false)[] = [
     waiting !== undefined && { tone: 'busy', text: `Waiting for the node.${typed} Esc cancels.` },
-    activity.undoable === undefined || activity.answer?.tone !== 'ok' ? activity.answer : undefined,
+    activity.undoable === undefined || activity.answer?.tone !== 'ok'
+      ? unlessHealed(activity.answer, connection)
+      : undefined,
     job && { tone: job.dueAt ? 'note' : 'busy', text: truncateText(jobText(job), width - 4) },
-    activity.notice,
+    unlessHealed(activity.notice, connection),
     error !== undefined && {
       tone: 'error',
       text: isLoggedOut(error) ? 'Not logged in. :login logs you in.' : errorText(error),
     },
   ];
   const report = reports.find((each) => !!each);
-  if (report === undefined)
-    return [[span(` ${connection.broker === options ? (options.nodeNote ?? '') : ''}`, 'muted')]];
+  if (report === undefined) return [[span(` ${screen.startNote ?? ''}`, 'muted')]];
+  screen.startNote = undefined;
   const [sign, token] = toneSigns[report.tone];
   const lines = wrapWords(report.text.slice(0, 3 * width), width - 4)
     .slice(0, 3)

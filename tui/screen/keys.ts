@@ -67,6 +67,15 @@ export const keyTable = {
 /** A meaning from the table of keys, or the number of a tab. */
 export type Meaning = keyof typeof keyTable | number;
 
+/** The headings of the help, each by the key with which its group starts in the table. */
+const groupStarts = { open: 'Move', search: 'List', create: 'Manage', send: 'Messages', palette: 'Screen' };
+
+export function groupOf(meaning: Meaning): string {
+  const names = Object.keys(keyTable);
+  const isBefore = ([start]: [string, string]) => names.indexOf(start) <= names.indexOf(String(meaning));
+  return Object.entries(groupStarts).findLast(isBefore)?.[1] ?? groupStarts.open;
+}
+
 export function keysOf(meaning: Meaning | undefined): readonly string[] {
   if (meaning === undefined) return [];
   return typeof meaning === 'number' ? [String(meaning)] : keyTable[meaning].keys;

@@ -40,7 +40,7 @@ export interface ScreenOptions extends Broker {
   readonly isReadOnly?: boolean | undefined;
   /** The connection that the screen opens with. If it is not saved yet, a login saves it. */
   readonly unsaved?: NamedContext | undefined;
-  /** The text of the status line while there is nothing else to say. */
+  /** The text of the status line until its first message. */
   readonly nodeNote?: string | undefined;
   /** The kind of broker that was started with the screen, and stops with it. */
   readonly startedHere?: 'node' | 'cluster' | undefined;
@@ -65,6 +65,8 @@ export class Screen {
   view: View | undefined;
   /** The page whose focused pane fills the screen. */
   zoomed: Page | undefined;
+  /** The text of the status line until its first message. */
+  startNote: string | undefined;
   #opened: Page[] = [];
   readonly #kept = new Map<unknown, unknown>();
   readonly #focus = new WeakMap<Page, Pane>();
@@ -75,6 +77,7 @@ export class Screen {
     this.options = options;
     this.terminal = terminal;
     this.redraw = redraw;
+    this.startNote = options.nodeNote;
     this.connection = new Connection(options, redraw);
     this.view = views.find(({ name }) => name === options.view);
   }
@@ -172,6 +175,7 @@ export class Screen {
   connect(broker: Broker): void {
     void this.disconnect();
     this.#kept.clear();
+    this.startNote = undefined;
     this.connection = new Connection(broker, this.redraw);
   }
 

@@ -27,7 +27,9 @@ export async function takeSnapshot(
   try {
     session.screen.size = size;
     session.update();
-    return (await promise).rows.map((line) => (hasColor ? paintLine(line, true) : lineText(line)).trimEnd()).join('\n');
+    return (await promise).rows
+      .map((line) => (hasColor ? paintLine(line, { colors: 256 }) : lineText(line)).trimEnd())
+      .join('\n');
   } finally {
     await session.stop();
   }

@@ -147,7 +147,7 @@ test('keys that are typed during the start are handled, and do not shift the scr
       await terminal.until(/starting a node/);
       await terminal.type('?'); // The terminal echoes it: nobody reads yet.
       const screen = await terminal.until(/● live[\s\S]*type to search all/);
-      assert.match(screen, /^ chasqui local /);
+      assert.match(screen, /^ chasqui (admin@)?local /);
       await terminal.press('C-c');
       await terminal.until(/exit code 0/);
     });

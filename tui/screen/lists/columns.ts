@@ -108,6 +108,9 @@ function fitColumns<Row>(
     const widest = Math.max(column.minWidth ?? 0, column.title.length, ...cells.map(textWidth));
     return { column, cells, width: widest, isEmpty: cells.every((cell) => cell === '' || cell === nothing) };
   });
+  const isBlank = ({ column: { title }, cells }: Fitted<Row>) =>
+    title !== '' && title !== order && cells.length > 0 && cells.every((cell) => cell === '');
+  fitted = fitted.filter((each) => !isBlank(each));
   const total = (widthOf: (each: Fitted<Row>) => number) =>
     fitted.reduce((sum, each) => sum + widthOf(each) + gap, -gap);
   const needed = (nameWidth: number): number => {

@@ -3,6 +3,7 @@ import type { Screen } from '../screen.ts';
 import { splitColumns, splitRows } from '../terminal/box.ts';
 import { type Facts, factLines } from '../terminal/facts.ts';
 import type { Line } from '../terminal/line.ts';
+import { clamp } from '../terminal/numbers.ts';
 import { List, type ListSpec } from './list.ts';
 import { TextPane } from './text-pane.ts';
 
@@ -22,11 +23,11 @@ export function detailsPage<Row>(screen: Screen, parts: Parts<Row>): Page {
     return { title, lines: factLines(facts, width) };
   });
   const list: List<Row> = new List(screen, {
+    actions: (row) => (row ? [{ key: 'open', label: 'details', run: () => screen.focus(details) }] : []),
     ...parts.list,
     onMove: () => {
       details.top = 0;
     },
-    actions: (row) => (row ? [{ key: 'open', label: 'details', run: () => screen.focus(details) }] : []),
   });
   return {
     layout: (area) => {
@@ -34,7 +35,7 @@ export function detailsPage<Row>(screen: Screen, parts: Parts<Row>): Page {
       const [first, second] =
         area.width >= sideBySideWidth
           ? splitColumns(area, area.width - 76)
-          : splitRows(area, Math.floor(area.height / 2));
+          : splitRows(area, clamp(list.rows.length + 3, 6, Math.floor(area.height / 2)));
       return [
         [list, first],
         [details, second],

@@ -1,12 +1,11 @@
+import { toAscii } from './ascii.ts';
+import type { Look } from './look.ts';
 import { graphemes, rowText, textWidth, truncateText, wrapWords } from './text.ts';
-import { styleSequence, type Token } from './theme.ts';
+import { type Styled, styleChange, styleOf, type Token } from './theme.ts';
 
 /** A piece of one row. */
-export interface Span {
+export interface Span extends Styled {
   readonly text: string;
-  readonly token?: Token | undefined;
-  /** Whether the text matches the search. Matches are underlined. */
-  readonly isMatch?: boolean;
   readonly onClick?: () => void;
 }
 
@@ -81,16 +80,15 @@ function sliceText(text: string, from: number, to: number): string {
 }
 
 /** Converts a line to terminal output. All text passes through here, and no control character gets past. */
-export function paintLine(line: Line, hasColor: boolean): string {
-  const reset = styleSequence('plain', false, false);
+export function paintLine(line: Line, look: Look): string {
   let painted = '';
-  let last = reset;
-  for (const { text, token = 'plain', isMatch = false } of line) {
-    const style = styleSequence(token, isMatch, hasColor);
-    painted += (style === last ? '' : style) + rowText(text);
+  let last: readonly string[] = [];
+  for (const each of line.filter(({ text }) => text !== '')) {
+    const style = styleOf(each, look);
+    painted += styleChange(last, style) + (look.isAscii ? toAscii(rowText(each.text)) : rowText(each.text));
     last = style;
   }
-  return last === reset ? painted : painted + reset;
+  return painted + styleChange(last, []);
 }
 
 export const lineText = (line: Line): string => line.map(({ text }) => text).join('');

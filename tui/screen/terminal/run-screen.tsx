@@ -7,8 +7,10 @@ import { Session } from '../session.ts';
 import { views } from '../views/views.ts';
 import { copyToClipboard } from './clipboard.ts';
 import { FullScreen } from './components/full-screen.tsx';
+import { LookContext } from './components/row.tsx';
 import { mouseEvents, splitKeys } from './input.ts';
 import { InterruptMute } from './interrupt-mute.ts';
+import { backgroundQuery, lookOf, withoutAnswer } from './look.ts';
 
 export interface RunOptions extends ScreenOptions {
   readonly noMouse?: boolean | undefined;
@@ -73,12 +75,14 @@ interface AppProps {
 
 function App({ session, ink, mute }: AppProps) {
   const [frame, show] = useState<Frame>();
+  const [look, setLook] = useState(() => lookOf(process.env, stdout.getColorDepth()));
+  const [isTyped] = useState(() => withoutAnswer((background) => setLook((old) => ({ ...old, background }))));
   const { suspendTerminal } = useApp();
   const isSpoken = useIsScreenReaderEnabled();
   const spoken = useRef({ moment: '', text: '' });
   useInput((input, key) => {
     mute.keyPressed();
-    session.input(splitKeys(input, key));
+    session.input(splitKeys(input, key).filter(isTyped));
   });
   usePaste((pasted) => session.input([{ pasted }]));
   useEffect(() => {
@@ -86,12 +90,19 @@ function App({ session, ink, mute }: AppProps) {
     ink.suspend = suspendTerminal;
     resize(session);
   }, [ink, session, suspendTerminal]);
+  useEffect(() => {
+    if (look.colors === 256) stdout.write(backgroundQuery);
+  }, [look.colors]);
   if (frame === undefined) return null;
   if (isSpoken) {
     if (spoken.current.moment !== frame.moment) spoken.current = { moment: frame.moment, text: frame.spoken() };
     return <Text>{spoken.current.text}</Text>;
   }
-  return <FullScreen {...frame.picture} />;
+  return (
+    <LookContext value={look}>
+      <FullScreen {...frame.picture} />
+    </LookContext>
+  );
 }
 
 function resize(session: Session): void {

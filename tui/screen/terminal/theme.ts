@@ -1,8 +1,10 @@
+import type { Look } from './look.ts';
+
 const bold = 1;
 const dim = 2;
 const underline = 4;
 const inverse = 7;
-/** The terminal's own colours, which suit both light and dark backgrounds. */
+/** The terminal's own colours, which follow its theme. */
 const [red, green, yellow, blue, magenta, cyan] = [31, 32, 33, 34, 35, 36];
 
 /** The SGR parameters for each kind of text. */
@@ -17,7 +19,7 @@ const styles = {
   border: [dim],
   'border-focused': [cyan],
   key: [cyan, bold],
-  selected: [inverse],
+  selected: [],
   'selected-elsewhere': [bold],
   tab: [inverse, bold],
   cursor: [inverse],
@@ -38,8 +40,46 @@ const styles = {
 /** The role of a piece of text, which decides its look. */
 export type Token = keyof typeof styles;
 
-/** The escape sequence that starts a style. Bold, dim, underline and inverse also apply without colours. */
-export function styleSequence(token: Token, isUnderlined: boolean, hasColor: boolean): string {
-  const parameters = styles[token].filter((parameter) => hasColor || parameter < red);
-  return `\u001b[${[0, ...parameters, ...(isUnderlined ? [underline] : [])].join(';')}m`;
+/** The properties of a text that decide its look. */
+export interface Styled {
+  readonly token?: Token | undefined;
+  /** Whether the text matches the search. Matches are underlined. */
+  readonly isMatch?: boolean;
+  /** Whether the text is in the selected row. It keeps its colour, on a tinted background. */
+  readonly isSelected?: boolean;
+}
+
+/** The darker colours for a light background, on which the terminal's own are faint. */
+const onLight: Readonly<Record<number, string>> = { [green]: '38;5;28', [yellow]: '38;5;130', [cyan]: '38;5;24' };
+
+/** The SGR parameters of a text. Bold, dim, underline and inverse also apply without colours. */
+export function styleOf({ token = 'plain', isMatch, isSelected }: Styled, { colors, background = 24 }: Look): string[] {
+  const isLight = colors === 256 && background > 127;
+  const own = [...styles[token], ...(isMatch ? [underline] : [])]
+    .filter((parameter) => colors > 0 || parameter < red)
+    .map((parameter) => (isLight && onLight[parameter]) || String(parameter));
+  if (!isSelected && token !== 'selected') return own;
+  // An inverse chart would look upside down.
+  if (colors === 0) return token.startsWith('chart') ? own : [String(inverse), ...(isMatch ? [String(underline)] : [])];
+  // The tint is a grey near the background. White text keeps it readable if a light background was not recognised.
+  const tint = colors === 16 ? '44' : `48;5;${231 + Math.round((background + (isLight ? -25 : 35)) / 10)}`;
+  return isLight || own.some((each) => endOf(each) === '39') ? [tint, ...own] : [tint, '97', ...own];
+}
+
+/** The parameter that ends a style. */
+const endOf = (style: string): string =>
+  style.length > 1 ? (style[0] === '4' ? '49' : '39') : isWeight(style) ? '22' : `2${style}`;
+const isWeight = (style: string): boolean => style === '1' || style === '2';
+
+/** The sequences that lead from one style to the next. Ink would write the same ones, which saves it a second parse. */
+export function styleChange(from: readonly string[], to: readonly string[]): string {
+  const isReplaced = (style: string) => !isWeight(style) && to.some((next) => endOf(next) === endOf(style));
+  const ends = new Set(
+    from
+      .filter((style) => !to.includes(style) && !isReplaced(style))
+      .map(endOf)
+      .reverse(),
+  );
+  const starts = to.filter((style) => !from.includes(style) || (isWeight(style) && ends.has('22')));
+  return [...ends, ...starts].map((parameter) => `\u001b[${parameter}m`).join('');
 }

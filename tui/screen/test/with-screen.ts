@@ -10,6 +10,7 @@ import type { Screen, ScreenOptions, View } from '../screen.ts';
 import { Session } from '../session.ts';
 import type { KeyEvent } from '../terminal/input.ts';
 import { lineText, lineWidth, paintLine } from '../terminal/line.ts';
+import type { Look } from '../terminal/look.ts';
 import { views } from '../views/views.ts';
 
 export interface Setup extends Partial<ScreenOptions> {
@@ -26,9 +27,9 @@ const withoutTabs = (frame: string): string => frame.replace(/\n.*/, '').replace
 const textOf = ({ rows }: Frame): string => rows.map((line) => lineText(line).trimEnd()).join('\n');
 
 /** The text that the components draw. Ink is loaded only by the tests that need it, because that takes a second. */
-export async function drawnByInk({ picture }: Frame): Promise<string> {
+export async function drawnByInk({ picture }: Frame, look?: Look): Promise<string> {
   const { inkText } = await import('../terminal/components/test/ink-text.tsx');
-  return stripVTControlCharacters(inkText(picture)).replace(/ +$/gm, '');
+  return stripVTControlCharacters(inkText(picture, look)).replace(/ +$/gm, '');
 }
 
 /** A screen of 120×40 without a terminal. */
@@ -115,7 +116,7 @@ export class TestScreen implements AsyncDisposable {
       if (FRAME_PICTURES)
         writeFileSync(
           join(FRAME_PICTURES, `${name}-${size}.ansi`),
-          frame.rows.map((line) => paintLine(line, true)).join('\n'),
+          frame.rows.map((line) => paintLine(line, { colors: 256 })).join('\n'),
         );
       assert.snapshot(withoutTabs(text), withoutTabs(readFileSync(file, 'utf8')), `${name}-${size}`);
     }

@@ -45,6 +45,9 @@ export async function fetchWindow<N extends Noun>(
   );
 }
 
+/** Lowers the bars of a sparkline, so that it does not melt into the one in the row above. */
+const lowered = (bars: string): string => bars.replace(/[▃-█]/g, (bar) => '▂▃▄▄▅▅'[bar.charCodeAt(0) - 0x2583]!);
+
 export const resourceColumns = {
   name: nameColumn<Resource>(({ name }) => name, { sort: 'name' }),
   bytes: {
@@ -58,7 +61,7 @@ export const resourceColumns = {
     title: 'last 60 s',
     minWidth: 12,
     drop: 7,
-    text: ({ traffic }) => minuteSparkline(traffic?.in ?? []),
+    text: ({ traffic }) => lowered(minuteSparkline(traffic?.in ?? [])),
     token: ({ traffic }) => (traffic?.in.slice(-60).some(Boolean) ? 'chart-in' : undefined),
   },
   owner: { title: 'owner', drop: 10, text: ({ owner }) => owner, token: () => 'muted' },

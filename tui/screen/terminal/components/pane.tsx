@@ -1,11 +1,13 @@
 import { Box, type BoxProps } from 'ink';
+import { use } from 'react';
 import type { DrawnPane } from '../../frame.ts';
 import { borderLabel, insideOf } from '../box.ts';
 import { type Line, lineWidth } from '../line.ts';
-import { memoByContent, Row } from './row.tsx';
+import { LookContext, memoByContent, Row } from './row.tsx';
 
 /** A pane or a dialog: a border with a title and a foot, around the rows of a table, a chart or a text. */
 export const Pane = memoByContent(function Pane({ area, title, foot = [], lines, isFocused, isDialog }: DrawnPane) {
+  const { colors, isAscii } = use(LookContext);
   const { width, height } = insideOf(area);
   const rows = Array.from({ length: isDialog ? height : Math.min(height, lines.length) }, (_, row) => (
     // biome-ignore lint/suspicious/noArrayIndexKey: a row is identified by its place
@@ -17,9 +19,9 @@ export const Pane = memoByContent(function Pane({ area, title, foot = [], lines,
         {rows}
       </Box>
     );
-  const border = isFocused ? { borderColor: process.env.NO_COLOR ? '' : 'cyan' } : { borderDimColor: true };
+  const border = isFocused ? { borderColor: colors === 0 ? '' : 'cyan' } : { borderDimColor: true };
   return (
-    <Box position="absolute" {...area} flexDirection="column" borderStyle="round" {...border}>
+    <Box position="absolute" {...area} flexDirection="column" borderStyle={isAscii ? 'classic' : 'round'} {...border}>
       {rows}
       <Label line={borderLabel(title, width)} place={{ top: -1, left: 0 }} />
       <Label line={borderLabel(foot, width)} place={{ bottom: -1, right: 0 }} />

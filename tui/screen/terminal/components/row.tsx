@@ -1,6 +1,9 @@
 import { Text } from 'ink';
-import { type FunctionComponent, memo } from 'react';
+import { createContext, type FunctionComponent, memo, use } from 'react';
 import { fitLine, type Line, paintLine } from '../line.ts';
+import type { Look } from '../look.ts';
+
+export const LookContext = createContext<Look>({ colors: 256 });
 
 /** Memoises a component by the content of its props, because views make new records for each frame. */
 export const memoByContent = <Props extends object>(component: FunctionComponent<Props>) => memo(component, isSame);
@@ -22,7 +25,7 @@ interface RowProps {
 
 /** One row of a table, a chart, a text or a bar. */
 export const Row = memoByContent(function Row({ line, width, isOpaque }: RowProps) {
-  const text = separated(paintLine(fitLine(line, width), !process.env.NO_COLOR));
+  const text = separated(paintLine(fitLine(line, width), use(LookContext)));
   return <Text wrap="truncate">{isOpaque ? text : text.trimEnd() || ' '}</Text>;
 });
 

@@ -5,7 +5,7 @@ import { type Column, nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { type Action, pageOf } from '../../page.ts';
-import type { Fetch } from '../../polls.ts';
+import type { Fetch, Reading } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 import { paragraph, span } from '../../terminal/line.ts';
@@ -13,14 +13,18 @@ import { formatLeft } from '../../terminal/numbers.ts';
 
 const rightsColumn: Column<Grant | ServiceToken> = { title: 'rights', text: ({ rights }) => rights.join(', ') };
 
-export function openGrants(screen: Screen, username: string): void {
+export function readGrants(screen: Screen, username: string): Reading<Grant[]> {
   const fetchGrants: Fetch<Grant[]> = (call) =>
     allPages('grants', (page) => screen.client.grants.list({ username, ...page }, call));
+  return screen.read(`grants ${username}`, fetchGrants, { everyMs: 3_000 });
+}
+
+export function openGrants(screen: Screen, username: string): void {
   const list = new List<Grant>(screen, {
     title: `Grants of ${username}`,
     noun: 'grant',
     id: ({ pattern }) => pattern,
-    rows: () => screen.read(`grants ${username}`, fetchGrants, { everyMs: 3_000 }),
+    rows: () => readGrants(screen, username),
     searchText: ({ pattern, rights }) => `${pattern} ${rights}`,
     columns: [nameColumn(({ pattern }) => pattern, { title: 'names' }), rightsColumn],
     empty: () => [

@@ -4,18 +4,19 @@ import { isFull, useText } from '../../../commands/user/quota-text.ts';
 import type { VerbName } from '../../../commands/verbs.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { type Column, nameColumn } from '../../lists/columns.ts';
-import { List } from '../../lists/list.ts';
-import { type Action, listPage } from '../../page.ts';
+import { detailsPage } from '../../lists/details-page.ts';
+import type { ListSpec } from '../../lists/list.ts';
+import type { Action } from '../../page.ts';
 import type { Fetch } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
 import { formatAge } from '../../terminal/numbers.ts';
-import { createToken, openGrants, openTokens } from './access.ts';
+import { createToken, openGrants, openTokens, readGrants } from './access.ts';
 
 export const usersView: View = {
   name: 'users',
-  open: (screen) => listPage(userList(screen)),
+  open: (screen) => detailsPage(screen, { list: userList(screen), details: userDetails, actions: () => [] }),
   commands: (screen) => [
     { name: 'tokens', label: 'List your tokens for programs', run: () => openTokens(screen) },
     {
@@ -40,7 +41,7 @@ const quotaColumns = quotaNames.map(
   }),
 );
 
-function userList(screen: Screen): List<User> {
+function userList(screen: Screen): ListSpec<User> {
   const { users } = screen.client;
   let me: User | undefined;
   const fetchUsers: Fetch<User[]> = async (call) => {
@@ -50,7 +51,7 @@ function userList(screen: Screen): List<User> {
       ? allPages('users', (page) => users.list({ ...page, used: true }, call))
       : [await users.info('me', call).catch(() => me!)];
   };
-  return new List<User>(screen, {
+  return {
     title: () => [
       span('Users', 'title'),
       span(me?.admin === false ? ' (Only admins see other users)' : ' (:user lists more commands)', 'muted'),
@@ -79,7 +80,16 @@ function userList(screen: Screen): List<User> {
     ],
     empty: () => ['No users yet.'],
     actions: (user) => (user === undefined || me === undefined ? [] : userActions(screen, user, me)),
-  });
+  };
+}
+
+function userDetails(screen: Screen, user: User) {
+  const grants = readGrants(screen, user.username).value?.map(
+    ({ pattern, rights }) => `${pattern}: ${rights.join(', ')}`,
+  );
+  const quotas = Object.fromEntries(quotaColumns.map(({ title, text }) => [title, text(user)]));
+  const facts = { role: roleOf(user), grants: grants?.length === 0 ? 'none' : grants, ...quotas };
+  return { title: [span(user.username, 'accent')], facts };
 }
 
 function userActions(screen: Screen, { username, admin, disabled }: User, me: User): Action[] {

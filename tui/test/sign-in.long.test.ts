@@ -46,7 +46,7 @@ test('a user whose local node is down can connect to another broker', () =>
         await terminal.press('Enter');
         await terminal.until(/Log in to test/);
         await terminal.type(`ana\t${password}\r`);
-        await terminal.until(/^ chasqui test .*● live[\s\S]*No queues yet/);
+        await terminal.until(/^ chasqui \w+@test .*● live[\s\S]*No queues yet/);
         await quit(terminal);
         await terminal.until(/left 0/);
       });

@@ -16,7 +16,7 @@ const replacements = Object.entries({
   v: /[↓▼▾▿▽]/,
   '+': /[✔✓\u2500-\u257f]/,
   '#': /[■\u2580-\u259f]/,
-  '*': /[•★\u25a0-\u25ff]/,
+  '*': /[•★\u25a0-\u25fc]/,
 });
 
 /** Replaces all other characters with ASCII of the same width. Letters lose their accents, and the rest becomes `?`. */

@@ -36,7 +36,12 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
     copy: (bytes) => copyToClipboard(bytes, stdout, process.env),
     lend: (work) => ink.suspend(() => lend(modes, mute, work)),
   };
-  const session = new Session(views, options, terminal, (frame) => ink.show(frame));
+  const session = new Session(
+    views,
+    options,
+    terminal,
+    soon((frame) => ink.show(frame)),
+  );
   const modes = terminalModes(session, !options.noMouse);
   const undos = [listen(session, ending.reject), holdStderr(session)];
   // Ink sets raw mode only after its first frame. Until then, typed keys would be echoed.
@@ -65,6 +70,19 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
     for (const undo of undos) undo();
     for (const sentence of await stopped) options.note(sentence);
   }
+}
+
+/** Shows the latest frame after a moment. The requests that a key has started leave first, so the node works meanwhile. */
+function soon(show: (frame: Frame) => void): (frame: Frame) => void {
+  let latest: Frame | undefined;
+  const flush = (): void => {
+    show(latest!);
+    latest = undefined;
+  };
+  return (frame) => {
+    if (latest === undefined) setTimeout(flush, 2);
+    latest = frame;
+  };
 }
 
 interface AppProps {

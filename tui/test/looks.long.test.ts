@@ -1,0 +1,28 @@
+import * as assert from 'uvu/assert';
+import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { missingPackage, testUnless } from '../../broker/test/rig/test-unless.ts';
+import { waitUntil } from '../../broker/test/rig/wait-until.ts';
+import { withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { main, narrow, processesOf } from './with-up.ts';
+
+const test = testUnless(missingPackage('tmux'));
+
+test('a terminal without Unicode gets ASCII, and one that reports a white background gets a light selection', () =>
+  withTemporaryFolder(async (folder) => {
+    const up = `"${process.execPath}" "${main}" up --data "${folder}/data" --listen http://127.0.0.1:0`;
+    const command = `LC_ALL=C TERM=xterm-256color ${up}; echo "exit code $?"; cat`;
+    await withTmuxTerminal({ size: narrow, command, env: { CHASQUI_CONFIG_DIR: folder } }, async (terminal) => {
+      await terminal.until(/\* live/);
+      await terminal.type('corders\r');
+      assert.not.match(await terminal.until(/^ chasqui admin@local [\s\S]*\|> +orders/), /[^\n -~]/);
+      await terminal.type('\u001b]11;rgb:ffff/ffff/ffff\u001b\\');
+      await waitUntil('the selection is light', async () => (await terminal.styled()).includes('48;5;254m'));
+      await terminal.type('y');
+      await terminal.until(/\+ Queues [\s\S]*Copied orders/);
+      await terminal.press('C-c');
+      await terminal.until(/exit code 0/);
+    });
+    await waitUntil('no process is left', () => processesOf(folder).length === 0);
+  }));
+
+test.run();

@@ -75,7 +75,7 @@ test('a form shows an error at its field, keeps a draft, and logs a command with
 test('a topic is created, subscribed to and deleted, and a subscription is moved by name', () =>
   withScreen({ view: 'topics' }, async (ui) => {
     assert.match(await ui.press('csales<enter>peu<tab>first<enter>'), /▸ sales +1 /);
-    assert.match(await ui.press('Sworkers<enter>'), /\[3 subs 1\].*▸ +workers +sales\/#/s);
+    assert.match(await ui.press('Sworkers<enter>'), /\[3 subs \(1\)\].*▸ +workers +sales\/#/s);
     await ui.press(':sub seek<enter>earliest<enter><enter>');
     await ui.until(/\[ready 1\]/);
     await ui.press('2d<enter>');

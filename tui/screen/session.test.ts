@@ -24,8 +24,8 @@ test('keys that are typed ahead act in order, and are dropped after an error', (
 test('the tabs keep their counts at 100 columns, and their names at 80', () =>
   withScreen({ view: 'schedules', given: createShop }, async (ui) => {
     const tabsAt = async (width: number) => (await ui.resize(width, 30)).split('\n')[1]!;
-    assert.match(await tabsAt(100), /^ 0 home {2}1 queues 5 {2}2 topics 1 {2}3 subs 2 {2}4 cluster .*\[9 \w+\]$/);
-    assert.is(await tabsAt(80), ' 0 home 1 queues 2 topics 3 subs 4 cluster 5 users 6 ctx 7 events 8 mqtt[9 cron]');
+    assert.match(await tabsAt(100), /^ 0 home +1 queues \(5\) +2 topics \(1\) +3 subs \(2\) +4 cluster .*\[9 \w+\]$/);
+    assert.is(await tabsAt(80), '0 home 1 queues 2 topics 3 subs 4 cluster 5 users 6 ctx 7 events 8 mqtt [9 cron]');
   }));
 
 test('a slow answer is shown as such, and Esc stops waiting for it', () =>
@@ -81,9 +81,9 @@ test('the palette finds commands and names, says why a command cannot run, and r
     assert.match(await ui.press(':resume<enter>'), /▸ queue resume +Z +ledger\.export is not paused/);
     assert.match(await ui.press('<ctrl-u>xyzzy'), 'No command or name matches "xyzzy".');
     assert.match(await ui.press('<ctrl-u>refun<tab>'), '> sub refunds');
-    assert.match(await ui.press('<enter>'), /\[3 subs 2\].*▸ +refunds/s);
+    assert.match(await ui.press('<enter>'), /\[3 subs \(2\)\].*▸ +refunds/s);
     assert.match(await ui.press('0:'), '▸ sub refunds');
-    assert.match(await ui.press('topic create<enter>news<enter>'), /\[2 topics 2\].*▸ news/s);
+    assert.match(await ui.press('topic create<enter>news<enter>'), /\[2 topics \(2\)\].*▸ news/s);
     assert.match(await ui.press(":feed 'sales/eu/#'<enter>"), /eed.*sales\/eu\/#/);
     assert.not.match(await ui.press('1<tab>+'), 'mail.notify');
     assert.match(await ui.press('+'), 'mail.notify');
@@ -97,11 +97,11 @@ test('the screen works without colours and for a screen reader, and escapes what
     await ui.until(/␛\[31mred/);
     assert.is(ui.frame.moment, moment, 'new data alone is not read out');
     const painted = ui.frame.rows
-      .map((line) => paintLine(line, false))
+      .map((line) => paintLine(line, { colors: 0 }))
       .join('')
       .replaceAll('\u001b', 'ESC');
     assert.not.match(painted, /ESC\[[\d;]*3\d/);
-    assert.match(painted, 'ESC[0;7m▸');
+    assert.match(painted, 'ESC[7m▸');
   }));
 
 test.run();

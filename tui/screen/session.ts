@@ -11,6 +11,8 @@ import { fieldKeys, type TextEdit } from './terminal/text-field.ts';
 
 /** A wait shorter than this is not shown, and Esc does not end it. */
 const patienceMs = 500;
+/** Live data is drawn at most four times a second. */
+const frameMs = 250;
 const typedAheadMax = 10_000;
 
 /** Runs a screen: takes input in order, runs actions and draws frames. It needs no terminal. */
@@ -19,6 +21,7 @@ export class Session {
   readonly #onFrame: (frame: Frame) => void;
   readonly #clock = setInterval(() => this.#redraw(), 1_000);
   #frame: Frame | undefined;
+  #drawnAt = 0;
   #timer: NodeJS.Timeout | undefined;
   /** Input that waits for the node. Each key acts on the result of the one before. */
   #typedAhead: Input[] = [];
@@ -63,6 +66,9 @@ export class Session {
   update(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
+    this.#drawnAt = performance.now();
+    // The clock adds a frame only after a second without one.
+    this.#clock.refresh();
     const { screen } = this;
     const isStarting = screen.view === undefined;
     screen.view ??= firstView(screen);
@@ -96,7 +102,8 @@ export class Session {
   #redraw(isUrgent = false): void {
     if (this.#isOver || (this.#timer !== undefined && !isUrgent)) return;
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.update(), isUrgent ? 0 : 100);
+    const waitMs = Math.max(100, this.#drawnAt + frameMs - performance.now());
+    this.#timer = setTimeout(() => this.update(), isUrgent ? 0 : waitMs);
   }
 
   #handleInput(): void {

@@ -33,7 +33,7 @@ test('--view says what the list shows: topics with who reads them, subscriptions
     await chasqui.topic('orders').publish('eu/paid', { payload: { n: 0 } });
     await chasqui.topic('orders').publish('eu/created', { payload: { n: 1 } });
     const topics = await run('ui --snapshot --view topics --size 120x40');
-    assert.match(topics.out, /topics 1\][\s\S]*▸ orders +2 +\d+ B +1 /);
+    assert.match(topics.out, /topics \(1\)\][\s\S]*▸ orders +2 +\d+ B +1 /);
     assert.match(topics.out, /▸ \d+-\d+ .*eu\/created [\s\S]*subscription [\s\S]*eu-dashboard +orders\/eu\/#/);
     const subscriptions = await run('ui --snapshot --view subscriptions --size 80x24');
     assert.match(subscriptions.out, /▸ ! +eu-dashboard +orders\/eu\/# +2 [\s\S]*\[ready 2\][\s\S]*"n": 0/);
@@ -58,7 +58,7 @@ test('a snapshot of a screen that only reads offers no key that changes anything
 test('with --color a snapshot keeps its colours, and is the same text', () =>
   withCommands(async ({ run }) => {
     const { out } = await run('ui --snapshot --color --size 80x24');
-    assert.ok(out.includes('\u001b[0;36m chasqui \u001b['));
+    assert.ok(out.includes('\u001b[36m chasqui \u001b['));
     assert.match(out, /No queues yet\./);
     const wide = await run('ui --snapshot');
     assert.equal([rowsOf(wide.out).length, textWidth(rowsOf(wide.out)[2] ?? '')], [40, 120]);
@@ -90,7 +90,7 @@ test('the private queue of another user is not counted in the list', () =>
   withCommands(async ({ run }) => {
     await run('queue create orders');
     assert.is((await run('queue create wages --private yes --context bob')).exitCode, 0);
-    assert.match((await run('ui --snapshot --view queues')).out, /\[1 queues 1\].* 1 of 1 /s);
+    assert.match((await run('ui --snapshot --view queues')).out, /\[1 queues \(1\)\].* 1 of 1 /s);
   }));
 
 test.run();

@@ -11,6 +11,7 @@ import { keyLabel } from '../terminal/input.ts';
 import { clickable, fitLine, type Line, paragraph, span, spread } from '../terminal/line.ts';
 import { clamp } from '../terminal/numbers.ts';
 import { editField, emptyField, fieldKeys, fieldLine, fieldOf, oneLine } from '../terminal/text-field.ts';
+import { groupedKeys } from './key-groups.ts';
 
 interface Entry {
   readonly name: string;
@@ -47,7 +48,7 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
     return lines.map((cells, row) => {
       const line = fitLine([span(top + row === chosen ? '▸ ' : '  '), ...cells], width);
       return top + row === chosen
-        ? line.map((each) => ({ ...each, token: 'selected' }))
+        ? line.map((each) => ({ ...each, isSelected: true }))
         : clickable(line, () => move(top + row - chosen));
     });
   };
@@ -236,6 +237,13 @@ function keyColumns(screen: Screen, actions: readonly Action[], { width, height 
       ),
     ),
   ];
+  const keys = [0, ...shown.map(({ key }) => key!)];
+  const grouped = groupedKeys(
+    cells.map((line, index) => [keys[index]!, line]),
+    columnCount,
+    width,
+  );
+  if (!isShort && grouped.length <= height) return grouped.length < height ? [[], ...grouped] : grouped;
   const rows = Math.ceil(cells.length / columnCount);
   const lines = Array.from({ length: rows }, (_, row) => cells.filter((_cell, index) => index % rows === row).flat());
   return rows < height ? [[], ...lines] : lines;

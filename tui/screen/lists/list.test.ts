@@ -74,7 +74,7 @@ test('the mouse chooses a row, a tab or a footer key, and the wheel scrolls', ()
   withScreen({ view: 'queues', given: createShop }, async (ui) => {
     assert.match(await ui.click('mail.notify'), /▸ ‖ +mail/);
     assert.match(await ui.click('ledger.export', 'down'), ' 5 of 5 ╯');
-    assert.match(await ui.click('2 topics'), '[2 topics 1]');
+    assert.match(await ui.click('2 topics'), '[2 topics (1)]');
     assert.match(await ui.click('c create'), 'Create a topic');
     assert.match(await ui.click('3 subs'), 'Create a topic', 'a click beside a dialog does nothing');
     assert.not.match(await ui.click('Esc cancel'), 'Create a topic');

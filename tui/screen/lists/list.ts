@@ -370,12 +370,8 @@ export class List<Row> implements Pane {
       [span(isSelected ? '▸' : ' '), span(this.#marks.has(rowId) ? '●' : ' ', 'accent'), ...cells],
       width,
     );
-    // An inverse chart would look upside down.
     const styled = line.map(
-      (each): Span => ({
-        ...each,
-        token: isFocused && each.token !== 'chart-in' ? 'selected' : (each.token ?? 'selected-elsewhere'),
-      }),
+      (each): Span => (isFocused ? { ...each, isSelected } : { ...each, token: each.token ?? 'selected-elsewhere' }),
     );
     return clickable(isSelected ? styled : line, () => {
       const now = this.rows.findIndex((row) => id(row) === rowId);

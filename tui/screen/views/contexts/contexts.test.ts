@@ -22,10 +22,10 @@ test('Enter connects only this screen, and U makes a context the default of shel
       assert.match(await ui.press('jd<enter>'), 'Type bob to confirm.');
       assert.match(await ui.press(`<escape>1cours<enter>6cother<tab>${url}<enter><enter>`), 'Log in to other');
       assert.match(await ui.press(`carla<tab>${password}<enter>`), /│ ✖ /);
-      assert.match(await ui.press(`<tab>${password}<enter>1y`), /^ chasqui other .*▸ +theirs/s);
+      assert.match(await ui.press(`<tab>${password}<enter>1y`), /^ chasqui carla@other .*▸ +theirs/s);
       assert.equal([ui.copied, await shellContext()], [['theirs'], 'ana']);
       assert.match(await ui.press('@'), /login carla --context other.*register carla.*queue create ours/s);
-      assert.match(await ui.press('6GUOc<tab>y<enter>'), /^ chasqui {2}other {2}protected/);
+      assert.match(await ui.press('6GUOc<tab>y<enter>'), /^ chasqui {2}carla@other {2}protected/);
       assert.is(await shellContext(), 'other');
       assert.match(await ui.press(':context go ana<enter>1'), /^ chasqui ana .*▸ +ours/s);
     }),

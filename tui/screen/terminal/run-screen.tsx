@@ -1,4 +1,4 @@
-import { Box, render, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste } from 'ink';
+import { render, Text, useApp, useInput, useIsScreenReaderEnabled, usePaste } from 'ink';
 import { useEffect, useRef, useState } from 'react';
 import { CommandError } from '../../commands/command-error.ts';
 import type { Frame } from '../frame.ts';
@@ -6,10 +6,11 @@ import type { ScreenOptions, Terminal } from '../screen.ts';
 import { Session } from '../session.ts';
 import { views } from '../views/views.ts';
 import { copyToClipboard } from './clipboard.ts';
+import { FullScreen } from './components/full-screen.tsx';
+import { LookContext } from './components/row.tsx';
 import { mouseEvents, splitKeys } from './input.ts';
 import { InterruptMute } from './interrupt-mute.ts';
-import { paintLine } from './line.ts';
-import { RowStandIns } from './row-stand-ins.ts';
+import { backgroundQuery, lookOf, withoutAnswer } from './look.ts';
 
 export interface RunOptions extends ScreenOptions {
   readonly noMouse?: boolean | undefined;
@@ -35,14 +36,18 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
     copy: (bytes) => copyToClipboard(bytes, stdout, process.env),
     lend: (work) => ink.suspend(() => lend(modes, mute, work)),
   };
-  const session = new Session(views, options, terminal, (frame) => ink.show(frame));
+  const session = new Session(
+    views,
+    options,
+    terminal,
+    soon((frame) => ink.show(frame)),
+  );
   const modes = terminalModes(session, !options.noMouse);
-  const standIns = new RowStandIns();
-  const undos = [listen(session, ending.reject), holdStderr(session), rewriteOutput(standIns)];
+  const undos = [listen(session, ending.reject), holdStderr(session)];
   // Ink sets raw mode only after its first frame. Until then, typed keys would be echoed.
   stdin.setRawMode(true);
   modes.set();
-  const instance = render(<App session={session} ink={ink} standIns={standIns} mute={mute} />, {
+  const instance = render(<App session={session} ink={ink} mute={mute} />, {
     alternateScreen: true,
     incrementalRendering: true,
     // The session limits the frames for new data. The frame for a key must not wait.
@@ -67,21 +72,35 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
   }
 }
 
+/** Shows the latest frame after a moment. The requests that a key has started leave first, so the node works meanwhile. */
+function soon(show: (frame: Frame) => void): (frame: Frame) => void {
+  let latest: Frame | undefined;
+  const flush = (): void => {
+    show(latest!);
+    latest = undefined;
+  };
+  return (frame) => {
+    if (latest === undefined) setTimeout(flush, 2);
+    latest = frame;
+  };
+}
+
 interface AppProps {
   readonly session: Session;
   readonly ink: InkLink;
-  readonly standIns: RowStandIns;
   readonly mute: InterruptMute;
 }
 
-function App({ session, ink, standIns, mute }: AppProps) {
+function App({ session, ink, mute }: AppProps) {
   const [frame, show] = useState<Frame>();
+  const [look, setLook] = useState(() => lookOf(process.env, stdout.getColorDepth()));
+  const [isTyped] = useState(() => withoutAnswer((background) => setLook((old) => ({ ...old, background }))));
   const { suspendTerminal } = useApp();
   const isSpoken = useIsScreenReaderEnabled();
   const spoken = useRef({ moment: '', text: '' });
   useInput((input, key) => {
     mute.keyPressed();
-    session.input(splitKeys(input, key));
+    session.input(splitKeys(input, key).filter(isTyped));
   });
   usePaste((pasted) => session.input([{ pasted }]));
   useEffect(() => {
@@ -89,16 +108,18 @@ function App({ session, ink, standIns, mute }: AppProps) {
     ink.suspend = suspendTerminal;
     resize(session);
   }, [ink, session, suspendTerminal]);
+  useEffect(() => {
+    if (look.colors === 256) stdout.write(backgroundQuery);
+  }, [look.colors]);
   if (frame === undefined) return null;
   if (isSpoken) {
     if (spoken.current.moment !== frame.moment) spoken.current = { moment: frame.moment, text: frame.spoken() };
     return <Text>{spoken.current.text}</Text>;
   }
-  const hasColor = !process.env.NO_COLOR;
   return (
-    <Box {...session.screen.size} flexShrink={0}>
-      <Text>{standIns.of(frame.rows.map((line) => paintLine(line, hasColor)))}</Text>
-    </Box>
+    <LookContext value={look}>
+      <FullScreen {...frame.picture} />
+    </LookContext>
   );
 }
 
@@ -187,15 +208,5 @@ function holdStderr({ screen: { activity } }: Session): () => void {
   };
   return () => {
     stderr.write = write;
-  };
-}
-
-/** Replaces the stand-ins in Ink's output with their rows. Returns the undo. */
-function rewriteOutput(standIns: RowStandIns): () => void {
-  const { write } = stdout;
-  stdout.write = (chunk: string | Uint8Array, ...rest: never[]): boolean =>
-    write.call(stdout, typeof chunk === 'string' ? standIns.replacedIn(chunk) : chunk, ...rest);
-  return () => {
-    stdout.write = write;
   };
 }

@@ -1,5 +1,5 @@
 import type { ListWindow } from '../../commands/overview.ts';
-import { errorText } from '../connection.ts';
+import { errorText, isLoggedOut } from '../connection.ts';
 import { ask } from '../dialogs/question.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
 import type { CallOptions, Reading } from '../polls.ts';
@@ -55,7 +55,8 @@ export type ListSpec<Row> = Source<Row> & {
   onMove?(by: number): void;
   /** The number of rows, if more exist than the source has loaded. */
   total?(): number | undefined;
-  readonly canMark?: boolean;
+  /** Whether Space marks rows. Marks end when the scope, the user or the context changes. */
+  readonly canMark?: boolean | (() => boolean);
   readonly searchHint?: string;
 };
 
@@ -89,6 +90,8 @@ export class List<Row> implements Pane {
   /** The time at which the cursor went to another row by itself. Infinity while that row is loading. */
   #jumpedAt = -Infinity;
   readonly #marks = new Set<string>();
+  /** The user who set the marks. */
+  #marker: string | undefined;
 
   constructor(screen: Screen, spec: ListSpec<Row>) {
     this.#screen = screen;
@@ -107,6 +110,14 @@ export class List<Row> implements Pane {
 
   get marked(): readonly Row[] {
     return this.rows.filter((row) => this.#marks.has(this.#spec.id(row)));
+  }
+
+  get hasMarks(): boolean {
+    return this.#marks.size > 0;
+  }
+
+  unmarkAll(): void {
+    this.#marks.clear();
   }
 
   get search(): string {
@@ -150,7 +161,8 @@ export class List<Row> implements Pane {
   }
 
   actions(): Action[] {
-    const { actions, id, noun, canMark, copy = (each: Row) => [id(each), id(each)] as const } = this.#spec;
+    const { actions, id, noun, copy = (each: Row) => [id(each), id(each)] as const } = this.#spec;
+    const canMark = typeof this.#spec.canMark === 'function' ? this.#spec.canMark() : this.#spec.canMark;
     const row = this.selected;
     const refusal = row === undefined && `No ${noun} is selected.`;
     const inFooter = row !== undefined;
@@ -171,7 +183,7 @@ export class List<Row> implements Pane {
         isInstant: true,
         run: () => this.#askOrder(),
       },
-      canMark && { key: 'mark', label: 'mark', refusal, run: () => this.#mark([row!], 1) },
+      canMark && { key: 'mark', label: 'mark', refusal, inFooter, run: () => this.#mark([row!], 1) },
       canMark && { key: 'markAll', label: 'mark all', refusal, run: () => this.#mark(this.rows, 0) },
       ...moveActions(
         this.#height,
@@ -223,6 +235,7 @@ export class List<Row> implements Pane {
       this.#take(noRows);
       this.#reload('first');
     }
+    this.#checkMarker();
     const reading = this.#read();
     const { value, error, isLoading } = reading;
     // A target is looked up only in a fresh answer: the row may just have been created.
@@ -235,6 +248,18 @@ export class List<Row> implements Pane {
     const end = this.#spec.follows?.();
     if (end !== undefined) this.#index = end === 'first' ? 0 : Math.max(0, this.#window.items.length - 1);
     return reading;
+  }
+
+  /** Drops the marks if the user has changed. A login from a shell can do that without a new connection. */
+  #checkMarker(): void {
+    if (this.#marks.size === 0) {
+      this.#marker = undefined;
+      return;
+    }
+    const { value, error } = this.#screen.read('marker', (call) => this.#screen.client.users.me(call));
+    this.#marker ??= value?.username;
+    if (value !== undefined && value.username !== this.#marker) this.unmarkAll();
+    if (error !== undefined && isLoggedOut(error)) this.unmarkAll();
   }
 
   /** Takes the source's rows. A ranking also notes a jump of the cursor, and keeps an unused one on the first page. */

@@ -49,10 +49,7 @@ class DeadLetters implements Page {
   layout(area: Area): Placed[] {
     const causeRows = this.#list.rows.length === 0 ? 1 : this.#byCause.size;
     const [above, below] = splitRows(area, 2 + Math.min(causeRows, Math.floor(area.height / 4)));
-    return [
-      [{ draw: (size) => this.#drawCauses(size) }, above],
-      [this.#list, below],
-    ];
+    return [[{ draw: (size) => this.#drawCauses(size) }, above], ...this.#list.place(below)];
   }
 
   actions(): Action[] {

@@ -6,10 +6,15 @@ import { counted, formatCount } from '../terminal/numbers.ts';
 import { openDeadLetters } from './dead-letters.ts';
 import { feedAction } from './feed.ts';
 import { Leases } from './leases.ts';
+import { preciseTime } from './life.ts';
 import { Loader } from './loader.ts';
 import { type Group, groupClient, isLeaderless, type Message } from './message.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
-import { redriveMany, repairActions } from './repair.ts';
+import { isFlowing, Passing } from './passing.ts';
+import { idsOf, redriveMany, repairActions, sendCopyAction } from './repair.ts';
+
+/** A state of messages, or `live` for the messages that pass through. */
+type Tab = BrowseState | 'retrying' | 'live';
 
 const noMessages = { value: [] };
 
@@ -22,7 +27,12 @@ export class GroupBrowser {
   readonly #leases: Leases;
   readonly #loader: Loader;
   /** The user's choice of tab. `received` is the leased tab for as long as the user holds a lease. */
-  #choice: { readonly name: string; readonly tab: BrowseState | 'received' } | undefined;
+  #choice: { readonly name: string; readonly tab: Tab | 'received' } | undefined;
+  /** The tab that is open while the user has chosen none. */
+  #suggested: { readonly name: string; readonly tab: Tab } | undefined;
+  readonly #passing: Passing;
+  /** Whether the user has moved the cursor from the newest row, which stops the live tab. */
+  #hasMoved = false;
 
   constructor(screen: Screen, noun: Group['noun'], parent: ParentList<Queue | Subscription>) {
     this.#screen = screen;
@@ -30,24 +40,33 @@ export class GroupBrowser {
     this.#parent = parent;
     this.#leases = new Leases(screen);
     this.#loader = new Loader(screen);
-    const { age, left, consumer, due, cause, tries, address } = messageColumns(screen);
-    const columns = { ready: [age], leased: [left, consumer], scheduled: [due], dead: [age, cause] };
+    this.#passing = new Passing(screen);
+    const { age, left, consumer, due, cause, error, tries, address } = messageColumns(screen);
+    const columns = {
+      live: [{ title: 'time', text: ({ publishedAt }: Message) => preciseTime(publishedAt) }],
+      ready: [age, tries],
+      leased: [left, consumer, tries],
+      retrying: [{ ...due, title: 'next in' }, { ...tries, drop: undefined }, error],
+      scheduled: [due, tries],
+      dead: [age, cause, tries],
+    };
     this.pane = new MessageList(screen, {
       title: (width) => this.#tabs().title(width),
       noun: 'message',
-      canMark: true,
+      canMark: () => this.#tab !== 'live',
       loader: this.#loader,
       parent,
       scope: () => `${this.#group.name} ${this.#tab}`,
       rows: (query) => this.#read(query),
-      total: () => (this.pane.search === '' && this.#loader.hasMore ? parent.selected?.counts[this.#tab] : undefined),
-      follows: () => (this.pane.hasFocus ? undefined : 'first'),
-      columns: () => [...columns[this.#tab], tries, ...(noun === 'sub' ? [{ ...address, drop: 1 }] : [])],
+      total: () => (this.pane.search === '' && this.#loader.hasMore ? this.#counts[this.#tab] : undefined),
+      follows: () => (this.pane.hasFocus && (this.#tab !== 'live' || this.#hasMoved) ? undefined : 'first'),
+      onMove: (by) => {
+        this.#hasMoved = this.#tab === 'live' && by !== -Infinity;
+      },
+      streamNote: () => this.#liveNote,
+      columns: () => [...columns[this.#tab], ...(noun === 'sub' ? [{ ...address, drop: 1 }] : [])],
       empty: () => emptyTexts(parent.selected, this.#tab),
-      actions: (messages, onDone) => [
-        ...this.#leases.actions(this.#group, messages, onDone),
-        ...repairActions(screen, this.#group, messages, { onDone }),
-      ],
+      actions: (messages, onDone) => this.#actionsOn(messages, onDone),
     });
   }
 
@@ -60,6 +79,7 @@ export class GroupBrowser {
     const dead = selected?.counts.dead ?? 0;
     const ifNoneDead = dead === 0 && `${name} has no dead letters.`;
     const actions: Action[] = [
+      this.#retry(this.pane.marked),
       ...(this.pane.hasFocus ? [] : this.#leases.actions(group, this.#leases.of(group).slice(0, 1))),
       verbAction(screen, {
         verb: 'queue send',
@@ -105,37 +125,93 @@ export class GroupBrowser {
     return { noun: this.#noun, name: this.#parent.selected?.name ?? '' };
   }
 
-  get #tab(): BrowseState {
+  /** The actions of the list and of the inspector. Only the inspector passes `onDone`. */
+  #actionsOn(messages: readonly Message[], onDone?: () => void): Action[] {
+    const [screen, group] = [this.#screen, this.#group];
+    if (this.#tab === 'live') return [sendCopyAction(screen, messages, group.name)];
+    return [
+      this.#retry(onDone ? messages : this.pane.marked, onDone),
+      ...this.#leases.actions(group, messages, onDone),
+      ...repairActions(screen, group, messages, { onDone }),
+    ];
+  }
+
+  /** The action that retries these messages now. Without any, it retries all, or all that match the tab's search. */
+  #retry(messages: readonly Message[], onDone = () => this.pane.unmarkAll()): Action {
+    const { noun, name } = this.#group;
+    const isOpen = this.#tab === 'retrying';
+    const search = isOpen && messages.length === 0 ? this.pane.search : '';
+    const label =
+      messages.length > 0 ? `retry ${formatCount(messages.length)} now` : `retry ${search && 'matches '}now`;
+    const refusal =
+      (messages.length > 0 && !isOpen && 'Only messages of the tab "retrying" can be retried.') ||
+      (!this.#counts.retrying && `No message of ${name} waits for a retry.`);
+    const use = { verb: `${noun} retry`, values: { name, id: idsOf(messages), search }, onDone } as const;
+    return verbAction(this.#screen, { ...use, key: 'retry', label, inFooter: true, refusal });
+  }
+
+  /** The counts of the tabs, in their order. A node of an older version does not count retrying messages. */
+  get #counts(): Partial<Record<Tab, number | undefined>> {
+    const { selected } = this.#parent;
+    const known = selected && !isLeaderless(selected) ? selected : undefined;
+    const { ready, leased, scheduled, dead } = known?.counts ?? {};
+    return { ready, leased, ...(known?.retrying !== undefined && { retrying: known.retrying }), scheduled, dead };
+  }
+
+  get #liveNote(): string | undefined {
+    if (this.#tab !== 'live') return undefined;
+    if (this.#hasMoved) return 'paused, g follows again';
+    return this.#passing.isSample ? 'a sample; f shows all' : 'as they pass through';
+  }
+
+  /** The tab that tells most. It never changes while the user is in the list, or has searched or marked rows. */
+  #suggest(): Tab {
+    const { selected } = this.#parent;
+    if (selected === undefined) return 'ready';
+    const { name, why = [], retrying } = selected;
+    const last = this.#suggested?.name === name ? this.#suggested.tab : undefined;
+    const isFailing = last === 'retrying' || why.some(({ cause }) => cause === 'failing' || cause === 'blocked_key');
+    const isLive = isFlowing(selected, last === 'live' ? 5 : 2) && this.#passing.refused !== name;
+    const tab = isFailing && retrying ? 'retrying' : isLive ? 'live' : 'ready';
+    if (last && (last === tab || this.pane.search || this.pane.hasMarks || this.pane.hasFocus)) return last;
+    this.#suggested = { name, tab };
+    return tab;
+  }
+
+  get #tab(): Tab {
     const group = this.#group;
     if (this.#choice?.name !== group.name) this.#choice = undefined;
-    const tab = this.#choice?.tab ?? 'ready';
+    const tab = this.#choice?.tab ?? this.#suggest();
     if (tab !== 'received') return tab;
     return this.#leases.of(group).length > 0 ? 'leased' : 'ready';
   }
 
   #tabs() {
     const { selected } = this.#parent;
-    const { ready, leased, scheduled, dead } = (selected && !isLeaderless(selected) && selected.counts) || {};
-    return messageTabs({ ready, leased, scheduled, dead }, this.#tab, (tab) => {
+    const hasLive = this.#tab === 'live' || (selected !== undefined && isFlowing(selected, 5));
+    return messageTabs<Tab>({ ...(hasLive && { live: undefined }), ...this.#counts }, this.#tab, (tab) => {
       this.#choice = { name: this.#group.name, tab };
     });
   }
 
   #read({ search, wanted }: { readonly search: string; readonly wanted: number }) {
-    const counts = this.#parent.selected?.counts;
-    if (counts === undefined) return noMessages;
+    if (this.#parent.selected === undefined) return noMessages;
+    const { counts, rates } = this.#parent.selected;
     const group = this.#group;
     const state = this.#tab;
+    this.#hasMoved &&= state === 'live' && this.pane.hasFocus;
+    if (state === 'live') return this.#passing.read(group, rates.inPerSecond, search, this.#hasMoved);
     const arrange = (listed: Message[], isComplete: boolean) =>
       this.#leases.merge(group, listed, isComplete || search !== '');
     return this.#loader.read({
       key: `${group.noun} ${group.name} ${state}`,
       search,
       wanted,
-      total: counts[state],
+      total: this.#counts[state] ?? 0,
       page: (query, call) => groupClient(this.#screen, group).browse({ ...query, state }, call),
-      // Extending a lease changes no count, so leases have no version.
-      ...(state === 'leased' ? { arrange } : { version: Object.values(counts).join() }),
+      // Extending a lease, or a try that fails again, changes no count. So these tabs have no version.
+      ...(state === 'leased' && { arrange }),
+      ...(state !== 'leased' && state !== 'retrying' && { version: Object.values(counts).join() }),
     });
   }
 
@@ -150,10 +226,12 @@ export class GroupBrowser {
   }
 }
 
-function emptyTexts(group: Queue | Subscription | undefined, tab: BrowseState): string[] {
+function emptyTexts(group: Queue | Subscription | undefined, tab: Tab): string[] {
   if (group === undefined) return ['The messages of the selected row appear here.'];
   const { counts, options } = group;
   const texts = {
+    live: ['Messages appear here as they pass through. Watching does not take them.'],
+    retrying: ['No message waits for a retry.', 'A message that failed waits here until its next try.'],
     ready: [
       'No message is ready.',
       'filter' in group ? `Messages that are published to ${group.filter} arrive here.` : 'p  send one',

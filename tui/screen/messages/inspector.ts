@@ -9,7 +9,7 @@ import type { Action, Pane } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { factLines } from '../terminal/facts.ts';
-import { span } from '../terminal/line.ts';
+import { type Line, span } from '../terminal/line.ts';
 import { lifeLines } from './life.ts';
 import { keyOrderText, type Message } from './message.ts';
 import { formatsOf, payloadLines } from './payload.ts';
@@ -26,6 +26,20 @@ export function payloadActions(screen: Screen, message: Message): Action[] {
     bytes: () => bytes,
     readable: () => (isJson ? Buffer.from(`${prettyJson(bytes.toString())}\n`) : bytes),
   });
+}
+
+/** The lines above a payload: the message's life, then its key, headers and other facts. */
+export function headLines(screen: Screen, message: Message, width: number, format = formatsOf(message)[0]): Line[] {
+  const { address, key, headers = {}, contentType, bytes, retain } = message;
+  const facts = {
+    Address: retain ? `${address} (retained)` : address,
+    Key: key,
+    Order: keyOrderText(message) || undefined,
+    Options: optionSummary(deliveryOptions, { ...message }) || undefined,
+    Headers: Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
+    Payload: `${contentType}, ${bytesText(bytes.length)}, shown as ${format}`,
+  };
+  return [...lifeLines(screen, message, width), [], ...factLines(facts, width), []];
 }
 
 /** Opens the selected message of a list in full. A wide screen keeps the list beside it. */
@@ -126,21 +140,13 @@ class Inspector implements Pane {
   }
 
   #content({ width }: Size) {
-    const { id, address, key, headers = {}, contentType, bytes, retain } = this.#message;
+    const { id, bytes } = this.#message;
     const formats = formatsOf(this.#message);
     const format = formats[this.#formatIndex % formats.length]!;
     const drawn = `${id} ${format} ${width}`;
     if (this.#payload?.key !== drawn) this.#payload = { key: drawn, lines: payloadLines(bytes, format, width) };
     const payload = this.#payload.lines;
-    const facts = {
-      Address: retain ? `${address} (retained)` : address,
-      Key: key,
-      Order: keyOrderText(this.#message) || undefined,
-      Options: optionSummary(deliveryOptions, { ...this.#message }) || undefined,
-      Headers: Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
-      Payload: `${contentType}, ${bytesText(bytes.length)}, shown as ${format}`,
-    };
-    const head = [...lifeLines(this.#screen, this.#message, width), [], ...factLines(facts, width), []];
+    const head = headLines(this.#screen, this.#message, width, format);
     const lines: LazyLines = {
       length: head.length + payload.length,
       slice: (from, to) => [

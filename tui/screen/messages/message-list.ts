@@ -3,14 +3,16 @@ import { bytesText } from '../../commands/print/units.ts';
 import { type Column, countText } from '../lists/columns.ts';
 import { List, type ListSpec } from '../lists/list.ts';
 import { underlined } from '../lists/search.ts';
-import type { Action } from '../page.ts';
+import type { Action, Pane, Placed } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import type { Box, Size } from '../terminal/box.ts';
-import { clickable, type Line, lineWidth, span } from '../terminal/line.ts';
+import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts';
+import { clickable, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
 import { formatAge, formatCount, formatLeft, formatShort, formatTime } from '../terminal/numbers.ts';
-import { type MessageActions, openInspector, payloadActions } from './inspector.ts';
+import type { Token } from '../terminal/theme.ts';
+import { headLines, type MessageActions, openInspector, payloadActions } from './inspector.ts';
+import { lifeLines } from './life.ts';
 import type { Loader } from './loader.ts';
-import { keyOrderText, type Message, triesOf } from './message.ts';
+import { errorOf, keyOrderText, type Message, triesOf } from './message.ts';
 import { previewLines, summaryOf } from './payload.ts';
 
 /** The list of queues, subscriptions or topics whose selected row has the messages. */
@@ -22,14 +24,21 @@ interface MessageListSpec extends Omit<Extract<ListSpec<Message>, { rows: unknow
   /** The columns between the id and the key. */
   columns(): readonly Column<Message>[];
   readonly actions: MessageActions;
+  /** The text in the lower border, while the rows are a stream that no loader fetches. */
+  streamNote?(): string | undefined;
 }
 
-/** A list of messages, with the payload of the selected one below it. */
+/** The least time for which a list that moves by itself shows the details of one message. */
+const readingMs = 3_000;
+
+/** A list of messages, with the life and payload of the selected one below or beside it. */
 export class MessageList extends List<Message> {
   readonly #screen: Screen;
   readonly #spec: MessageListSpec;
   /** The number of rows when the user asked for the last one, until the rest has arrived. */
   #rowsBeforeJump: number | undefined;
+  readonly #sidePane: Pane = { draw: (size) => this.#drawSide(size) };
+  #detailed: { readonly message: Message; readonly since: number } | undefined;
 
   constructor(screen: Screen, spec: MessageListSpec) {
     super(screen, {
@@ -42,7 +51,7 @@ export class MessageList extends List<Message> {
         ...spec.columns(),
         ...optionalColumns.filter(({ text }) => this.rows.some(text)),
         { title: 'size', align: 'right', drop: 4, text: ({ bytes }) => bytesText(bytes.length), token: () => 'muted' },
-        { title: 'payload', cut: 'end', minWidth: 24, text: summaryOf },
+        { ...payloadColumn, drop: spec.columns().some(({ text }) => text === errorOf) ? 3 : undefined },
       ],
       actions: (message) => this.#actionsOn(message),
     });
@@ -70,29 +79,66 @@ export class MessageList extends List<Message> {
     this.#rowsBeforeJump = by === Infinity && this.#spec.loader?.hasMore ? this.rows.length : undefined;
   }
 
+  /** Places the list. A wide screen gets a further pane for the selected message. */
+  place(area: Area): Placed[] {
+    if (this.#screen.size.width < 190) return [[this, area]];
+    const [left, right] = splitColumns(area, area.width - Math.max(50, Math.floor(0.35 * area.width)));
+    return [
+      [this, left],
+      [this.#sidePane, right],
+    ];
+  }
+
   override draw({ width, height }: Size, isFocused: boolean): Box {
     if (this.#rowsBeforeJump !== undefined && this.rows.length !== this.#rowsBeforeJump) {
       if (this.rows.length > this.#rowsBeforeJump) super.move(Infinity);
       this.#rowsBeforeJump = undefined;
     }
-    const { selected, rows, search } = this;
-
-    const hasPreview = selected !== undefined && height >= 4;
-    const listHeight = hasPreview
-      ? Math.min(Math.max(rows.length + 1, 6), height - 2, Math.ceil(0.68 * height))
-      : height;
+    const screen = this.#screen;
+    const hasSide = screen.pages.some((page) => screen.layout(page).some(([pane]) => pane === this.#sidePane));
+    const message = hasSide || height < 4 ? undefined : this.#messageInDetail();
+    const rowsMax = Math.min(height - 2, Math.ceil(0.68 * height), Math.max(13, height - 11));
+    const listHeight = message ? Math.min(Math.max(this.rows.length + 1, 6), rowsMax) : height;
     const box = super.draw({ width, height: listHeight }, isFocused);
     const foot = this.#foot(box.foot ?? []);
-    if (!hasPreview) return { ...box, foot };
+    if (message === undefined) return { ...box, foot };
     const lines = [
       ...Array.from({ length: listHeight }, (_, row) => box.lines[row] ?? []),
-      [span(` ${'─'.repeat(width - 2)}`, 'border')],
-      ...previewLines(selected, { width, height: height - listHeight - 1 }).map((line) => underlined(line, search)),
+      [span(` ${`── ${message.id} `.padEnd(width - 2, '─')}`, 'border')],
+      ...this.#details(message, { width, height: height - listHeight - 1 }, lifeLines),
     ];
     return { ...box, foot, lines };
   }
 
+  #drawSide(size: Size): Box {
+    const message = this.#messageInDetail();
+    if (message === undefined) return { title: [], lines: [[], [span(' No message is selected.', 'muted')]] };
+    return { title: [span(`Message ${message.id}`, 'title')], lines: this.#details(message, size, headLines) };
+  }
+
+  /** The selected message. A stream that the user only watches keeps each one for long enough to read it. */
+  #messageInDetail(): Message | undefined {
+    const { selected: message } = this;
+    const since = performance.now();
+    if (message === undefined || this.#spec.streamNote?.() === undefined || this.hasFocus) this.#detailed = undefined;
+    else if (since - (this.#detailed?.since ?? -Infinity) > readingMs) this.#detailed = { message, since };
+    return this.#detailed?.message ?? message;
+  }
+
+  /** The payload, and above it the life if there is room. A long life loses its middle. */
+  #details(message: Message, { width, height }: Size, headOf: typeof lifeLines): Line[] {
+    const room = height - Math.min(previewLines(message, { width, height }).length, Math.floor(height / 3));
+    // In a feed that follows its newest message, each life would be replaced before it is loaded.
+    const isRacing = this.#spec.follows?.() === 'last';
+    const head = height < 7 || isRacing ? [] : withoutStacks(headOf(this.#screen, message, width));
+    if (head.length > room) head.splice(2, head.length - room + 1, [span('     …', 'muted')]);
+    const payload = previewLines(message, { width, height: height - head.length });
+    return [...head, ...payload.map((line) => underlined(line, this.search))];
+  }
+
   #foot(position: Line): Line {
+    const note = this.#spec.streamNote?.();
+    if (note !== undefined) return [span(note, 'muted')];
     const { selected, rows, search } = this;
     const { progress, hasMore, frozenAt } = this.#spec.loader ?? {};
     if (progress !== undefined) return [span(progress, 'warn')];
@@ -106,12 +152,11 @@ export class MessageList extends List<Message> {
   #actionsOn(message: Message | undefined): Action[] {
     const { noun, loader } = this.#spec;
     // After a failed refresh, the list may still show a message that the last action removed.
+    const isStale = loader?.hasFailed && this.#spec.streamNote?.() === undefined;
     const actions: MessageActions = (messages, onDone) =>
       this.#spec
         .actions(messages, onDone)
-        .map((action) =>
-          loader?.hasFailed ? { ...action, refusal: 'The list is not current. Ctrl-R tries again.' } : action,
-        );
+        .map((action) => (isStale ? { ...action, refusal: 'The list is not current. Ctrl-R tries again.' } : action));
     const open = (): void => {
       // Any move pauses a feed, so the message stays in the list.
       this.move(0);
@@ -128,6 +173,19 @@ export class MessageList extends List<Message> {
     ];
   }
 }
+
+/** Leaves out the stack under each error of a life. The inspector shows it. */
+function withoutStacks(lines: readonly Line[]): Line[] {
+  let isStack = false;
+  return lines.filter((line) => {
+    const isContinued = /^[ │]+$/.test(line[0]?.text ?? '');
+    isStack = isContinued && (isStack || /^[ │]+at( |$)/.test(lineText(line)));
+    return !isStack;
+  });
+}
+
+/** The column of payloads. In a narrow list, it gives way to the last error. */
+const payloadColumn: Column<Message> = { title: 'payload', cut: 'end', minWidth: 24, text: summaryOf };
 
 /** The columns that appear only if a listed message has a value for them. */
 const optionalColumns: readonly Column<Message>[] = [
@@ -151,15 +209,18 @@ export function messageColumns({ connection }: Screen) {
     },
     consumer: { title: 'consumer', cut: 'end', text: ({ consumer = '', lease }) => (lease ? 'you' : consumer) },
     tries: { title: 'tries', align: 'right', drop: 3, text: (message) => countText(triesOf(message)) },
+    error: { title: 'last error', cut: 'end', minWidth: 18, text: errorOf, token: () => 'warn' },
     cause: {
       title: 'cause',
       cut: 'end',
-      text: ({ error, reason }) => error || reasonText(reason),
+      text: (message) => errorOf(message) || reasonText(message.reason),
       token: () => 'warn',
     },
     address: { title: 'address', cut: 'end', minWidth: 14, text: ({ address = '' }) => address, token: () => 'accent' },
   } satisfies Record<string, Column<Message>>;
 }
+
+const alarms: Readonly<Record<string, Token>> = { retrying: 'warn', dead: 'danger' };
 
 /** The tabs in the title of a message list, and the keys that switch between them. */
 export function messageTabs<Tab extends string>(
@@ -171,13 +232,14 @@ export function messageTabs<Tab extends string>(
   const line = (shown: readonly Tab[], format: (count: number) => string): Line =>
     shown.flatMap((tab) => {
       const text = counts[tab] === undefined ? tab : `${tab} ${format(counts[tab])}`;
-      const closed = span(` ${text} `, tab === 'dead' && counts[tab] ? 'danger' : 'muted');
+      const closed = span(` ${text} `, (counts[tab] && alarms[tab]) || 'muted');
       return clickable([tab === open ? span(`[${text}]`, 'title') : closed], () => choose(tab));
     });
+  const used = tabs.filter((tab) => tab === open || counts[tab] !== 0);
   const go = (by: number) => () => choose(tabs.at((tabs.indexOf(open) + by) % tabs.length)!);
   return {
     title: (width: number): Line =>
-      [[span('Messages ', 'title'), ...line(tabs, formatCount)], line(tabs, formatShort)].find(
+      [[span('Messages ', 'title'), ...line(tabs, formatCount)], line(tabs, formatShort), line(used, formatShort)].find(
         (title) => lineWidth(title) <= width,
       ) ?? line([open], formatShort),
     actions: [

@@ -32,8 +32,12 @@ export const groupClient = ({ client }: Pick<Screen, 'client'>, { noun, name }: 
 /** Whether a partition of a queue or subscription has no leader. Its counts are unknown then. */
 export const isLeaderless = ({ why }: Queue | Subscription): boolean => why?.[0]?.cause === 'no_leader';
 
+/** The last error of a message's consumer, without the stack that follows its first line. */
+export const errorOf = ({ error = '' }: Message): string => error.trimStart().split('\n', 1)[0]!;
+
 /** The cause of a dead letter, with the error of its last consumer: `no tries left: card declined`. */
-export const causeOf = ({ reason, error }: Message): string => [reasonText(reason), error].filter(Boolean).join(': ');
+export const causeOf = (message: Message): string =>
+  [reasonText(message.reason), errorOf(message)].filter(Boolean).join(': ');
 
 /** A message's place among the messages of its key. Empty unless it waits for another, or others wait for it. */
 export function keyOrderText({ blocks, blockedBy }: Message): string {

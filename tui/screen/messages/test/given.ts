@@ -29,6 +29,14 @@ export async function givenDeadLetters(client: Chasqui, messages: readonly Outgo
   }
 }
 
+/** Creates the queue `orders` with messages that have failed once, and wait an hour for their retry. */
+export async function givenRetrying(client: Chasqui, messages: readonly OutgoingMessage[]): Promise<void> {
+  await givenQueue(client, messages);
+  const batch = await client.messages.receive('orders', { max: messages.length });
+  const error = 'database is down\n  at connect (/app/database.js:7:11)';
+  await client.messages.settle('orders', { nack: batch.map(({ lease }) => ({ lease, error, delayMs: 3_600_000 })) });
+}
+
 export async function readyAndDead(client: Chasqui): Promise<[ready: number, dead: number]> {
   const { ready, dead } = (await client.queues.info('orders')).counts;
   return [ready, dead];

@@ -21,7 +21,7 @@ interface MembersOptions {
   readonly serves: (name: string, pid: number) => Promise<void>;
 }
 
-/** The node processes of a local cluster. Reports their exits and restarts them on request. */
+/** The node processes of a local cluster. Reports their exits, and stops and restarts them on request. */
 export class ClusterMembers implements NodesHere {
   readonly commands: NodesHere['commands'];
   /** Resolves with the reason when the last node has exited. */
@@ -29,6 +29,8 @@ export class ClusterMembers implements NodesHere {
   readonly #options: MembersOptions;
   readonly #members: Map<string, Member>;
   readonly #starts = new Map<string, Promise<void>>();
+  /** The processes that the user has ended. Their exits are not reported. */
+  readonly #ended = new WeakSet<ChildNode>();
   readonly #stopping = new AbortController();
   readonly #end: (reason: Error) => void;
 
@@ -55,6 +57,22 @@ export class ClusterMembers implements NodesHere {
     return start;
   };
 
+  readonly runs = (name: string): boolean => {
+    const node = this.#members.get(name)?.node;
+    return node !== undefined && node.endReason() === undefined && !this.#ended.has(node);
+  };
+
+  /** Ends a node. @throws CommandError `node_failed` if it does not run, or no other node does */
+  readonly end = async (name: string, how: 'stop' | 'kill'): Promise<void> => {
+    if (!this.runs(name)) throw new CommandError('node_failed', `${name} does not run.`);
+    if ([...this.#members.keys()].filter(this.runs).length === 1)
+      throw new CommandError('node_failed', `${name} is the last node that runs. Quit to stop the cluster.`);
+    const { node } = this.#members.get(name)!;
+    this.#ended.add(node);
+    if (how === 'kill') process.kill(node.pid, 'SIGKILL');
+    await node.stop();
+  };
+
   /** Stops all nodes and waits for them to exit. */
   async stop(): Promise<void> {
     this.#stopping.abort();
@@ -72,6 +90,7 @@ export class ClusterMembers implements NodesHere {
 
   async #startAgain({ node: ended, settings }: Member): Promise<void> {
     const { node: name } = settings;
+    if (this.#ended.has(ended)) await ended.ended;
     if (ended.endReason() === undefined)
       throw new CommandError('node_failed', `${name} still runs, as process ${ended.pid}, and may answer again.`);
     const again = atOldAddresses({ node: ended, settings });
@@ -92,7 +111,7 @@ export class ClusterMembers implements NodesHere {
       const reason = node.endReason();
       if ([...this.#members.values()].some((member) => member.node.endReason() === undefined)) {
         const again = `to start it again: ${this.commands.get(name)}`;
-        this.#options.lost(`${name} is down, the others continue: ${reason}`, again);
+        if (!this.#ended.has(node)) this.#options.lost(`${name} is down, the others continue: ${reason}`, again);
       } else {
         this.#options.lost(`${name} is down, and no node is left: ${reason}`);
         this.#end(new CommandError('node_failed', `No node is left; the last was ${name}: ${reason}`));
@@ -122,4 +141,8 @@ export interface NodesHere {
   readonly commands: ReadonlyMap<string, string>;
   /** Restarts a node at its old address. Resolves when it is ready. */
   readonly start: (name: string) => Promise<void>;
+  /** Whether a node's process runs, and is not being stopped. */
+  readonly runs: (name: string) => boolean;
+  /** Stops a node cleanly, or kills it. Resolves when its process has exited. */
+  readonly end: (name: string, how: 'stop' | 'kill') => Promise<void>;
 }

@@ -8,7 +8,7 @@ import { shellLine } from '../../print/shell-line.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
 import { rememberAddress, usualAddress, withRestAddress } from '../plan-node.ts';
 import { startChild } from '../start-child.ts';
-import { ClusterMembers, type Member } from './cluster-members.ts';
+import { ClusterMembers, type Member, type NodesHere } from './cluster-members.ts';
 import type { ClusterClaim, NodePlace, ServingCluster } from './cluster-note.ts';
 import { provideZooKeeper } from './find-zookeeper.ts';
 import type { ClusterPlan, Secret } from './plan-cluster.ts';
@@ -20,7 +20,7 @@ const startMs = 120_000;
 /** The local nodes, and ZooKeeper unless it is external. */
 export interface LocalCluster {
   readonly serving: ServingCluster;
-  readonly members: Pick<ClusterMembers, 'commands' | 'over' | 'start'>;
+  readonly members: NodesHere & Pick<ClusterMembers, 'over'>;
   /** Ends the nodes, then ZooKeeper; resolves when all are gone. */
   stop(): Promise<void>;
   /** Lets the cluster keep running after this process exits, until `chasqui down`. */

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui, Cluster } from '../../../client/client.ts';
-import { type Setup, withScreen } from '../../test/with-screen.ts';
+import { type Setup, TestScreen, withScreen } from '../../test/with-screen.ts';
 import { LeaderChanges } from './health.ts';
 import { clusterProblems } from './problems.ts';
 
@@ -128,6 +128,34 @@ test('the answer to a drain stays while leaders change, and a protected context 
     },
     { mark: { protected: true } },
   );
+});
+
+test('z stops or kills a local node after a question, and Z starts it, unless the screen may not', async () => {
+  const calls: string[] = [];
+  const nodesHere = {
+    commands: new Map([['n1', 'chasqui serve']]),
+    runs: () => calls.length % 2 === 0,
+    start: async (name: string) => void calls.push(`start ${name}`),
+    end: async (name: string, how: string) => void calls.push(`${how} ${name}`),
+  };
+  await withStatus(
+    clusterOf(3, 8),
+    async (ui, client) => {
+      assert.match(await ui.press('z<escape>zj<enter>'), 'Killed n1. Z starts it again.');
+      await ui.press('Z');
+      await ui.until(/Started n1/);
+      for (const [setup, refusal] of [
+        [{ nodesHere, isReadOnly: true }, 'read-only'],
+        [{ nodesHere, mark: { protected: true } }, 'is protected'],
+        [{}, 'Only the screen that started a local cluster'],
+      ] as const) {
+        await using other = new TestScreen(client, { view: 'cluster', ...setup });
+        assert.match(await other.press('z'), refusal);
+      }
+    },
+    { nodesHere },
+  );
+  assert.equal(calls, ['kill n1', 'start n1']);
 });
 
 test('a single node cannot be drained, and its last map stays when it cannot be read', () =>

@@ -90,14 +90,15 @@ function nodeColumns({ connection }: Screen): Column<ClusterNode>[] {
 function nodeActions(screen: Screen, { name, live, draining }: ClusterNode): Action[] {
   const { connection } = screen;
   const { value: cluster, error } = connection.cluster();
+  const { nodesHere } = connection.broker;
   const drain = { verb: 'cluster drain', inFooter: true } as const;
   return [
     detailsAction(screen, `Node ${name}`, (current) => {
       const node = current.nodes.find((each) => each.name === name);
-      const command = !node?.live && connection.broker.nodesHere?.commands.get(name);
+      const command = !node?.live && nodesHere?.commands.get(name);
       return node && { ...nodeFacts(current, node, connection.now()), 'To start it': command };
     }),
-    ...(live && error === undefined ? [] : [startAction(screen, name)]),
+    (nodesHere?.runs(name) ?? (live && error === undefined)) ? stopAction(screen, name) : startAction(screen, name),
     verbAction(screen, {
       ...drain,
       key: 'delete',
@@ -115,6 +116,28 @@ function nodeActions(screen: Screen, { name, live, draining }: ClusterNode): Act
       refusal: !draining && `${name} is not draining.`,
     }),
   ];
+}
+
+/** The action that stops or kills a node of a local cluster, after a question. */
+function stopAction(screen: Screen, name: string): Action {
+  const { activity, connection, options } = screen;
+  const { nodesHere } = connection.broker;
+  const end = (how: 'stop' | 'kill', done: string) => async () => {
+    await nodesHere!.end(name, how);
+    activity.tell('ok', `${done} ${name}. Z starts it again.`);
+    connection.polls.refresh();
+  };
+  const answers = [
+    { label: 'Stop it', note: 'It first hands its partitions to the other nodes.', run: end('stop', 'Stopped') },
+    { label: 'Kill it', note: 'As in a crash: the other nodes notice it, and take over.', run: end('kill', 'Killed') },
+  ];
+  const text = `Stop ${name}? Its data is kept. Messages flow while most nodes run.`;
+  const refusal =
+    (options.isReadOnly && 'This screen is read-only.') ||
+    (nodesHere === undefined && 'Only the screen that started a local cluster can stop its nodes.') ||
+    (connection.mark.protected && 'This context is protected, so the screen stops no node.');
+  const run = () => ask(screen, { title: `Node ${name}`, text, answers });
+  return { key: 'pause', label: 'stop node', inFooter: true, refusal, run };
 }
 
 /** The action that starts a node of a local cluster again. It also works while no node answers. */

@@ -1,14 +1,21 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { type Chasqui, connect } from '../../client/client.ts';
+import { type Chasqui, ChasquiError, connect } from '../../client/client.ts';
+import { withNodeAndClient } from '../../client/test/with-node.ts';
 import { type CommandRig, startCommandLine, withCommands } from '../test/with-commands.ts';
+import { createDemoResources } from './demo-resources.ts';
 
 const namesOf = (items: readonly { readonly name: string }[]) => items.map(({ name }) => name);
 
-async function everything({ queues, topics, subscriptions }: Chasqui): Promise<string[]> {
+async function everything({ queues, topics, subscriptions, schedules }: Chasqui): Promise<string[]> {
   const [q, t, s] = [await queues.list(), await topics.list(), await subscriptions.list()];
-  return [...namesOf(q.queues), ...namesOf(t.topics), ...namesOf(s.subscriptions)];
+  return [
+    ...namesOf(q.queues),
+    ...namesOf(t.topics),
+    ...namesOf(s.subscriptions),
+    ...namesOf((await schedules.list()).schedules),
+  ];
 }
 
 /** Runs the demo until each of its resources has messages. `body` must stop it. */
@@ -19,7 +26,7 @@ async function withDemo(command: string, body: (rig: CommandRig & Demo) => Promi
     await waitUntil('messages flow everywhere', async () => {
       const groups = [...(await chasqui.queues.list()).queues, ...(await chasqui.subscriptions.list()).subscriptions];
       return (
-        groups.length === 6 && groups.every(({ counts }) => counts.accepted > 0 && counts.accepted >= counts.acked)
+        groups.length === 8 && groups.every(({ counts }) => counts.accepted > 0 && counts.accepted >= counts.acked)
       );
     });
     await body({ ...rig, chasqui, demo });
@@ -41,6 +48,20 @@ test('the demo makes traffic until Ctrl-C and leaves nothing behind', () =>
     assert.equal(await everything(chasqui), []);
   }));
 
+test('the demo devices leave their latest reports as JSON', () =>
+  withDemo('demo', async ({ chasqui, demo }) => {
+    const { messages } = await chasqui.topics.latest({ filter: 'demo.sensors/+/climate' });
+    assert.equal(Object.keys(messages[0]!.payload as object), ['temperature', 'humidity']);
+    demo.shell.interrupt();
+    await demo.ended;
+  }));
+
+test('the demo leaves out a schedule that the cluster is too old for', () =>
+  withNodeAndClient(async (client) => {
+    client.schedules.create = () => Promise.reject(new ChasquiError('upgrade_needed'));
+    assert.is((await createDemoResources(client, {})).length, 10);
+  }));
+
 test('with --keep the demo data stays, also after the next demo', () =>
   withDemo('demo --keep', async ({ chasqui, demo, run }) => {
     demo.shell.interrupt();
@@ -48,7 +69,7 @@ test('with --keep the demo data stays, also after the next demo', () =>
     assert.is(exitCode, 130);
     assert.match(err, /Demo data kept/);
     const kept = await everything(chasqui);
-    assert.is(kept.length, 8);
+    assert.is(kept.length, 11);
     assert.ok(kept.every((name) => name.startsWith('demo.')));
     await chasqui.queues.remove('demo.mail');
     assert.is((await run('demo --for 50ms')).exitCode, 0);

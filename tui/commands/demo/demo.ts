@@ -9,13 +9,14 @@ export const demo = defineCommand({
   name: 'demo',
   summary: 'Generate light demo traffic',
   details: [
-    'Makes a few queues, topics and subscriptions whose names begin with demo., and sends and receives some dozens of messages a second until Ctrl-C.',
+    'Makes a few queues, topics, subscriptions and a schedule whose names begin with demo., and sends and receives some dozens of messages a second until Ctrl-C.',
+    'Devices report below demo.sensors. After 15 seconds, and then every 90, demo.payments fails for 20 seconds and a key of demo.accounts is blocked.',
     'It then deletes the ones that it created, unless you give --keep.',
   ].join('\n'),
   arguments: {},
   options: {
     for: duration('Stop after this time; otherwise at Ctrl-C'),
-    keep: flag('Keep the demo queues, topics and subscriptions'),
+    keep: flag('Keep everything that the demo created'),
   },
   examples: ['chasqui demo', 'chasqui demo --for 5m --keep'],
   client: true,

@@ -3,17 +3,23 @@ import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
 import { Reject, type WorkOptions } from '../../client/receive/worker.ts';
 import { withClock } from '../../client/test/with-clock.ts';
+import { after } from '../../client/transport/timers.ts';
 import { runTraffic } from './traffic.ts';
 
-/** A queue without a node. It counts its messages, and delivers a failed one again. */
+/** A queue without a node. It counts its messages, and delivers a failed one again later. */
 class CountingQueue {
   handled = 0;
   waiting = 0;
   mostWaiting = 0;
   #freeWorkers = 0;
-  #handler = async () => {};
+  /** The times of failed tries, in seconds since the start, and their keys. */
+  readonly failures: { second: number; key: string | undefined }[] = [];
+  readonly #startedAt = Date.now();
+  readonly #keys: (string | undefined)[] = [];
+  #handler = async (_: { key?: string | undefined }) => {};
 
-  async send(): Promise<void> {
+  async send({ key }: { key?: string | undefined }): Promise<void> {
+    this.#keys.push(key);
     this.waiting += 1;
     this.mostWaiting = Math.max(this.mostWaiting, this.waiting);
     this.#deliver();
@@ -29,8 +35,12 @@ class CountingQueue {
     if (this.#freeWorkers === 0 || this.waiting === 0) return;
     this.#freeWorkers -= 1;
     this.waiting -= 1;
-    void this.#handler()
-      .catch((error) => (error instanceof Reject ? undefined : this.send()))
+    const key = this.#keys.shift();
+    void this.#handler({ key })
+      .catch((error) => {
+        this.failures.push({ second: (Date.now() - this.#startedAt) / 1_000, key });
+        if (!(error instanceof Reject)) after(40_000, () => this.send({ key }));
+      })
       .then(() => {
         this.handled += 1;
         this.#freeWorkers += 1;
@@ -39,7 +49,7 @@ class CountingQueue {
   }
 }
 
-test('demo consumers keep up with demo producers', () =>
+test('demo consumers keep up with demo producers, and the incident begins and ends', () =>
   withClock(async (pass) => {
     const queues = new Map<string, CountingQueue>();
     const client = {
@@ -52,7 +62,10 @@ test('demo consumers keep up with demo producers', () =>
     const seconds = 180;
     await pass(seconds * 1_000);
     stop.abort();
-    assert.is(queues.size, 3);
+    assert.is(queues.size, 5);
+    const phases = queues.get('demo.payments')!.failures.map(({ second }) => Math.floor(second % 90));
+    assert.equal([Math.min(...phases), Math.max(...phases)], [15, 34]);
+    assert.equal(new Set(queues.get('demo.accounts')!.failures.map(({ key }) => key)), new Set(['acct-2']));
     for (const [name, { handled, mostWaiting }] of queues) {
       const perSecond = handled / seconds;
       assert.ok(perSecond > 1, `${name}: ${handled} messages were handled`);

@@ -5,13 +5,31 @@ import { sleep } from '../../client/transport/timers.ts';
 import { isMissing } from './demo-resources.ts';
 
 const customers = ['Ada Lovelace', 'Grace Hopper', 'Mary Jackson', 'Radia Perlman'] as const;
-const rooms = ['roof', 'cellar', 'kitchen'] as const;
 const steps = ['created', 'paid', 'shipped'] as const;
 
 const order = (n: number) => ({
   payload: { order: 1000 + n, customer: customers[n % 4]!, total: (n * 37) % 900 },
   key: `customer-${n % 4}`,
 });
+
+/** A number that swings slowly around `middle`, with one decimal. */
+const wave = (n: number, middle: number, swing: number): number =>
+  Math.round(10 * (middle + swing * Math.sin(n / 40 + middle))) / 10;
+const climate = (celsius: number) => (n: number) => ({ temperature: wave(n, celsius, 2), humidity: wave(n, 50, 8) });
+
+/** The demo's devices: the path of each one's address, and its nth report. */
+const devices = Object.entries<(n: number) => unknown>({
+  'kitchen/climate': climate(22),
+  'kitchen/fridge': (n) => ({ watts: wave(3 * n, 80, 60), door: n % 5 === 0 ? 'open' : 'closed' }),
+  'cellar/climate': climate(12),
+  'attic/climate': climate(27),
+  'roof/solar': (n) => ({ watts: wave(n, 2_400, 900), volts: wave(2 * n, 230, 3) }),
+  'roof/wind': (n) => ({ speed: wave(4 * n, 14, 9), direction: 'SW' }),
+  'cellar/alarm': (n) => ({ water: n % 4 === 0 }),
+});
+
+/** Whether the demo's incident is under way, this long after its start. */
+const isIncident = (ms: number): boolean => ms % 90_000 >= 15_000 && ms % 90_000 < 35_000;
 
 interface Source {
   readonly perSecond: number;
@@ -29,7 +47,13 @@ const sources: readonly Source[] = [
   },
   {
     perSecond: 18,
-    send: (client, n) => client.queue('demo.thumbnails').send({ payload: `picture-${n}.jpeg` }),
+    send: (client, n) =>
+      client.queue('demo.thumbnails').send({ payload: { file: `picture-${n}.jpeg`, width: 160 << (n % 3) } }),
+  },
+  { perSecond: 4, send: (client, n) => client.queue('demo.payments').send(order(n)) },
+  {
+    perSecond: 2,
+    send: (client, n) => client.queue('demo.accounts').send({ key: `acct-${n % 5}`, payload: { add: (n * 37) % 90 } }),
   },
   {
     perSecond: 10,
@@ -38,8 +62,8 @@ const sources: readonly Source[] = [
   {
     perSecond: 5,
     send: (client, n) => {
-      const path = `${rooms[n % 3]}/${n % 12 === 0 ? 'alarm' : 'temperature'}`;
-      return client.topic('demo.sensors').publish(path, { payload: { celsius: 20 + (n % 7) / 2 } });
+      const [path, report] = devices[n % devices.length]!;
+      return client.topic('demo.sensors').publish(path, { payload: report(n), retain: true });
     },
   },
 ];
@@ -51,12 +75,16 @@ interface Sink {
   readonly workMs: number;
   readonly failsEach?: number;
   readonly isRejectedEach?: number;
+  /** The error during the incident. With a key, only the messages of that key fail. */
+  readonly incident?: { readonly error: string; readonly key?: string };
 }
 
 const sinks: readonly Sink[] = [
   { kind: 'queue', name: 'demo.orders', workMs: 100, failsEach: 25, isRejectedEach: 60 },
   { kind: 'queue', name: 'demo.mail', workMs: 400 },
   { kind: 'queue', name: 'demo.thumbnails', workMs: 65 },
+  { kind: 'queue', name: 'demo.payments', workMs: 60, incident: { error: 'database is down' } },
+  { kind: 'queue', name: 'demo.accounts', workMs: 60, incident: { error: 'account is locked', key: 'acct-2' } },
   { kind: 'subscription', name: 'demo.invoicing', workMs: 300, isRejectedEach: 40 },
   { kind: 'subscription', name: 'demo.alarms', workMs: 1_500 },
 ];
@@ -66,11 +94,12 @@ const sinks: readonly Sink[] = [
  * ends it.
  */
 export async function runTraffic(client: Chasqui, signal: AbortSignal): Promise<void> {
+  const startedAt = Date.now();
   const failed = new AbortController();
   const over = AbortSignal.any([signal, failed.signal]);
   const flows = [
     ...sources.map((source) => () => produce(client, source, over)),
-    ...sinks.map((sink) => () => consume(client, sink, over)),
+    ...sinks.map((sink) => () => consume(client, sink, startedAt, over)),
   ].map((flow) =>
     throughOutages(flow, over).catch((error: unknown) => {
       if (!isMissing(error) && !over.aborted) failed.abort(error);
@@ -109,14 +138,16 @@ async function produce(client: Chasqui, { perSecond, send }: Source, signal: Abo
   }
 }
 
-async function consume(client: Chasqui, sink: Sink, signal: AbortSignal): Promise<void> {
-  const { kind, name, workMs, failsEach = 0, isRejectedEach = 0 } = sink;
+async function consume(client: Chasqui, sink: Sink, startedAt: number, signal: AbortSignal): Promise<void> {
+  const { kind, name, workMs, failsEach = 0, isRejectedEach = 0, incident } = sink;
   let handled = 0;
   const group = kind === 'queue' ? client.queue(name) : client.subscription(name);
   await group.work(
-    async () => {
+    async ({ key }) => {
       handled += 1;
       await pause(workMs, signal);
+      if (incident && isIncident(Date.now() - startedAt) && (incident.key ?? key) === key)
+        throw new Error(incident.error);
       if (isRejectedEach > 0 && handled % isRejectedEach === 0) throw new Reject('card declined');
       if (failsEach > 0 && handled % failsEach === 0) throw new Error('the till does not answer');
     },

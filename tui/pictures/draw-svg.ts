@@ -1,128 +1,120 @@
 import { graphemes, textWidth } from '../screen/terminal/text.ts';
-import type { CellStyle, Run } from './read-cells.ts';
+import type { Colour, Run } from './read-cells.ts';
 
-const cell = { width: 8.4, height: 18 } as const;
-const margin = 12;
-const fontSize = 14;
-const colours = { background: '#16181d', foreground: '#d7dae0' } as const;
-const sixteen = [
-  ...['#3f4451', '#e06c75', '#98c379', '#e5c07b', '#61afef', '#c678dd', '#56b6c2', '#d7dae0'],
-  ...['#5c6370', '#ff7b86', '#b1e18b', '#efcf8a', '#79c0ff', '#d68fe8', '#6fd3df', '#ffffff'],
-] as const;
+/** The size of a cell in the picture's own units. They keep coordinates whole, and so the file small. */
+const cell = { width: 12, height: 26 } as const;
+const margin = 18;
+const pixelsPerUnit = 0.7;
+/** The background, the colour of plain text, and the terminal's sixteen colours. */
+const palettes = {
+  dark: [
+    ...['#16181d', '#d7dae0'],
+    ...['#3f4451', '#e06c75', '#98c379', '#e5c07b', '#61afef', '#c678dd', '#56b6c2', '#d7dae0'],
+    ...['#5c6370', '#ff7b86', '#b1e18b', '#efcf8a', '#79c0ff', '#d68fe8', '#6fd3df', '#ffffff'],
+  ],
+  light: [
+    ...['#ffffff', '#000000'],
+    ...['#000000', '#990000', '#00a600', '#999900', '#0000b2', '#b200b2', '#00a6b2', '#bfbfbf'],
+    ...['#666666', '#e50000', '#00d900', '#e5e500', '#0000ff', '#e500e5', '#00e5e5', '#e5e5e5'],
+  ],
+} as const;
 
-/** Converts a screen to SVG. Borders and bars become shapes, because fonts leave gaps between their characters. */
-export function drawSvg(rows: readonly (readonly Run[])[], columns: number, title: string): string {
-  const width = round(columns * cell.width + 2 * margin);
-  const height = round(rows.length * cell.height + 2 * margin);
+interface Look {
+  readonly title: string;
+  readonly isLight?: boolean | undefined;
+  /** The time for which each frame of a moving picture is shown. */
+  readonly frameMs?: number;
+}
+
+/** Converts screens to SVG. Several screens become a moving picture, which stands still if the viewer wishes that. */
+export function drawSvg(frames: readonly Run[][][], { title, isLight, frameMs = 500 }: Look): string {
+  const width = Math.max(...frames.flat().map(widthOf)) + 2 * margin;
+  const height = Math.max(...frames.map(({ length }) => length)) * cell.height + 2 * margin;
+  const palette = palettes[isLight ? 'light' : 'dark'];
+  const drawRow = (runs: readonly Run[], row: number) =>
+    runs.flatMap((run, at) => drawRun(run, margin + widthOf(runs.slice(0, at)), margin + row * cell.height, palette));
+  const drawn = frames.map((rows) => rows.flatMap(drawRow));
+  const layer = (isBackground: boolean) =>
+    showings(drawn.map((all) => new Set(all.filter((each) => each.startsWith('<rect') === isBackground))));
+  const groups = [...layer(true), ...layer(false)].map(({ from, length, elements }) => {
+    const animation = `f${length} ${frames.length * frameMs}ms ${from * frameMs}ms step-end infinite`;
+    return `<g${from > 0 ? ' class="later"' : ''} style="animation:${animation}">${elements.join('')}</g>`;
+  });
+  const keyframes = (length: number) =>
+    `@keyframes f${length}{0%{visibility:visible}${(100 * length) / frames.length}%,to{visibility:hidden}}`;
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" width="${Math.round(width * pixelsPerUnit)}" height="${Math.round(height * pixelsPerUnit)}" viewBox="0 0 ${width} ${height}" xml:space="preserve">`,
     `<title>${escapeXml(title)}</title>`,
-    `<rect width="100%" height="100%" rx="8" fill="${colours.background}"/>`,
-    `<g font-family="ui-monospace, Menlo, Consolas, 'DejaVu Sans Mono', monospace" font-size="${fontSize}" xml:space="preserve">`,
-    ...rows.flatMap((row, index) => drawRow(row, index)),
-    '</g>',
-    '</svg>',
-    '',
+    `<style>svg{font:20px ui-monospace,Menlo,Consolas,'DejaVu Sans Mono',monospace}text{white-space:pre}path{fill:none}`,
+    '.later{visibility:hidden}@media (prefers-reduced-motion){g{animation:none!important}}',
+    ...frames.slice(1).map((_, index) => keyframes(index + 1)),
+    `</style><rect width="100%" height="100%" rx="12" fill="${palette[0]}"/>`,
+    ...groups,
+    '</svg>\n',
   ].join('\n');
 }
 
-function drawRow(runs: readonly Run[], row: number): string[] {
-  const drawn: string[] = [];
-  let column = 0;
-  for (const run of runs) {
-    drawn.push(...drawRun(run, column, row));
-    column += textWidth(run.text);
-  }
-  return drawn;
+const widthOf = (runs: readonly Run[]): number => cell.width * textWidth(runs.map(({ text }) => text).join(''));
+
+/** Groups elements by the stretch of frames in which they stay the same, so that each is written once. */
+function showings(frames: readonly Set<string>[]) {
+  return frames.flatMap((frame, from) => {
+    const lengthOf = (element: string): number => {
+      const end = frames.findIndex((later, index) => index > from && !later.has(element));
+      return (end < 0 ? frames.length : end) - from;
+    };
+    const added = [...frame].filter((element) => !frames[from - 1]?.has(element));
+    return [...Map.groupBy(added, lengthOf)].map(([length, elements]) => ({ from, length, elements }));
+  });
 }
 
-function drawRun({ text, style }: Run, column: number, row: number): string[] {
-  const [ink, paper] = inks(style);
-  const drawn: string[] = [];
-  const width = textWidth(text);
-  if (paper !== undefined) drawn.push(rectangle(column, row, [0, 0, width, 1], paper));
-  const faint = style.dim ? ' opacity="0.6"' : '';
-  if (style.underline) drawn.push(rectangle(column, row, [0, 0.9, width, 0.06], ink, faint));
-  for (const piece of pieces(text, column)) {
-    const shape = shapes[piece.text[0]!];
-    if (shape === undefined)
-      drawn.push(drawText(piece, row, ink, `${faint}${style.bold ? ' font-weight="bold"' : ''}`));
-    else drawn.push(...drawShape(shape, piece, row, ink, faint));
-  }
-  return drawn;
-}
-
-function inks({ foreground, background, inverse }: CellStyle): [ink: string, paper: string | undefined] {
-  const ink = foreground === undefined ? colours.foreground : sixteen[foreground]!;
-  const paper = background === undefined ? undefined : sixteen[background]!;
-  return inverse ? [paper ?? colours.background, ink] : [ink, paper];
-}
-
-interface Piece {
-  readonly text: string;
-  readonly column: number;
-}
-
-/** Splits text at wide gaps and at shapes. Each piece is placed alone, so errors in a font's width do not add up. */
-function pieces(text: string, column: number): Piece[] {
-  const found: Piece[] = [];
-  let at = column;
-  let open = false;
-  for (const grapheme of graphemes(text)) {
-    const alone = grapheme === ' ' || shapes[grapheme] !== undefined || textWidth(grapheme) !== 1;
-    const last = found.at(-1);
-    if (open && !alone && last !== undefined) found[found.length - 1] = { ...last, text: last.text + grapheme };
-    else if (grapheme !== ' ') found.push({ text: grapheme, column: at });
-    open = !alone;
-    at += textWidth(grapheme);
-  }
-  return found;
-}
-
-function drawText({ text, column }: Piece, row: number, ink: string, more: string): string {
-  const [x, y] = [round(margin + column * cell.width), round(margin + row * cell.height + 13.5)];
-  const length = round(textWidth(text) * cell.width);
-  return `<text x="${x}" y="${y}" textLength="${length}" fill="${ink}"${more}>${escapeXml(text)}</text>`;
-}
-
-type Box = readonly [left: number, top: number, width: number, height: number];
-
-/** The shapes that replace border and bar characters, measured in fractions of a cell. */
-type Shape = { readonly boxes: readonly Box[] } | { readonly corner: readonly [dx: 1 | -1, dy: 1 | -1] };
-
-const thin = { x: 0.07, y: 0.035 };
-const across: Box = [0, 0.5 - thin.y, 1, 2 * thin.y];
-const upright: Box = [0.5 - thin.x, 0, 2 * thin.x, 1];
-const bar = (eighths: number): Shape => ({ boxes: [[0, 1 - eighths / 8, 0.9, eighths / 8]] });
-
-const shapes: Readonly<Record<string, Shape>> = {
-  '─': { boxes: [across] },
-  '│': { boxes: [upright] },
-  '┃': { boxes: [[0.35, 0, 0.3, 1]] },
-  '╭': { corner: [1, 1] },
-  '╮': { corner: [-1, 1] },
-  '╰': { corner: [1, -1] },
-  '╯': { corner: [-1, -1] },
-  ...Object.fromEntries([...'▁▂▃▄▅▆▇█'].map((character, index) => [character, bar(index + 1)])),
+/** The paths that replace borders and bars, because fonts leave gaps between them. Each starts at a cell's top left. */
+const strokes: Readonly<Record<string, readonly [width: number, dx: number, dy: number, path: string]>> = {
+  '─': [1.7, 0, 13, 'h12'],
+  '│': [1.7, 6, 0, 'v26'],
+  '┃': [4, 6, 0, 'v26'],
+  '╭': [1.7, 12, 13, 'q-6 0-6 13'],
+  '╮': [1.7, 0, 13, 'q6 0 6 13'],
+  '╰': [1.7, 12, 13, 'q-6 0-6-13'],
+  '╯': [1.7, 0, 13, 'q6 0 6-13'],
+  ...Object.fromEntries([...'▁▂▃▄▅▆▇█'].map((bar, index) => [bar, [11, 6, 26, `v-${Math.round(3.25 * (index + 1))}`]])),
 };
 
-function drawShape(shape: Shape, { column }: Piece, row: number, ink: string, more: string): string[] {
-  if ('boxes' in shape) return shape.boxes.map((box) => rectangle(column, row, box, ink, more));
-  const [dx, dy] = shape.corner;
-  const [x, y] = [round(margin + (column + 0.5) * cell.width), round(margin + (row + 0.5) * cell.height)];
-  const [reachX, reachY] = [round((dx * cell.width) / 2), round((dy * cell.height) / 2)];
-  const path = `M${round(x + reachX)} ${y}Q${x} ${y} ${x} ${round(y + reachY)}`;
-  return [`<path d="${path}" fill="none" stroke="${ink}" stroke-width="1.2"${more}/>`];
+function drawRun({ text, style }: Run, left: number, top: number, palette: readonly string[]): string[] {
+  const css = (colour: Colour) => (typeof colour === 'number' ? palette[colour + 2] : colour);
+  const [front, back] = [css(style.foreground) ?? palette[1], css(style.background)];
+  const [ink, paper] = style.inverse ? [back ?? palette[0], front] : [front, back];
+  const faint = style.dim ? ' opacity=".6"' : '';
+  const font = `${style.bold ? ' font-weight="bold"' : ''}${style.underline ? ' text-decoration="underline"' : ''}`;
+  let end = left;
+  const drawn = pieces(text).flatMap((piece) => {
+    const x = end;
+    end += textWidth(piece) * cell.width;
+    const [thickness] = strokes[piece[0]!] ?? [];
+    if (thickness) return `<path stroke="${ink}" stroke-width="${thickness}"${faint} d="${pathOf(piece, x, top)}"/>`;
+    const place = `x="${x}" y="${top + 20}"${piece.length > 2 ? ` textLength="${end - x}"` : ''}`;
+    return piece.trim() === '' ? [] : `<text fill="${ink}"${faint}${font} ${place}>${escapeXml(piece)}</text>`;
+  });
+  if (paper) drawn.push(`<rect x="${left}" y="${top}" width="${end - left}" height="${cell.height}" fill="${paper}"/>`);
+  return drawn;
 }
 
-function rectangle(column: number, row: number, [left, top, width, height]: Box, fill: string, more = ''): string {
-  const x = round(margin + (column + left) * cell.width);
-  const y = round(margin + (row + top) * cell.height);
-  return `<rect x="${x}" y="${y}" width="${round(width * cell.width)}" height="${round(height * cell.height)}" fill="${fill}"${more}/>`;
+/** Splits text into words, gaps and rows of shapes. A rare character stands alone, because its font may be wider. */
+function pieces(text: string): string[] {
+  const all = [...graphemes(text)];
+  const kindOf = (each: string) => (/^[ -~·]$/.test(each) ? 'text' : (strokes[each]?.[0] ?? Number.NaN));
+  const found: string[] = [];
+  for (const [index, each] of all.entries())
+    found.push((index > 0 && kindOf(all[index - 1]!) === kindOf(each) ? found.pop() : '') + each);
+  return found.flatMap((piece) => piece.split(/(^ +| {5,}| +$)/)).filter((piece) => piece !== '');
 }
 
-function round(value: number): number {
-  return Math.round(value * 100) / 100;
+function pathOf(shapes: string, left: number, top: number): string {
+  const parts = [...shapes.matchAll(/─+|./g)].map(({ 0: part, index }) => {
+    const [, dx, dy, path] = strokes[part[0]!]!;
+    return `M${left + index * cell.width + dx} ${top + dy}${part.length > 1 ? `h${part.length * cell.width}` : path}`;
+  });
+  return parts.join('');
 }
 
 function escapeXml(text: string): string {

@@ -25,4 +25,15 @@ test('dim, underline, inverse, background and the bright colours are read', () =
   assert.is(plain?.style.inverse, false);
 });
 
+test('a colour of the 256, or an exact one, is one parameter', () => {
+  const [runs = []] = readCells('\u001b[38;5;1;48;5;236ma\u001b[38;5;130;48;2;1;2;7mb');
+  assert.equal(
+    runs.map(({ style }) => [style.foreground, style.background, style.bold, style.inverse]),
+    [
+      [1, 'rgb(48,48,48)', false, false],
+      ['rgb(175,95,0)', 'rgb(1,2,7)', false, false],
+    ],
+  );
+});
+
 test.run();

@@ -1,14 +1,17 @@
-/** The look of a terminal cell. A colour is an index into the terminal's sixteen colours. */
+/** An index into the terminal's sixteen colours, a CSS colour, or undefined for the default. */
+export type Colour = number | string | undefined;
+
+/** The look of a terminal cell. */
 export interface CellStyle {
-  readonly foreground: number | undefined;
-  readonly background: number | undefined;
+  readonly foreground: Colour;
+  readonly background: Colour;
   readonly bold: boolean;
   readonly dim: boolean;
   readonly underline: boolean;
   readonly inverse: boolean;
 }
 
-/** A piece of text in one style, with its first column. */
+/** A piece of text in one style. */
 export interface Run {
   readonly text: string;
   readonly style: CellStyle;
@@ -36,7 +39,8 @@ export function readCells(styled: string): Run[][] {
       const runs: Run[] = [];
       // Splitting by a group gives text and parameters in turn.
       for (const [index, part] of row.split(styling).entries()) {
-        if (index % 2 === 1) style = part.split(';').map(Number).reduce(withParameter, style);
+        if (index % 2 === 1)
+          style = (part.match(/[34]8;5;\d+|[34]8;2(;\d+){3}|\d+/g) ?? ['0']).reduce(withParameter, style);
         else if (part !== '') runs.push({ text: part, style });
       }
       return runs;
@@ -56,7 +60,19 @@ const attributes: Readonly<Record<number, Partial<CellStyle>>> = {
   49: { background: undefined },
 };
 
-function withParameter(style: CellStyle, parameter: number): CellStyle {
+/** Converts one of the 256 colours: the terminal's sixteen, a cube of six levels, and a ramp of greys. */
+function indexed(index: number): Colour {
+  const level = (step: number) => [0, 95, 135, 175, 215, 255][Math.floor((index - 16) / step) % 6];
+  return index < 16 ? index : `rgb(${[36, 6, 1].map((step) => (index < 232 ? level(step) : 10 * index - 2_312))})`;
+}
+
+function withParameter(style: CellStyle, text: string): CellStyle {
+  const [parameter = 0, mode, ...rest] = text.split(';').map(Number);
+  if (mode !== undefined)
+    return {
+      ...style,
+      [parameter === 38 ? 'foreground' : 'background']: mode === 5 ? indexed(rest[0]!) : `rgb(${rest})`,
+    };
   const within = (from: number): boolean => parameter >= from && parameter < from + 8;
   if (within(30)) return { ...style, foreground: parameter - 30 };
   if (within(40)) return { ...style, background: parameter - 40 };

@@ -1,0 +1,90 @@
+// The story of the README's picture. It waits for the broker's state and the demo's own words, not for the screen's.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { type Chasqui, connect } from '../client/client.ts';
+import { type ViewName, views } from '../commands/ui/views.ts';
+import { pollUntil } from '../commands/up/poll-until.ts';
+import { type TmuxTerminal, withTmuxTerminal } from './tmux-terminal.ts';
+
+export const main = join(import.meta.dirname, '../main.js');
+export const frameMs = 500;
+const size = { columns: 120, rows: 36 };
+const patienceMs = 180_000;
+
+/** Runs the demo on a new local cluster, and returns real frames with a caption each. The waits between scenes are cut. */
+export async function recordStory(): Promise<string[]> {
+  const folder = mkdtempSync(join(tmpdir(), 'chasqui-picture-'));
+  process.env.CHASQUI_CONFIG_DIR = folder;
+  const command = `"${process.execPath}" "${main}" up --nodes 3 --mqtt-port 0 --data "${folder}/data"; echo exit code $?; cat`;
+  try {
+    const env = { CHASQUI_CONFIG_DIR: folder, LANG: 'C.UTF-8' };
+    return await withTmuxTerminal({ size, command, env }, async (terminal) => {
+      try {
+        await terminal.until(/queues/i, patienceMs);
+        await using chasqui = await connect({ context: 'local' });
+        return await play(terminal, chasqui);
+      } finally {
+        await terminal.press('C-c');
+        await terminal.until(/exit code/);
+      }
+    });
+  } finally {
+    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  }
+}
+
+async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]> {
+  const frames: string[] = [];
+  const film = async (seconds: number, caption: string): Promise<void> => {
+    for (let ms = 0; ms < 1_000 * seconds; ms += frameMs) {
+      await pause(frameMs - ((Date.now() + 150) % frameMs));
+      frames.push(`${await terminal.styled()}\u001b[0;1;7;36m${` ${caption}`.padEnd(size.columns)}\n`);
+    }
+  };
+  const show = (view: ViewName) => terminal.type(String(views.indexOf(view)));
+  const goTo = async (name: string): Promise<void> => {
+    await terminal.type(`:queue ${name}\r`);
+    await terminal.until(new RegExp(`${name}.*${name}`, 's'));
+  };
+  const payments = () => chasqui.queues.info('demo.payments');
+  const retrying = async () => (await payments()).retrying!;
+
+  await terminal.type('T');
+  // The demo's first incident passes unseen, while the charts fill.
+  await until('the first incident', async () => (await retrying()) > 0);
+  await until('its end', async () => (await retrying()) === 0);
+  await goTo('demo.thumbnails');
+  await pause(3_000);
+  await film(3, 'Watch messages pass through a queue');
+  await goTo('demo.payments');
+  await until('the second incident', async () => (await retrying()) >= 25);
+  await terminal.until(/database is down/);
+  await film(4, 'A queue fails, and says why');
+  const { acked } = (await payments()).counts;
+  await until('the repair', async () => (await payments()).counts.acked > acked + 5);
+  await film(1, 'The database is back. R retries all messages now');
+  await terminal.type('R');
+  await film(2.5, 'The database is back. R retries all messages now');
+  await until('a good verdict', async () => (await payments()).why?.[0]?.cause === 'keeping_up');
+  await pause(3_000);
+  await film(1.5, 'The queue has recovered');
+  await show('cluster');
+  await terminal.type('jzj');
+  await film(1.5, 'Kill one of three nodes');
+  await terminal.press('Enter');
+  await until('the death of n2', async () => (await chasqui.cluster()).nodes.some(({ live }) => !live));
+  await film(3, 'The other two take over');
+  await pause(8_000);
+  await show('home');
+  await film(3.5, 'Messages go on flowing');
+  return frames;
+}
+
+/** Waits for a state of the broker. An error counts as "not yet". */
+async function until(what: string, check: () => Promise<boolean>): Promise<void> {
+  const isTrue = async () => (await check().catch(() => false)) || undefined;
+  if (!(await pollUntil(isTrue, { deadlineMs: patienceMs, signal: new AbortController().signal })))
+    throw new Error(`Waited in vain for ${what}.`);
+}

@@ -67,7 +67,7 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await film(1, 'The database is back. R retries all messages now');
   await terminal.type('R');
   await film(2.5, 'The database is back. R retries all messages now');
-  await until('a good verdict', async () => (await payments()).why?.[0]?.cause === 'keeping_up');
+  await until('a good verdict', async () => (await chasqui.queues.why('demo.payments'))[0]!.cause === 'keeping_up');
   await pause(3_000);
   await film(1.5, 'The queue has recovered');
   await show('cluster');

@@ -46,9 +46,9 @@ export function drawSvg(frames: readonly Run[][][], { title, isLight, frameMs = 
     `<svg xmlns="http://www.w3.org/2000/svg" width="${Math.round(width * pixelsPerUnit)}" height="${Math.round(height * pixelsPerUnit)}" viewBox="0 0 ${width} ${height}" xml:space="preserve">`,
     `<title>${escapeXml(title)}</title>`,
     `<style>svg{font:20px ui-monospace,Menlo,Consolas,'DejaVu Sans Mono',monospace}text{white-space:pre}path{fill:none}`,
-    '.later{visibility:hidden}@media (prefers-reduced-motion){g{animation:none!important}}',
+    '.later{visibility:hidden}@media (prefers-reduced-motion:no-preference){',
     ...frames.slice(1).map((_, index) => keyframes(index + 1)),
-    `</style><rect width="100%" height="100%" rx="12" fill="${palette[0]}"/>`,
+    `}</style><rect width="100%" height="100%" rx="12" fill="${palette[0]}"/>`,
     ...groups,
     '</svg>\n',
   ].join('\n');

@@ -8,7 +8,8 @@ import { verbs } from '../../commands/verbs.ts';
 import { type Column, nameColumn, nothing } from '../lists/columns.ts';
 import type { List, WindowQuery } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
-import type { Action, Page, Pane, Placed } from '../page.ts';
+import type { MessageList } from '../messages/message-list.ts';
+import type { Action, Page, Placed } from '../page.ts';
 import type { CallOptions } from '../polls.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
@@ -120,7 +121,12 @@ export interface Details {
 /** A list above the details and the messages of its selected row. */
 export function resourcePage<Row extends Resource>(
   screen: Screen,
-  parts: { list: List<Row>; messages: Pane; details(row: Row, width: number): Details; actions(): readonly Action[] },
+  parts: {
+    list: List<Row>;
+    messages: MessageList;
+    details(row: Row, width: number): Details;
+    actions(): readonly Action[];
+  },
 ): Page {
   const { list, messages } = parts;
   const details = new TextPane((size) =>
@@ -141,11 +147,7 @@ export function resourcePage<Row extends Resource>(
               lower.height - 6,
             ),
           );
-    return [
-      [list, upper],
-      [messages, second],
-      [details, first],
-    ];
+    return [[list, upper], ...messages.place(second), [details, first]];
   };
   const open: Action = { key: 'open', label: 'messages', run: () => screen.focus(messages) };
   return {

@@ -41,7 +41,7 @@ export type OptionSpec = OptionBase &
     | { readonly type: 'text'; readonly min?: number; readonly max: number; readonly default?: never }
     | { readonly type: 'choice'; readonly choices: readonly string[]; readonly default?: string }
     | { readonly type: 'boolean'; readonly default: boolean }
-    | { readonly type: 'headers'; readonly default?: never }
+    | { readonly type: 'headers'; readonly max?: number; readonly default?: never }
   );
 
 /** Options by their name in REST and the SDK. The flag is that name without `Ms`: `dedupWindowMs` is `--dedup-window`. */
@@ -159,6 +159,14 @@ export const groupOptions = {
   },
   private: privateOption,
   description,
+  labels: {
+    type: 'headers',
+    max: 200,
+    level: 5,
+    label: 'labels',
+    summary: 'Names and values for people and tools',
+    details: 'Only the given names change, and an empty value removes one. Together at most 16 KiB',
+  },
   ...retryPauses,
   ordered: {
     ...byKey,
@@ -220,6 +228,17 @@ export const groupOptions = {
     details: 'Counted over the whole cluster. 0 restores the default',
   },
 } as const satisfies OptionTable;
+
+export type Labels = Readonly<Record<string, string>>;
+
+/** Applies changes to labels. The result is sorted by name and has no empty values, so equal labels give equal JSON. */
+export function mergeLabels(labels: Labels | undefined, changes?: Labels): Labels {
+  const entries = Object.entries({ ...labels, ...changes }).filter(([, value]) => value !== '');
+  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** The beginning of the labels that keep SQS attributes without an effect, such as `Policy`. */
+export const noEffectPrefix = 'sqs.no-effect.';
 
 /** The beginning of the names of the headers that `deadTo` adds to a dead letter. */
 export const deadHeaderPrefix = 'chasqui-dead-';

@@ -1,6 +1,7 @@
 // Checks the options of queues and subscriptions, and converts them to the form that the log stores.
 import { QueueOptionsPatch } from '../../proto/http/queues.ts';
-import { type GroupOptions, groupOptions, type OptionSpec } from '../../proto/options.ts';
+import { limits } from '../../proto/limits.ts';
+import { type GroupOptions, groupOptions, type Labels, mergeLabels, type OptionSpec } from '../../proto/options.ts';
 import { retryContradiction } from '../../proto/retry-options.ts';
 import { parseRate, rateRule } from '../../proto/typed-rate.ts';
 import { BrokerError } from '../core/broker-error.ts';
@@ -28,11 +29,12 @@ export function toGroupOptions(
   before?: LoggedOptions,
 ): LoggedOptions {
   const checked = checkFields(QueueOptionsPatch, patch);
-  const { expiredTo, overflow, webhook, webhookSecret, webhookConcurrency, webhookHeaders, ...same } = checked;
+  const { expiredTo, overflow, webhook, webhookSecret, webhookConcurrency, webhookHeaders, labels, ...same } = checked;
   const merged = decodeGroupOptions({
     ...(before ?? defaultGroupOptions),
     ...(same.retryDelayMs === 0 && { retryMaxDelayMs: 0, retryJitter: 0 }),
     ...same,
+    ...(labels && { labels: toStoredLabels(before?.labels, labels) }),
     ...(same.ordered === 'none' && { ordered: '' }),
     ...(same.fairBy === 'none' && { fairBy: '' }),
     ...(same.rate === '0' && { rate: '' }),
@@ -50,6 +52,20 @@ export function toGroupOptions(
     partitionsFault(partitions, merged);
   if (detail !== undefined) throw new BrokerError('invalid_options', { detail });
   return merged;
+}
+
+/** Applies changes to stored labels. Returns the new JSON, or an empty text if no label is left. */
+function toStoredLabels(before: string | undefined, changes: Labels): string {
+  const labels = mergeLabels(JSON.parse(before ?? '{}'), changes);
+  const names = Object.keys(labels);
+  const json = JSON.stringify(labels);
+  if (names.some((name) => !/^[^\p{Cc}\p{Cs}]{1,256}$/u.test(name))) {
+    throw invalidField('labels', 'has a name that is not 1 to 256 printable characters');
+  }
+  if (names.length > groupOptions.labels.max || Buffer.byteLength(json) > limits.labelBytesMax) {
+    throw invalidField('labels', `would exceed ${groupOptions.labels.max} names or 16 KiB. An empty value removes one`);
+  }
+  return names.length === 0 ? '' : json;
 }
 
 /** Checks a new definition's webhook and `deadTo`, and records who set them. The same `deadTo` again takes it over. */

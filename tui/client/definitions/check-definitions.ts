@@ -3,6 +3,7 @@
 import { rights } from '../../../proto/access-table.ts';
 import { patternFault } from '../../../proto/address-pattern.ts';
 import { isJsonContent } from '../../../proto/json-text.ts';
+import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { parseRate, rateRule } from '../../../proto/typed-rate.ts';
 import { sizeOf } from '../../../proto/typed-size.ts';
@@ -99,6 +100,7 @@ function checkTogether(kind: Kind, item: Record<string, unknown>, report: Report
     if (isSet && !isInEffect(field, item)) report(name, `${name} needs ${field.needs!.join(' or ')}.`);
   }
   if (typeof item.filter === 'string') item.filter = storedFilter(item.filter);
+  if (item.labels) item.labels = mergeLabels(item.labels as Labels);
   if (item.rate === '0') item.rate = '';
   if (item.rate && parseRate(String(item.rate)) === undefined)
     report('rate', `rate must be ${rateRule}, not ${quote(item.rate)}.`);

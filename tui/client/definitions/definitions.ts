@@ -102,6 +102,9 @@ export class Definitions {
     const { owner, ...values } = Object.fromEntries(
       fields.map(({ field, to }) => [field, to instanceof Secret ? to.reveal() : to]),
     );
+    // An update changes only the labels that it names.
+    const oldLabels = Object.keys(fields.find(({ field }) => field === 'labels')?.from ?? {});
+    if (values.labels) values.labels = { ...Object.fromEntries(oldLabels.map((old) => [old, ''])), ...values.labels };
     // The owner of a grant is a limit, so nothing is handed over.
     if (kind === 'grant') return void (await calls[action as 'create' | 'update'](name, { owner, ...values }));
     if (action === 'create') await calls.create(name, values);

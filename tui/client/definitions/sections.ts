@@ -97,6 +97,8 @@ export type Fields = Readonly<Record<string, Field>>;
 /** A webhook that a file leaves out is kept, because no export could restore its secret. An empty text removes it. */
 const groupFields = {
   ...groupOptions,
+  // Other tools set labels too. `labels: {}` removes all.
+  labels: { ...groupOptions.labels, keptIfAbsent: true },
   webhook: { ...groupOptions.webhook, keptIfAbsent: true },
   webhookSecret: { ...groupOptions.webhookSecret, needs: ['webhook'] },
   webhookHeaders: { ...groupOptions.webhookHeaders, needs: ['webhook'] },
@@ -168,6 +170,7 @@ export function keyOf(kind: Kind, item: Item): string {
 export function unsetValue(field: Field): unknown {
   if (field.default !== undefined) return field.default;
   if (field.type === 'choice') return field.choices[0];
+  if (field.type === 'headers') return {};
   return field.type === 'text' ? '' : 0;
 }
 

@@ -3,6 +3,7 @@ import type { Affected, Handover, HandoverCounts } from '../../proto/http/users.
 import type { Quotas } from '../../proto/quotas.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
+import type { AccessKeys } from './access-keys.ts';
 import type { UserChange } from './accounts.ts';
 import type { FeedTickets } from './feed-tickets.ts';
 import type { Grants } from './grants.ts';
@@ -30,6 +31,7 @@ export interface AlteredUser extends UserView {
 export interface Auth {
   readonly grants: Pick<Grants, 'list' | 'put' | 'remove' | 'explain'>;
   readonly serviceTokens: Pick<ServiceTokens, 'create' | 'list' | 'remove'>;
+  readonly accessKeys: Pick<AccessKeys, 'find'>;
   readonly feedTickets: Pick<FeedTickets, 'issue' | 'verify'>;
   /** Creates a user. When registration is closed, `by` must be an admin. */
   register(username: string, password: string, by?: Actor): Promise<UserView>;

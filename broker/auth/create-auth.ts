@@ -11,6 +11,7 @@ import { ownerAsSetter } from '../core/catalog/webhook-rights.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/lists/page-of-names.ts';
 import type { Clock } from '../runtime/time/clock.ts';
+import { AccessKeys } from './access-keys.ts';
 import {
   type AccessClaims,
   AccessTokens,
@@ -71,6 +72,7 @@ export function createAuth(options: AuthOptions): NodeAuth {
 export class NodeAuth implements Auth {
   readonly grants: Grants;
   readonly serviceTokens: ServiceTokens;
+  readonly accessKeys: AccessKeys;
   readonly feedTickets: FeedTickets;
   readonly devices: DeviceLogIns;
   readonly #env: AuthEnvironment;
@@ -97,6 +99,7 @@ export class NodeAuth implements Auth {
     this.#sessions = new Sessions(deps);
     this.serviceTokens = new ServiceTokens(deps);
     this.grants = new Grants(env);
+    this.accessKeys = new AccessKeys(env, (claims) => this.#identifyIfLive(claims));
     this.feedTickets = new FeedTickets(env, (claims) => this.#identifyIfLive(claims));
     const hasher = new PasswordHasher(random, derive, tools.hashCost);
     this.#accounts = new Accounts({ env, hasher, steadyClock, perUser });

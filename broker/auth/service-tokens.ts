@@ -3,6 +3,7 @@ import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import { type Grant, mustBeAllowed } from '../core/catalog/may.ts';
+import { type AccessKey, accessKeyOf } from './access-keys.ts';
 import { formatShortToken, hashSecret } from './access-tokens.ts';
 import { randomText } from './auth-environment.ts';
 import { checkPattern } from './grants.ts';
@@ -21,7 +22,11 @@ export interface NewServiceToken extends Grant {
   readonly lifetimeMs: number;
   /** Asks for a token of 47 characters instead of a JWT. */
   readonly short?: boolean | undefined;
+  /** Asks for the token's access key too. */
+  readonly sqs?: boolean | undefined;
 }
+
+type CreatedToken = ServiceTokenView & Partial<AccessKey> & { readonly token: string };
 
 /**
  * Manages service tokens: credentials for programs, limited to a scope and never refreshed. A token acts as its creator
@@ -35,11 +40,19 @@ export class ServiceTokens {
   }
 
   /** Creates a token. Only this answer contains the token text. */
-  async create(by: Identity, request: NewServiceToken): Promise<ServiceTokenView & { readonly token: string }> {
+  async create(by: Identity, request: NewServiceToken): Promise<CreatedToken> {
     mustBeAllowed(by, 'manageTokens');
     const { env, perUser, tokens, live } = this.#deps;
     const { name, pattern, rights, lifetimeMs } = request;
     checkPattern(pattern, rights);
+    if (request.short && request.sqs) {
+      const detail = 'A short token outlives the signing key, and an SQS key does not. Create two tokens.';
+      throw new BrokerError('invalid_options', { detail });
+    }
+    if (request.sqs && env.catalog.fold.featureLevel < keyReplacementFeatureLevel) {
+      const detail = `SQS keys need feature level ${keyReplacementFeatureLevel}. Upgrade every node.`;
+      throw new BrokerError('upgrade_needed', { detail });
+    }
     if (request.short && env.catalog.fold.featureLevel < mqttFeatureLevel) {
       const detail = `Short tokens need feature level ${mqttFeatureLevel}. Upgrade every node, or create an ordinary token.`;
       throw new BrokerError('upgrade_needed', { detail });
@@ -65,7 +78,16 @@ export class ServiceTokens {
       const token = request.short
         ? formatShortToken(id, secret)
         : tokens.issue({ user: by.user, sessionId: id, expiresAt });
-      return { id, name, pattern, rights, createdAt, expiresAt, token };
+      return {
+        id,
+        name,
+        pattern,
+        rights,
+        createdAt,
+        expiresAt,
+        token,
+        ...(request.sqs && accessKeyOf(env.catalog, id)),
+      };
     });
   }
 

@@ -33,6 +33,11 @@ export const ls = defineCommand({
   },
 });
 
+const createdText = ({ token, accessKeyId, secretAccessKey }: NewServiceToken) =>
+  accessKeyId ? `accessKeyId      ${accessKeyId}\nsecretAccessKey  ${secretAccessKey}` : token;
+const rawText = ({ token, accessKeyId, secretAccessKey }: NewServiceToken) =>
+  accessKeyId ? `AWS_ACCESS_KEY_ID=${accessKeyId}\nAWS_SECRET_ACCESS_KEY=${secretAccessKey}` : token;
+
 export const create = defineCommand({
   name: 'token create',
   summary: 'Make a token for a program',
@@ -44,19 +49,21 @@ export const create = defineCommand({
   options: {
     ...tokenOptions,
     short: flag('Make a token of 47 characters, for MQTT devices with little memory'),
-    raw: flag('Write only the token, also in a pipe', { shellOnly: true }),
+    sqs: flag('Make an access key for SQS clients'),
+    raw: flag('Write only the token, also in a pipe; with --sqs, the two AWS_ variables', { shellOnly: true }),
   },
   examples: [
     "chasqui token create shop --for 'orders.*' --publish",
     'export CHASQUI_TOKEN=$(chasqui token create worker --consume --expires 7d --raw)',
+    'export $(chasqui token create celery --sqs --publish --consume --admin --raw)',
   ],
   client: true,
   needs: () => ({ action: 'manageTokens' }),
   sentence: ([token]: readonly NewServiceToken[]) => `Token ${token!.name} created. It is shown only once.`,
-  view: ({ raw }): View<NewServiceToken> =>
-    raw ? plain(({ token }) => `${token}\n`) : textView(({ token }: NewServiceToken) => token),
+  view: ({ raw }): View<NewServiceToken> => (raw ? plain((created) => `${rawText(created)}\n`) : textView(createdText)),
   async run({ args: { name }, options, context: { client, call } }) {
-    const request = defined({ pattern: options.for, lifetimeMs: options.expires, short: options.short || undefined });
+    const form = { short: options.short || undefined, sqs: options.sqs || undefined };
+    const request = defined({ pattern: options.for, lifetimeMs: options.expires, ...form });
     return (await client()).tokens.create({ name, rights: toRights(options), ...request }, call);
   },
 });

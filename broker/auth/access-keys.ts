@@ -1,0 +1,58 @@
+import { createHmac } from 'node:crypto';
+import { BrokerError } from '../core/broker-error.ts';
+import { type AccessClaims, derivedKey, keyIdInUse } from './access-tokens.ts';
+import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
+import type { Identity } from './known-user.ts';
+
+/** A service token in the form that AWS clients take. Nothing of it is stored: every node can compute it. */
+export interface AccessKey {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+}
+
+export interface FoundKey extends AccessKey {
+  /** Returns the key's user and rights, and counts one call. Call it only after the signature is checked. */
+  identify(): Identity;
+}
+
+export function accessKeyOf(catalog: CatalogWriter, tokenId: string): AccessKey {
+  const accessKeyId = `CQ${Buffer.from(tokenId, 'base64url').toString('hex').toUpperCase()}`;
+  const mac = createHmac('sha256', derivedKey(catalog, 'chasqui sqs secret')).update(accessKeyId);
+  return { accessKeyId, secretAccessKey: mac.digest('hex').slice(0, 40) };
+}
+
+/** Finds the secrets of access keys, for protocols in which clients sign their requests. */
+export class AccessKeys {
+  readonly #env: AuthEnvironment;
+  readonly #identify: (claims: AccessClaims) => Identity;
+  /** The keys by the catalog's record of their token. A replacement of the signing key removes these records. */
+  readonly #known = new WeakMap<object, FoundKey>();
+
+  constructor(env: AuthEnvironment, identify: (claims: AccessClaims) => Identity) {
+    this.#env = env;
+    this.#identify = identify;
+  }
+
+  /** Returns undefined if the id does not have the form of a key. Rejects if its token is unknown or has expired. */
+  async find(accessKeyId: string): Promise<FoundKey | undefined> {
+    if (!/^CQ[0-9A-F]{32}$/.test(accessKeyId)) return undefined;
+    const { catalog, clock } = this.#env;
+    const sessionId = Buffer.from(accessKeyId.slice(2), 'hex').toString('base64url');
+    // Another node may have created the token a moment ago.
+    if (catalog.fold.sessions.get(sessionId) === undefined) await catalog.catchUp();
+    const session = catalog.fold.sessions.get(sessionId);
+    if (session?.form !== 'signed') {
+      const detail = 'This key is unknown, or has ended. Create one with chasqui token create NAME --sqs.';
+      throw new BrokerError('invalid_token', { detail });
+    }
+    const { user, expiresAt } = session;
+    if (expiresAt <= clock.now()) throw new BrokerError('token_expired');
+    const claims = { user, sessionId, expiresAt, keyId: keyIdInUse(catalog) };
+    const key = this.#known.get(session) ?? {
+      ...accessKeyOf(catalog, sessionId),
+      identify: () => this.#identify(claims),
+    };
+    this.#known.set(session, key);
+    return key;
+  }
+}

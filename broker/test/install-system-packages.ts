@@ -119,6 +119,18 @@ export const systemPackages: readonly SystemPackage[] = [
     neededBy: /coming-from/,
     why: 'it runs a sample of the manual',
   },
+  ...['boto3', 'celery', 'pycurl'].map((library) => ({
+    package: `python3-${library}`,
+    brings: { file: `/var/lib/dpkg/info/python3-${library}.list` },
+    neededBy: /sqs\/clients/,
+    why: 'Celery uses a node through SQS with it',
+  })),
+  {
+    package: 'awscli',
+    brings: { file: '/usr/bin/aws' },
+    neededBy: /sqs\/clients/,
+    why: 'it is an SQS client of a node',
+  },
   { package: 'golang-go', brings: { command: 'go' }, neededBy: /coming-from/, why: 'it runs a sample of the manual' },
   {
     package: 'node-red@5.0.7',

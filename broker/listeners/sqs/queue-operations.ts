@@ -1,0 +1,183 @@
+// The operations that create, read, change and delete queues.
+import { type GroupOptions, type Labels, mergeLabels, noEffectPrefix } from '../../../proto/options.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { QueueDefinition } from '../../router/queue-definitions.ts';
+import { missing } from './decode-request.ts';
+import { mapOf } from './encode-answer.ts';
+import {
+  attributeNames,
+  attributeOf,
+  attributesOf,
+  labelPrefix,
+  parseAttributes,
+  toPatch,
+  unknownAttribute,
+} from './queue-attributes.ts';
+import { arnOf, isFifo, lookUp, type Operation, queueOf, type SqsCall, urlOf } from './sqs-call.ts';
+import { invalid, SqsError } from './sqs-error.ts';
+
+const tagsMax = 50;
+const pageMax = 1_000;
+const modifiedLabel = `${labelPrefix}LastModifiedTimestamp`;
+const toSeconds = (ms: number) => String(Math.floor(ms / 1000));
+
+const createQueue: Operation = async (call) => {
+  const { fields, router, identity, region } = call;
+  const name = fields.required('QueueName');
+  const fifo = name.endsWith('.fifo');
+  const given = parseAttributes(fields.textMap('Attributes'), fifo);
+  const tags = toTagLabels([...fields.textMap('tags'), ...fields.textMap('Tags')]);
+  let queue = await lookUp(call, name, true);
+  if (queue === undefined) {
+    if (!/^(?=.{1,80}$)[\w-]+(?:\.fifo)?$/.test(name) || fifo !== (given.get('FifoQueue') === 'true')) {
+      throw invalid('A name has 1 to 80 letters, digits, - and _. The ending .fifo and FifoQueue require each other.');
+    }
+    const defaults = parseAttributes(Object.entries({ MessageRetentionPeriod: '', RedrivePolicy: '' }), fifo);
+    try {
+      await change(call, fifo, toPatch([...defaults, ...given], tags), (all) =>
+        router.createQueue(identity, name, all),
+      );
+      return { QueueUrl: urlOf(call, name) };
+    } catch (error) {
+      // Workers that start together all create their queue.
+      if (error instanceof BrokerError && error.code === 'queue_exists') queue = await lookUp(call, name, true);
+      if (queue === undefined) throw error;
+    }
+  }
+  const [other] = [...given].find(([attribute, value]) => attributeOf(queue, attribute, region) !== value) ?? [];
+  if (other === undefined) return { QueueUrl: urlOf(call, name) };
+  throw new SqsError('QueueNameExists', `A queue of this name exists, with another value for ${other}.`);
+};
+
+/** Checks the target of a redrive policy, makes a change with `write`, and warns of attributes without an effect. */
+async function change(
+  call: SqsCall,
+  fifo: boolean,
+  patch: Partial<GroupOptions>,
+  write: (patch: Partial<GroupOptions>) => Promise<{ readonly name: string }>,
+): Promise<undefined> {
+  const target = patch.deadTo && (await lookUp(call, patch.deadTo, false));
+  if (patch.deadTo && (!target || isFifo(target) !== fifo)) {
+    throw invalid(`The target of the RedrivePolicy must be an existing ${fifo ? 'FIFO' : 'standard'} queue.`);
+  }
+  const { name: queue } = await write(patch);
+  const labels = Object.keys(mergeLabels(patch.labels)).filter((label) => label.startsWith(noEffectPrefix));
+  if (labels.length > 0) call.log.warn({ queue, labels }, 'these SQS attributes are only stored: they protect nothing');
+}
+
+const update = (call: SqsCall, queue: QueueDefinition, patch: Partial<GroupOptions>) =>
+  change(call, isFifo(queue), patch, (all) => call.router.updateQueue(call.identity, queue.name, all));
+
+const setQueueAttributes: Operation = async (call) => {
+  const queue = await queueOf(call, true);
+  const given = parseAttributes(call.fields.textMap('Attributes'), isFifo(queue));
+  if (given.size === 0) missing('Attributes');
+  if (given.has('FifoQueue') && given.get('FifoQueue') !== String(isFifo(queue))) {
+    throw new SqsError('InvalidAttributeValue', 'FifoQueue cannot be changed. Create a new queue instead.');
+  }
+  return update(call, queue, toPatch(given, { [modifiedLabel]: toSeconds(call.now()) }));
+};
+
+const countNames = {
+  ApproximateNumberOfMessages: 'ready',
+  ApproximateNumberOfMessagesNotVisible: 'leased',
+  ApproximateNumberOfMessagesDelayed: 'scheduled',
+} as const;
+
+const getQueueAttributes: Operation = async (call) => {
+  const queue = await queueOf(call, true);
+  const asked = call.fields.texts('AttributeNames');
+  const isAsked = ([name]: readonly [string, unknown]) => asked.includes('All') || asked.includes(name);
+  const created = toSeconds(queue.createdAt);
+  const facts = {
+    QueueArn: arnOf(call, queue.name),
+    CreatedTimestamp: created,
+    LastModifiedTimestamp: queue.options.labels?.[modifiedLabel] ?? created,
+  };
+  const known = ['All', ...attributeNames, ...Object.keys({ ...facts, ...countNames })];
+  for (const name of asked) if (!known.includes(name)) throw unknownAttribute(name);
+  const all = [...Object.entries(facts), ...attributesOf(queue, call.region)];
+  if (Object.entries(countNames).some(isAsked)) {
+    const { counts } = await call.router.getQueue(call.identity, queue.name);
+    for (const [name, state] of Object.entries(countNames)) all.push([name, String(counts[state])]);
+  }
+  return { Attributes: mapOf(all.filter(isAsked)) };
+};
+
+/** Lists a page of queues. As at AWS, only a request with `MaxResults` gets a `NextToken`. */
+async function listUrls(call: SqsCall, filter: { readonly prefix: string } | { readonly deadTo: string }) {
+  const { fields, router, identity } = call;
+  const [limit, cursor] = [fields.integer('MaxResults', 1, pageMax), fields.text('NextToken')];
+  const query = { ...filter, limit: limit ?? pageMax, ...(cursor && { cursor }) };
+  const page = await router.queueDefinitions.list(identity, query);
+  return { urls: page.items.map((name) => urlOf(call, name)), NextToken: limit && page.cursor };
+}
+
+const isTag = (label: string) => !label.startsWith(labelPrefix);
+
+/** A label cannot be empty, so an empty tag is stored as `""`. A tag of only such quotes gets two more. */
+const toLabelValue = (tag: string) => (/^(?:"")*$/.test(tag) ? `${tag}""` : tag);
+const toTagValue = (label: string) => (/^(?:"")+$/.test(label) ? label.slice(2) : label);
+
+/** Checks new tags, and returns them as labels. `before` are the labels that the queue has. */
+function toTagLabels(tags: readonly [string, string][], before?: Labels): Labels {
+  if (tags.some(([key, value]) => !isTag(key) || key.length > 128 || value.length > 256)) {
+    throw invalid(
+      `A tag's key has 1 to 128 characters and does not begin with ${labelPrefix} Its value has up to 256.`,
+    );
+  }
+  const labels = Object.fromEntries(tags.map(([key, value]) => [key, toLabelValue(value)]));
+  if (Object.keys({ ...before, ...labels }).filter(isTag).length <= tagsMax) return labels;
+  throw invalid(`A queue has at most ${tagsMax} tags.`);
+}
+
+const unsupported = (instead: string) => async () => {
+  throw new SqsError('UnsupportedOperation', `Chasqui does not have this operation. Use ${instead}.`);
+};
+
+export const readingOperations: Readonly<Record<string, Operation>> = {
+  GetQueueAttributes: getQueueAttributes,
+  async GetQueueUrl(call) {
+    const { name } = await queueOf({ ...call, queueName: call.fields.required('QueueName') }, true);
+    return { QueueUrl: urlOf(call, name) };
+  },
+  async ListQueues(call) {
+    const { urls, NextToken } = await listUrls(call, { prefix: call.fields.text('QueueNamePrefix') ?? '' });
+    return { QueueUrls: urls.length > 0 ? urls : undefined, NextToken };
+  },
+  async ListDeadLetterSourceQueues(call) {
+    const { urls, NextToken } = await listUrls(call, { deadTo: (await queueOf(call, true)).name });
+    return { queueUrls: urls, NextToken };
+  },
+  async ListQueueTags(call) {
+    const labels = Object.entries((await queueOf(call, true)).options.labels ?? {});
+    return { Tags: mapOf(labels.filter(([name]) => isTag(name)).map(([name, value]) => [name, toTagValue(value)])) };
+  },
+  AddPermission: unsupported('chasqui grant'),
+  RemovePermission: unsupported('chasqui grant'),
+  StartMessageMoveTask: unsupported('chasqui queue move'),
+  CancelMessageMoveTask: unsupported('chasqui queue move'),
+  ListMessageMoveTasks: unsupported('chasqui queue move'),
+};
+
+/** The operations that the audit log records. */
+export const changingOperations: Readonly<Record<string, Operation>> = {
+  CreateQueue: createQueue,
+  SetQueueAttributes: setQueueAttributes,
+  async TagQueue(call) {
+    const [queue, tags] = [await queueOf(call, true), call.fields.textMap('Tags')];
+    if (tags.length === 0) missing('Tags');
+    return update(call, queue, { labels: toTagLabels(tags, queue.options.labels) });
+  },
+  async UntagQueue(call) {
+    const [queue, keys] = [await queueOf(call, true), call.fields.texts('TagKeys')];
+    if (keys.length === 0) missing('TagKeys');
+    return update(call, queue, { labels: Object.fromEntries(keys.filter(isTag).map((key) => [key, ''])) });
+  },
+  async PurgeQueue(call) {
+    await call.router.queues.purge(call.identity, (await queueOf(call)).name, 'waiting');
+  },
+  async DeleteQueue(call) {
+    await call.router.deleteQueue(call.identity, (await queueOf(call)).name, { ifEmpty: false });
+  },
+};

@@ -1,0 +1,173 @@
+// The operations of consumers: receive, delete, and change the visibility.
+import { hash } from 'node:crypto';
+import { errorCatalogue } from '../../../proto/error-catalogue.ts';
+import { limits } from '../../../proto/limits.ts';
+import { toMessageUuid } from '../../../proto/message-uuid.ts';
+import { deadHeaderPrefix } from '../../../proto/options.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { Delivery, SettleResult } from '../../router/messages/message-types.ts';
+import type { QueueDefinition } from '../../router/queue-definitions.ts';
+import { type Fields, integerIn, missing } from './decode-request.ts';
+import { mapOf } from './encode-answer.ts';
+import { type Attribute, digestOf, fromStored, isBinary } from './message-content.ts';
+import { attributeOf } from './queue-attributes.ts';
+import { sequenceNumberOf } from './send-operations.ts';
+import {
+  arnOf,
+  batch,
+  isAccepted,
+  isFifo,
+  type Operation,
+  type Outcome,
+  orRefusal,
+  queueOf,
+  type SqsCall,
+  single,
+} from './sqs-call.ts';
+import { invalid, SqsError } from './sqs-error.ts';
+
+const visibilityMax = limits.leaseMsMax / 1000;
+const noLeases = { ack: [], nack: [], reject: [], extend: [], release: [] };
+const toNack = ({ lease }: { readonly lease: string }) => ({ lease, delayMs: 0, error: 'Visibility timeout set to 0' });
+
+const receiveMessage: Operation = async (call) => {
+  const { fields, router, identity, consumer } = call;
+  const queue = await queueOf(call);
+  const max = fields.integer('MaxNumberOfMessages', 1, 10) ?? 1;
+  const wait = fields.integer('WaitTimeSeconds', 0, 20) ?? Number(attributeOf(queue, 'ReceiveMessageWaitTimeSeconds'));
+  const visibility = fields.integer('VisibilityTimeout', 0, visibilityMax);
+  const system = [...fields.texts('AttributeNames'), ...fields.texts('MessageSystemAttributeNames')];
+  const own = fields.texts('MessageAttributeNames');
+  using waiting = call.beginWait(wait * 1000);
+  const leaseMs = visibility ? visibility * 1000 : undefined;
+  const request = { max, waitMs: waiting.leftMs, leaseMs, consumer, outlivesNode: true };
+  const deliveries = await router.queues.receive(identity, queue.name, request, waiting.signal);
+  if (deliveries.length === 0) return {};
+  if ((visibility ?? Number(attributeOf(queue, 'VisibilityTimeout'))) === 0) {
+    await router.queues.settle(identity, queue.name, { ...noLeases, nack: deliveries.map(toNack) });
+  }
+  return { Messages: deliveries.map((delivery) => toMessage(call, queue, delivery, system, own)) };
+};
+
+/** Whether a name or pattern of a receive selects an attribute. The facts about a dead letter come only by name. */
+function selects(asked: string, { name }: Attribute): boolean {
+  if (asked === name || name.startsWith(deadHeaderPrefix)) return asked === name;
+  return ['All', '*'].includes(asked) || (asked.endsWith('.*') && name.startsWith(asked.slice(0, -2)));
+}
+
+/** Converts a delivery. `system` and `own` name the system attributes and the message attributes to return. */
+function toMessage(
+  call: SqsCall,
+  queue: QueueDefinition,
+  delivery: Delivery,
+  system: readonly string[],
+  own: readonly string[],
+) {
+  const { id, attempt, publishedAt, headers } = delivery;
+  const { body, attributes, dedupId, trace } = fromStored(delivery);
+  const dead = (fact: string) => headers.find(({ name }) => name === deadHeaderPrefix + fact)?.value ?? '';
+  const facts = {
+    SenderId: delivery.publishedBy,
+    SentTimestamp: String(publishedAt),
+    ApproximateReceiveCount: String(attempt + (integerIn(dead('attempts'), 0, limits.maxAttemptsMax) ?? 0)),
+    ApproximateFirstReceiveTimestamp: String(attempt === 1 ? Math.floor(call.now()) : publishedAt),
+    SequenceNumber: isFifo(queue) && sequenceNumberOf(id),
+    MessageGroupId: delivery.key,
+    MessageDeduplicationId: dedupId,
+    AWSTraceHeader: trace,
+    DeadLetterQueueSourceArn: dead('queue') && arnOf(call, dead('queue')),
+  };
+  const isAsked = (name: string) => system.includes('All') || system.includes(name);
+  const returned = attributes.filter((attribute) => own.some((asked) => selects(asked, attribute)));
+  const toValue = (one: Attribute) => ({
+    [isBinary(one) ? 'BinaryValue' : 'StringValue']: one.value,
+    DataType: one.type,
+  });
+  return {
+    MessageId: toMessageUuid(/^\d{1,4}-\d{1,15}$/.test(dead('id')) ? dead('id') : id),
+    ReceiptHandle: delivery.lease,
+    MD5OfBody: hash('md5', body),
+    Body: body,
+    Attributes: mapOf(Object.entries(facts).filter(([name, value]) => value && isAsked(name))),
+    MD5OfMessageAttributes: digestOf(returned),
+    MessageAttributes: mapOf(returned.map((attribute) => [attribute.name, toValue(attribute)])),
+  };
+}
+
+/** The request of one entry. `seconds` is the new visibility, or undefined for a delete. */
+interface Settlement {
+  readonly lease: string;
+  readonly messageId: string;
+  readonly seconds?: number;
+}
+
+/** A lease begins with its partition, the id of its queue, and the offset of its message. */
+const leaseForm = /^(\d{1,4})\.(\d{1,16})\.(\d{1,15})(?:\.\d{1,16}){5}\.[\da-f]{16}$/;
+
+function readHandle(queue: QueueDefinition, entry: Fields): Settlement {
+  const lease = entry.required('ReceiptHandle');
+  const [, partition, queueId, offset] = leaseForm.exec(lease) ?? [];
+  if (Number(queueId) === queue.id) return { lease, messageId: `${Number(partition)}-${Number(offset)}` };
+  throw new SqsError('ReceiptHandleIsInvalid', 'The receipt handle is not from a receive of this queue.');
+}
+
+function readChange(queue: QueueDefinition, entry: Fields): Settlement {
+  const seconds = entry.integer('VisibilityTimeout', 0, visibilityMax) ?? missing('VisibilityTimeout');
+  return { ...readHandle(queue, entry), seconds };
+}
+
+/** Builds the handler of the entries that `read` converts to settlements. */
+function settling(read: (queue: QueueDefinition, entry: Fields) => Settlement) {
+  return async (call: SqsCall, queue: QueueDefinition, entries: readonly Fields[]): Promise<Outcome[]> => {
+    const items = entries.map((entry) => orRefusal(() => read(queue, entry)));
+    const {
+      ack = [],
+      nack = [],
+      extend = [],
+    } = Object.groupBy(items.filter(isAccepted), ({ seconds }) => {
+      if (seconds === undefined) return 'ack';
+      return seconds === 0 ? 'nack' : 'extend';
+    });
+    const results = await call.router.queues.settle(call.identity, queue.name, {
+      ...noLeases,
+      late: !isFifo(queue),
+      ack: ack.map(({ lease }) => lease),
+      nack: nack.map(toNack),
+      extend: extend.map(({ lease, seconds }) => ({ lease, leaseMs: seconds! * 1000 })),
+    });
+    const sent = [...ack, ...nack, ...extend];
+    return Promise.all(
+      items.map((item) => (isAccepted(item) ? outcomeOf(call, queue, item, results[sent.indexOf(item)]!) : item)),
+    );
+  };
+}
+
+async function outcomeOf(call: SqsCall, queue: QueueDefinition, item: Settlement, result: SettleResult) {
+  if (!('error' in result)) return undefined;
+  // Every settlement can be repeated, so the whole call fails and is retried.
+  if (result.error.code !== 'stale_lease') throw new BrokerError(result.error.code, result.error);
+  const isHarmless =
+    item.seconds === undefined
+      ? !isFifo(queue) || !(await isLive(call, item))
+      : item.seconds === 0 && !isFifo(queue) && (await isLive(call, item));
+  return isHarmless ? undefined : invalid('The receipt handle has expired, or its message is gone.');
+}
+
+/** Whether a message may be delivered again. That tells an expired handle from a repeated delete. */
+async function isLive({ router, identity }: SqsCall, { messageId }: Settlement): Promise<boolean> {
+  try {
+    const { groups } = await router.messageStatus(identity, messageId);
+    return groups.some(({ state }) => ['ready', 'leased', 'scheduled'].includes(state));
+  } catch (error) {
+    if (error instanceof BrokerError && errorCatalogue[error.code].status < 429) return false;
+    throw error;
+  }
+}
+
+export const receiveOperations = {
+  ReceiveMessage: receiveMessage,
+  DeleteMessage: single(settling(readHandle)),
+  DeleteMessageBatch: batch(settling(readHandle)),
+  ChangeMessageVisibility: single(settling(readChange)),
+  ChangeMessageVisibilityBatch: batch(settling(readChange)),
+};

@@ -1,0 +1,90 @@
+import { hash } from 'node:crypto';
+import { errorCatalogue } from '../../../proto/error-catalogue.ts';
+import { limits } from '../../../proto/limits.ts';
+import { toMessageUuid } from '../../../proto/message-uuid.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { OutgoingMessage, SendResult } from '../../router/messages/message-types.ts';
+import type { QueueDefinition } from '../../router/queue-definitions.ts';
+import type { Fields } from './decode-request.ts';
+import { digestOf, readContent, type SqsContent, sizeOf, toStored } from './message-content.ts';
+import { attributeOf } from './queue-attributes.ts';
+import { batch, isAccepted, isFifo, type Outcome, orRefusal, type SqsCall, single } from './sqs-call.ts';
+import { invalid, SqsError, toSqsError } from './sqs-error.ts';
+
+/** The `SequenceNumber` of a message in a FIFO queue: its offset in 20 digits. */
+export const sequenceNumberOf = (id: string): string => id.slice(id.indexOf('-') + 1).padStart(20, '0');
+
+async function send(call: SqsCall, queue: QueueDefinition, entries: readonly Fields[]): Promise<Outcome[]> {
+  if (isFifo(queue)) for (const entry of entries) mustHaveIds(queue, entry);
+  const contents = entries.map((entry) => orRefusal(() => readContent(entry)));
+  const bytes = contents.filter(isAccepted).reduce((sum, content) => sum + sizeOf(content), 0);
+  if (bytes > limits.payloadBytesMax && entries[0] !== call.fields) {
+    throw new SqsError('BatchRequestTooLong', `A batch has at most ${limits.payloadBytesMax} bytes, not ${bytes}.`);
+  }
+  const messages = contents.map((content, index) =>
+    isAccepted(content) ? orRefusal(() => toOutgoing(queue, entries[index]!, content, call.now())) : content,
+  );
+  const results = (await publish(call, messages.filter(isAccepted))).values();
+  return messages.map((message, index) =>
+    isAccepted(message) ? outcomeOf(queue, contents[index] as SqsContent, results.next().value!) : message,
+  );
+}
+
+/** Refuses a FIFO message without a group or a deduplication id. As at AWS, that fails its whole batch. */
+function mustHaveIds(queue: QueueDefinition, entry: Fields): void {
+  entry.required('MessageGroupId');
+  if (entry.text('MessageDeduplicationId') || attributeOf(queue, 'ContentBasedDeduplication') === 'true') return;
+  throw invalid('The message needs a MessageDeduplicationId, or its queue needs ContentBasedDeduplication.');
+}
+
+function readId(entry: Fields, name: string): string | undefined {
+  const id = entry.text(name);
+  if (id === undefined || /^[!-~]{1,128}$/.test(id)) return id;
+  throw invalid(`${name} has 1 to 128 ASCII letters, digits and punctuation marks.`);
+}
+
+function toOutgoing(queue: QueueDefinition, entry: Fields, content: SqsContent, now: number): OutgoingMessage {
+  const fifo = isFifo(queue);
+  const sizeMax = Number(attributeOf(queue, 'MaximumMessageSize'));
+  if (sizeOf(content) > sizeMax) throw invalid(`A message of this queue has at most ${sizeMax} bytes.`);
+  const key = readId(entry, 'MessageGroupId') ?? '';
+  const id = readId(entry, 'MessageDeduplicationId') ?? (fifo ? hash('sha256', content.body) : undefined);
+  if (id !== undefined && !fifo) throw invalid('Only a FIFO queue takes a MessageDeduplicationId.');
+  const ownDelay = entry.integer('DelaySeconds', 0, limits.delayMsMax / 1000);
+  if (ownDelay && fifo) throw invalid('A message of a FIFO queue has no DelaySeconds. Set them on the queue.');
+  const delay = (fifo ? undefined : ownDelay) ?? Number(attributeOf(queue, 'DelaySeconds'));
+  const isPerGroup = fifo && attributeOf(queue, 'DeduplicationScope') === 'messageGroup';
+  return {
+    ...toStored({ ...content, dedupId: id }),
+    queue: queue.name,
+    key,
+    dueAt: delay && Math.floor(now) + delay * 1000,
+    dedupId: isPerGroup ? hash('sha256', `${key} ${id}`) : id,
+    sequence: undefined,
+  };
+}
+
+/** Sends messages in one call. Throws a refusal that is not about single messages, so that the call is retried. */
+async function publish({ router, identity, invocationId }: SqsCall, messages: readonly OutgoingMessage[]) {
+  if (messages.length === 0) return [];
+  const results = await router.send(identity, messages, invocationId ? { idempotencyKey: invocationId } : {});
+  const errors = results.flatMap((result) => ('error' in result ? result.error : []));
+  const common = errors.find(({ code }) => ![400, 413].includes(errorCatalogue[code].status));
+  // With an invocation id, a retry cannot double the messages that were accepted.
+  const isRetried = invocationId && common && errorCatalogue[common.code].status === 503;
+  if (common && (isRetried || errors.length === results.length)) throw new BrokerError(common.code, common);
+  return results;
+}
+
+function outcomeOf(queue: QueueDefinition, { body, attributes, trace }: SqsContent, result: SendResult): Outcome {
+  if ('error' in result) return toSqsError(new BrokerError(result.error.code, result.error));
+  return {
+    MessageId: toMessageUuid(result.id),
+    MD5OfMessageBody: hash('md5', body),
+    MD5OfMessageAttributes: digestOf(attributes),
+    MD5OfMessageSystemAttributes: trace && digestOf([{ name: 'AWSTraceHeader', type: 'String', value: trace }]),
+    SequenceNumber: isFifo(queue) ? sequenceNumberOf(result.id) : undefined,
+  };
+}
+
+export const sendOperations = { SendMessage: single(send), SendMessageBatch: batch(send) };

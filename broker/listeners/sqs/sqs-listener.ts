@@ -1,0 +1,193 @@
+// The listener for clients of Amazon SQS. It shares REST's server, and so its rules for TLS, connections and uploads.
+import { setTimeout as pause } from 'node:timers/promises';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import { limits } from '../../../proto/limits.ts';
+import type { Identity } from '../../auth/auth.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { NodeContext } from '../../plugins/session.ts';
+import { auditedFields } from '../audited-fields.ts';
+import { createFastify } from '../http/app.ts';
+import { open } from '../http/http-listener.ts';
+import { limitUploads } from '../http/request-body.ts';
+import { addLifecycle } from '../http/request-handling.ts';
+import { WaitingCalls } from '../http/waiting-calls.ts';
+import type { OpenListener } from '../listener.ts';
+import { requireTls } from '../server-setup.ts';
+import { decodeRequest } from './decode-request.ts';
+import { encodeError, encodeResult, type Result } from './encode-answer.ts';
+import { attributeNames } from './queue-attributes.ts';
+import { changingOperations, readingOperations } from './queue-operations.ts';
+import { receiveOperations } from './receive-operations.ts';
+import { sendOperations } from './send-operations.ts';
+import { checkSignature, readSignature } from './signature.ts';
+import { nameIn, type SqsCall } from './sqs-call.ts';
+import { SqsError, toSqsError } from './sqs-error.ts';
+
+const bodyBytesMax = 4 * 1024 * 1024;
+/** How long a call waits for a new leader. An SDK's own retries may end before a failover does. */
+const holdMs = 8_000;
+const retryMs = 100;
+const passingCodes: readonly ErrorCode[] = ['partition_unavailable', 'catalog_unavailable', 'not_enough_replicas'];
+
+const operations = new Map(
+  Object.entries({ ...readingOperations, ...changingOperations, ...sendOperations, ...receiveOperations }),
+);
+
+export function openSqsListener(url: URL, context: NodeContext): Promise<OpenListener> {
+  const { sqsAnonymousUser: user, log } = context;
+  if (user !== undefined) log.warn({ user }, 'SQS clients need no valid key: they act as this user');
+  const files = url.protocol === 'sqss:' ? requireTls(url, context) : undefined;
+  return open(url, context, files, (_, tls) => addRoutes(createFastify(tls, context), context));
+}
+
+function addRoutes(app: FastifyInstance, context: NodeContext): FastifyInstance {
+  const { auth, router, now = Date.now } = context;
+  const waiting = new WaitingCalls({ auth, now, budget: router.memory.connections });
+  const exchanges = new WeakMap<FastifyRequest, Exchange>();
+  app.server.maxConnections = limits.connectionsMax;
+  addLifecycle(app, waiting);
+  limitUploads(app, router.memory.uploads);
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
+  app.setErrorHandler((error, request, reply) => {
+    (exchanges.get(request) ?? new Exchange(context, waiting, reply)).fail(error);
+  });
+  // The key is looked up before the body is read, so a stranger cannot make the node hold a body.
+  const onRequest = (request: FastifyRequest, reply: FastifyReply) =>
+    exchanges
+      .set(request, new Exchange(context, waiting, reply))
+      .get(request)!
+      .admit();
+  app.all('*', { bodyLimit: bodyBytesMax, onRequest }, (request) => exchanges.get(request)!.answer());
+  return app;
+}
+
+/** One request, from its headers to its answer. */
+class Exchange {
+  readonly #context: NodeContext;
+  readonly #waiting: WaitingCalls;
+  readonly #reply: FastifyReply;
+  readonly #request: FastifyRequest;
+  /** The header that names the operation. Only the JSON protocol has it. */
+  readonly #target: string | undefined;
+  readonly #startedAt = performance.now();
+  #identify!: (body: Buffer) => Identity;
+  #region = '';
+  #operation = '';
+  #audit: object | undefined;
+
+  constructor(context: NodeContext, waiting: WaitingCalls, reply: FastifyReply) {
+    this.#context = context;
+    this.#waiting = waiting;
+    this.#reply = reply;
+    this.#request = reply.request;
+    this.#target = reply.request.headers['x-amz-target'] as string | undefined;
+  }
+
+  /** Makes the checks that need no body. */
+  async admit(): Promise<void> {
+    const { auth, sqsAnonymousUser, now = Date.now } = this.#context;
+    const { raw } = this.#request;
+    if (this.#waiting.ended) throw new BrokerError('shutting_down');
+    const signature = readSignature(raw, now());
+    if (raw.method !== 'POST') throw new SqsError('InvalidAction', 'Send the request by POST.');
+    const key = await this.#holding(() => auth.accessKeys.find(signature.accessKeyId), true);
+    if (key === undefined && sqsAnonymousUser === undefined) {
+      throw new SqsError('InvalidClientTokenId', 'This is no key of Chasqui. Use chasqui token create NAME --sqs.');
+    }
+    this.#region = signature.region;
+    this.#identify = (body) => {
+      if (key !== undefined) checkSignature(raw, body, signature, key.secretAccessKey);
+      return key?.identify() ?? anonymousIdentity(this.#context);
+    };
+  }
+
+  async answer(): Promise<string> {
+    const body = (this.#request.body as Buffer | undefined) ?? Buffer.alloc(0);
+    const identity = this.#identify(body);
+    const { operation: name, fields } = decodeRequest(body, this.#target);
+    const operation = operations.get(name);
+    if (operation === undefined) throw new SqsError('InvalidAction', `SQS has no operation "${name}".`);
+    this.#operation = name;
+    const call = this.#callOf(identity, fields);
+    if (name in changingOperations) this.#audit = auditOf(name, call);
+    // After an unknown outcome, a repeated send could double a message, and a purge could delete newer ones.
+    const isRepeatable = name in sendOperations ? call.invocationId !== undefined : !/^(Purge|Delete)Queue/.test(name);
+    const result: Result = await this.#holding(() => operation(call), isRepeatable);
+    this.#finish(200);
+    return encodeResult(this.#target !== undefined, name, result, this.#request.id);
+  }
+
+  fail(cause: unknown): void {
+    const { log, metrics } = this.#context;
+    const { id: requestId } = this.#request;
+    const error = toSqsError(cause);
+    if (error.status === 500) log.error({ err: cause, requestId, operation: this.#operation }, 'request failed');
+    metrics.refused(cause instanceof BrokerError ? cause.code : error.type);
+    this.#finish(error.status);
+    // SDKs take the code from this header, also in the JSON protocol.
+    this.#reply.header('x-amzn-query-error', `${error.code};${error.fault}`);
+    this.#reply.send(encodeError(this.#target !== undefined, error, requestId));
+  }
+
+  #finish(status: number): void {
+    const { log, metrics } = this.#context;
+    const { id: requestId } = this.#request;
+    const type = this.#target === undefined ? 'text/xml; charset=utf-8' : 'application/x-amz-json-1.0';
+    this.#reply.code(status).header('content-type', type).header('x-amzn-requestid', requestId);
+    metrics.answered('POST', `sqs:${this.#operation}`, status, (performance.now() - this.#startedAt) / 1000);
+    if (this.#audit) log.info({ ...this.#audit, status, requestId }, 'audit');
+  }
+
+  #callOf(identity: Identity, fields: SqsCall['fields']): SqsCall {
+    const { router, log, now = Date.now } = this.#context;
+    const { headers, protocol, ip, url } = this.#request;
+    return {
+      ...{ router, log, now, identity, fields, region: this.#region },
+      queueName: nameIn(fields.text('QueueUrl') ?? url.split('?')[0]!),
+      origin: `${protocol}://${headers.host}`,
+      consumer: `sqs ${ip} ${headers['user-agent']?.split(' ')[0] ?? ''}`.trim().slice(0, 128),
+      invocationId: /^[\w-]{16,128}$/.exec(String(headers['amz-sdk-invocation-id']))?.[0],
+      beginWait: (waitMs) => {
+        const call = this.#waiting.begin(this.#reply, identity, waitMs);
+        const leftMs = Math.max(0, Math.ceil(this.#startedAt + waitMs - performance.now()));
+        return { ...call, leftMs, ...(this.#hasLeft && { signal: AbortSignal.abort() }) };
+      },
+    };
+  }
+
+  get #hasLeft(): boolean {
+    return this.#request.socket.destroyed;
+  }
+
+  /** Runs `attempt`, and repeats it for a while if a partition has no leader. */
+  async #holding<T>(attempt: () => Promise<T>, isRepeatable: boolean): Promise<T> {
+    for (let until: number | undefined; ; await pause(retryMs)) {
+      try {
+        return await attempt();
+      } catch (error) {
+        const code = error instanceof BrokerError ? error.code : 'internal';
+        const mayPass = passingCodes.includes(code) || (isRepeatable && code === 'outcome_unknown');
+        until ??= performance.now() + holdMs;
+        if (!mayPass || performance.now() > until || this.#waiting.ended || this.#hasLeft) throw error;
+      }
+    }
+  }
+}
+
+function anonymousIdentity({ auth, sqsAnonymousUser }: NodeContext): Identity {
+  const connection = auth.connectAs(sqsAnonymousUser!, 'of --sqs-anonymous-user');
+  try {
+    return connection.identify();
+  } finally {
+    connection.close();
+  }
+}
+
+/** The fields of the audit log's line about a change. */
+function auditOf(operation: string, { identity: { user, token }, fields, queueName }: SqsCall): object {
+  const { on } = auditedFields({ on: fields.text('QueueName') ?? queueName }, ['on']);
+  const change = auditedFields(Object.fromEntries(fields.map('Attributes')), attributeNames);
+  return { audit: `sqs:${operation}`, by: user, token: token?.name, tokenId: token?.id, on, change };
+}

@@ -1,0 +1,66 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { levelNeededBy } from '../../../proto/feature-level.ts';
+import { withCommands } from '../../../tui/commands/test/with-commands.ts';
+import { endpointOf, sqsClient, sqsListen } from './sqs-node.ts';
+
+const terminal = { stdout: true, stderr: true };
+
+test('token create prints a working key, and the commands know SQS ids and attributes without an effect', () =>
+  withCommands(
+    async ({ run, addresses }) => {
+      const create = 'token create app --sqs --publish --admin';
+      assert.match((await run(create, { terminal })).out, /^accessKeyId +CQ\w{32}\nsecretAccessKey +\w{40}\n$/);
+      assert.match((await run(`${create} --raw`)).out, /^AWS_ACCESS_KEY_ID=CQ\w+\nAWS_SECRET_ACCESS_KEY=\w+\n$/);
+      const sqs = sqsClient(endpointOf(addresses), (await run(`${create} --json`)).rows[0]);
+      const { QueueUrl } = await sqs.createQueue({ QueueName: 'jobs', Attributes: { Policy: '{}' } });
+      const { out } = await run('queue info jobs', { terminal });
+      assert.match(out, /labels +sqs\.no-effect\.Policy=\{\}\n.*protect nothing/);
+      const { MessageId } = await sqs.sendMessage({ QueueUrl, MessageBody: 'x' });
+      assert.is((await run(`message status ${MessageId}`)).rows[0].groups[0].state, 'ready');
+    },
+    { listen: sqsListen },
+  ));
+
+test('labels change name by name, are shown escaped, and have limits', () =>
+  withCommands(async ({ run }) => {
+    const update = (...words: string[]) => run(['queue', 'update', 'jobs', ...words]);
+    await run('queue create jobs --label team=shop --label old=1');
+    await update('--label', 'old=', '--label', 'note=\u001b[2J');
+    assert.equal((await update('--ttl', '1h')).rows[0].options.labels, { note: '\u001b[2J', team: 'shop' });
+    assert.match((await run('queue info jobs', { terminal })).out, /labels +note=␛\[2J, team=shop\n/);
+    assert.match((await update('--label', `large=${'x'.repeat(16 * 1024)}`)).err, '16 KiB');
+    assert.match((await update('--label', 'a\tb=1')).err, 'printable');
+    assert.not('labels' in (await update('--label', 'team=', '--label', 'note=')).rows[0].options);
+  }));
+
+test('definitions carry labels: a file replaces them all, and a file without any keeps them', () =>
+  withCommands(async ({ run, folder }) => {
+    const file = join(folder, 'definitions.yaml');
+    const apply = async (text: string) => {
+      writeFileSync(file, text);
+      const { exitCode, err, rows } = await run(`defs apply ${file}`);
+      assert.is(exitCode, 0, err);
+      return [rows.length, (await run('queue info jobs')).rows[0].options.labels];
+    };
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: policies of AWS have such variables
+    const labels = { policy: '{"a":"${aws:username}"}', team: 'shop' };
+    await run(['queue', 'create', 'jobs', '--label', `policy=${labels.policy}`, '--label', 'team=shop']);
+    const exported = (await run('defs export')).out;
+    assert.equal(await apply('queues: [{ name: jobs }]'), [0, labels]);
+    for (const changes of [1, 0]) {
+      assert.equal(await apply('queues: [{ name: jobs, labels: { z: "1", a: "2" } }]'), [changes, { a: '2', z: '1' }]);
+    }
+    assert.equal(await apply(exported), [1, labels]);
+    for (const changes of [1, 0])
+      assert.equal(await apply('queues: [{ name: jobs, labels: {} }]'), [changes, undefined]);
+  }));
+
+test('labels need feature level 5, unless there are none', () => {
+  const levelOf = (labels: string) => levelNeededBy({ groupDefined: { options: { labels } } });
+  assert.equal([levelOf(''), levelOf('{"a":"b"}')], [1, 5]);
+});
+
+test.run();

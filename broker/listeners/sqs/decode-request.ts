@@ -53,7 +53,8 @@ export class Fields {
   }
 
   list(name: string): readonly unknown[] {
-    const value = this.#values[name] ?? [];
+    // In a form, boto3 writes an empty list as an empty text.
+    const value = this.#values[name] || [];
     if (Array.isArray(value) && value.length <= partsMax) return value;
     throw invalid(`${name} must be a list of at most ${partsMax} items.`);
   }
@@ -65,7 +66,7 @@ export class Fields {
   }
 
   map(name: string): [string, unknown][] {
-    const value = this.#values[name] ?? {};
+    const value = this.#values[name] || {};
     // PHP writes an empty map as an empty list.
     if (isObject(value) || (Array.isArray(value) && value.length === 0)) return Object.entries(value);
     throw invalid(`${name} must be a map.`);

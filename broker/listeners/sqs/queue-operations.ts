@@ -23,15 +23,13 @@ const toSeconds = (ms: number) => String(Math.floor(ms / 1000));
 
 const createQueue: Operation = async (call) => {
   const { fields, router, identity, region } = call;
-  const name = fields.required('QueueName');
+  const name = fields.text('QueueName') ?? missing('QueueName');
   const fifo = name.endsWith('.fifo');
   const given = parseAttributes(fields.textMap('Attributes'), fifo);
   const tags = toTagLabels([...fields.textMap('tags'), ...fields.textMap('Tags')]);
   let queue = await lookUp(call, name, true);
   if (queue === undefined) {
-    if (!/^(?=.{1,80}$)[\w-]+(?:\.fifo)?$/.test(name) || fifo !== (given.get('FifoQueue') === 'true')) {
-      throw invalid('A name has 1 to 80 letters, digits, - and _. The ending .fifo and FifoQueue require each other.');
-    }
+    checkName(name, given.get('FifoQueue') === 'true');
     const defaults = parseAttributes(Object.entries({ MessageRetentionPeriod: '', RedrivePolicy: '' }), fifo);
     try {
       await change(call, fifo, toPatch([...defaults, ...given], tags), (all) =>
@@ -48,6 +46,11 @@ const createQueue: Operation = async (call) => {
   if (other === undefined) return { QueueUrl: urlOf(call, name) };
   throw new SqsError('QueueNameExists', `A queue of this name exists, with another value for ${other}.`);
 };
+
+function checkName(name: string, fifo: boolean): void {
+  if (/^(?=.{1,80}$)[\w-]+(?:\.fifo)?$/.test(name) && fifo === name.endsWith('.fifo')) return;
+  throw invalid('A name has 1 to 80 letters, digits, - and _. The ending .fifo and FifoQueue require each other.');
+}
 
 /** Checks the target of a redrive policy, makes a change with `write`, and warns of attributes without an effect. */
 async function change(

@@ -2,6 +2,7 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { unescape as decodePercent } from 'node:querystring';
+import type { AccessKey } from '../../auth/access-keys.ts';
 import { SqsError } from './sqs-error.ts';
 
 type Request = Pick<IncomingMessage, 'headers' | 'headersDistinct' | 'method' | 'url'>;
@@ -46,8 +47,8 @@ export function readSignature({ headers }: Pick<Request, 'headers'>, now: number
   return { accessKeyId: accessKeyId!, region: region!, time, headerNames, digest: digest! };
 }
 
-/** Throws unless the holder of `secret` signed this request and body. */
-export function checkSignature(request: Request, body: Buffer, signature: Signature, secret: string): void {
+/** Throws unless the holder of `key` signed this request and body. */
+export function checkSignature(request: Request, body: Buffer, signature: Signature, key: AccessKey): void {
   const { time, region, headerNames, digest } = signature;
   const [path, query = ''] = request.url!.split(/\?(.*)/s) as [string, string?];
   const textOf = (name: string) => request.headersDistinct[name]?.join(',').replace(/[ \t]+/g, ' ') ?? '';
@@ -62,10 +63,21 @@ export function checkSignature(request: Request, body: Buffer, signature: Signat
   ].join('\n');
   const scope = [time.slice(0, 8), region, 'sqs', 'aws4_request'];
   const signed = [algorithm, time, scope.join('/'), hash('sha256', Buffer.from(canonical, 'latin1'))].join('\n');
-  const sign = (key: Buffer, text: string) => createHmac('sha256', key).update(text).digest();
-  const expected = [...scope, signed].reduce<Buffer>(sign, Buffer.from(`AWS4${secret}`));
-  if (timingSafeEqual(expected, Buffer.from(digest, 'hex'))) return;
+  if (timingSafeEqual(sign(signingKeyOf(key, scope), signed), Buffer.from(digest, 'hex'))) return;
   throw mismatch('The signature is wrong. Check the secret key. A proxy must keep the Host header and the path.');
+}
+
+const sign = (key: Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest();
+
+/** The last signing key of each access key. It holds for one day and region, and takes four HMACs to derive. */
+const signingKeys = new WeakMap<AccessKey, { readonly scope: string; readonly bytes: Buffer }>();
+
+function signingKeyOf(key: AccessKey, scope: readonly string[]): Buffer {
+  if (signingKeys.get(key)?.scope !== String(scope)) {
+    const bytes = scope.reduce<Buffer>(sign, Buffer.from(`AWS4${key.secretAccessKey}`));
+    signingKeys.set(key, { scope: String(scope), bytes });
+  }
+  return signingKeys.get(key)!.bytes;
 }
 
 const encodePercent = (text: string): string =>

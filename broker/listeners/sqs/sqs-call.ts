@@ -50,7 +50,7 @@ export async function lookUp({ router, identity }: SqsCall, name: string, fresh:
 export async function queueOf(call: SqsCall, fresh = false): Promise<QueueDefinition> {
   const queue = await lookUp(call, call.queueName || call.fields.required('QueueUrl'), fresh);
   if (queue !== undefined) return queue;
-  throw new SqsError('QueueDoesNotExist', 'The specified queue does not exist, or this key may not see it.');
+  throw new SqsError('QueueDoesNotExist', 'The specified queue does not exist.');
 }
 
 /** The outcome of one entry of a batch: the fields of its result, or its error. */

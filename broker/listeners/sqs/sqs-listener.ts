@@ -98,7 +98,7 @@ class Exchange {
     }
     this.#region = signature.region;
     this.#identify = (body) => {
-      if (key !== undefined) checkSignature(raw, body, signature, key.secretAccessKey);
+      if (key !== undefined) checkSignature(raw, body, signature, key);
       return key?.identify() ?? anonymousIdentity(this.#context);
     };
   }

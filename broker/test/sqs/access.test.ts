@@ -23,6 +23,7 @@ sqsTest('a key is safe in a URL, and only the right secret of a known id works',
   const { key } = node;
   assert.match(`${key.accessKeyId}:${key.secretAccessKey}`, /^CQ[\dA-F]{32}:[\da-f]{40}$/);
   assert.is(await listWith(node, key), 'none');
+  assert.is(await errorOf(sqsClient(node.endpoint, key, { region: 'elasticmq' }).listQueues()), 'none');
   const other = await createKey(node.node.address, node.node.token);
   assert.is(await listWith(node, { ...key, secretAccessKey: other.secretAccessKey }), 'SignatureDoesNotMatch');
   assert.is(await listWith(node, { ...key, accessKeyId: `CQ${'0'.repeat(32)}` }), 'InvalidClientTokenId');

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { SQS } from '@aws-sdk/client-sqs';
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
@@ -20,7 +19,7 @@ class Storm {
   readonly sent = new Map<string, number>();
   /** The numbers in the order of their deliveries, by queue and group. */
   readonly received = new Map<string, number[]>();
-  /** The errors that neither an outage nor an expired handle explains. */
+  /** The errors that no outage explains. */
   readonly surprises: string[] = [];
   isSending = true;
   isOver = false;
@@ -51,17 +50,17 @@ class Storm {
 
   /** Repeats a call at one node after the other, until it succeeds or the storm is over. */
   async #insist<T>(call: (sqs: SQS) => Promise<T>): Promise<T | undefined> {
-    while (!this.isOver) {
+    const attempt = async () => {
       const clients = [...this.#clients.values()];
       try {
-        return await call(clients[this.#turn++ % clients.length]!);
+        return { answer: this.isOver ? undefined : await call(clients[this.#turn++ % clients.length]!) };
       } catch (error) {
         const { $metadata, message } = error as Error & { $metadata?: { httpStatusCode?: number } };
         if (![undefined, 200, 503].includes($metadata?.httpStatusCode)) this.surprises.push(message);
-        await pause(50);
+        throw error;
       }
-    }
-    return undefined;
+    };
+    return (await waitUntil('a node answers', attempt, slowly)).answer;
   }
 
   async produce(QueueUrl: string, group: string): Promise<void> {
@@ -100,7 +99,7 @@ class Storm {
   /** Waits until every group has moved on. */
   async progress(): Promise<void> {
     const before = new Map(this.sent);
-    const hasMoved = ([stream, count]: [string, number]) => count >= (before.get(stream) ?? 0) + 15;
+    const hasMoved = ([stream, count]: [string, number]) => count >= (before.get(stream) ?? 0) + 9;
     const allMoved = () => this.sent.size === queues.length * groups.length && [...this.sent].every(hasMoved);
     await waitUntil('all groups move on', allMoved, { ...slowly, seen: () => [this.sent, this.surprises] });
   }

@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { levelNeededBy } from '../../../proto/feature-level.ts';
+import { type NodeOptions, nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
+import { planNode } from '../../../tui/commands/up/plan-node.ts';
 import { endpointOf, sqsClient, sqsListen } from './sqs-node.ts';
 
 const terminal = { stdout: true, stderr: true };
@@ -57,6 +59,15 @@ test('definitions carry labels: a file replaces them all, and a file without any
     for (const changes of [1, 0])
       assert.equal(await apply('queues: [{ name: jobs, labels: {} }]'), [changes, undefined]);
   }));
+
+test('up serves SQS only if it is asked to, and always beside REST', () => {
+  const none = Object.fromEntries(Object.entries(nodeOptions).map(([key, { absent }]) => [key, absent])) as NodeOptions;
+  const schemesOf = (listen: string[], sqs: boolean) =>
+    planNode({ ...none, listen }, { HOME: '/nowhere' }, undefined, sqs).settings.listen.map((url) => url.split(':')[0]);
+  assert.equal(schemesOf([], false), ['http', 'mqtt']);
+  assert.equal(schemesOf([], true), ['http', 'mqtt', 'sqs']);
+  assert.equal(schemesOf(['sqs://127.0.0.1:0'], false), ['http', 'sqs']);
+});
 
 test('labels need feature level 5, unless there are none', () => {
   const levelOf = (labels: string) => levelNeededBy({ groupDefined: { options: { labels } } });

@@ -39,6 +39,7 @@ sqsTest('the Query protocol reads numbered lists and maps, and writes them witho
   const received = await call('ReceiveMessage', { 'MessageAttributeName.1': 'All' });
   assert.match(received, '<Body>&lt;/Body&gt;&#13;\n+ ñ</Body>');
   assert.match(received, '<MessageAttribute><Name>blob</Name><Value><BinaryValue>AP8=</BinaryValue><DataType>Binary<');
+  assert.match(await call('ReceiveMessage', { AttributeNames: '' }), '<ReceiveMessageResult></ReceiveMessageResult>');
   assert.match(await call('PurgeQueue'), /<PurgeQueueResponse [^>]+><ResponseMetadata><RequestId>[\w-]{36}</);
   assert.match(
     await call('<Nope>'),

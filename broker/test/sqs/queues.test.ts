@@ -80,6 +80,7 @@ sqsTest('bad names and attributes get the errors of SQS, and create nothing', as
     RedrivePolicy: JSON.stringify({ deadLetterTargetArn: arn, maxReceiveCount: count }),
   });
   const cases: [name: string, attributes: object, error: string][] = [
+    ['', {}, 'InvalidParameterValue'],
     ['bad.name', {}, 'InvalidParameterValue'],
     ['bad'.repeat(27), {}, 'InvalidParameterValue'],
     ['bad.fifo', {}, 'InvalidParameterValue'],

@@ -35,7 +35,8 @@ export const ls = defineCommand({
 
 const createdText = ({ token, accessKeyId, secretAccessKey }: NewServiceToken) =>
   accessKeyId ? `accessKeyId      ${accessKeyId}\nsecretAccessKey  ${secretAccessKey}` : token;
-const rawText = ({ token, accessKeyId, secretAccessKey }: NewServiceToken) =>
+/** The secret of a new token: the token itself, or its SQS key as two environment variables. */
+export const secretText = ({ token, accessKeyId, secretAccessKey }: NewServiceToken) =>
   accessKeyId ? `AWS_ACCESS_KEY_ID=${accessKeyId}\nAWS_SECRET_ACCESS_KEY=${secretAccessKey}` : token;
 
 export const create = defineCommand({
@@ -60,7 +61,8 @@ export const create = defineCommand({
   client: true,
   needs: () => ({ action: 'manageTokens' }),
   sentence: ([token]: readonly NewServiceToken[]) => `Token ${token!.name} created. It is shown only once.`,
-  view: ({ raw }): View<NewServiceToken> => (raw ? plain((created) => `${rawText(created)}\n`) : textView(createdText)),
+  view: ({ raw }): View<NewServiceToken> =>
+    raw ? plain((created) => `${secretText(created)}\n`) : textView(createdText),
   async run({ args: { name }, options, context: { client, call } }) {
     const form = { short: options.short || undefined, sqs: options.sqs || undefined };
     const request = defined({ pattern: options.for, lifetimeMs: options.expires, ...form });

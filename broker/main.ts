@@ -84,6 +84,8 @@ export interface NodeSettings {
   readonly mqttInFlightMax?: number | undefined;
   /** The longest time for which the session of an absent MQTT client is kept, in ms. Default: no limit. */
   readonly mqttSessionExpiryMax?: number | undefined;
+  /** The user that SQS clients with a made-up key act as. Default: they are refused. */
+  readonly sqsAnonymousUser?: string | undefined;
   readonly logLevel: string;
   readonly insecure: boolean;
   /** Certificate and key for addresses with TLS, and the CA certificate that local clients should trust. */
@@ -314,7 +316,8 @@ function orAborted<T>(signal: AbortSignal | undefined, work: Promise<T>): Promis
 async function serve(node: NodeParts): Promise<RunningNode> {
   const { settings, clock, guard, runtime, metrics, certificates, log, failed, version, addresses } = node;
   const { data, registration, rateLimit, hashCost, insecure, tls, trustedProxies, allowedOrigins } = settings;
-  const edge = { insecure, tls, trustedProxies, allowedOrigins, httpKeepAliveMs: settings.httpKeepAliveMs };
+  const { httpKeepAliveMs, sqsAnonymousUser } = settings;
+  const edge = { insecure, tls, trustedProxies, allowedOrigins, httpKeepAliveMs, sqsAnonymousUser };
   const auth = await openAuth(runtime, { registration, rateLimit, hashCost, clock, log }, node.files.adminPassword);
   const storageKind = settings.store.slice(0, settings.store.indexOf(':'));
   const webhookGuard = new AddressGuard(settings.webhookAllow);

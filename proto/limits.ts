@@ -34,6 +34,8 @@ export const limits = {
   jsonDepthMax: 1000,
   headersMax: 32,
   headerBytesMax: 8 * 1024,
+  /** The labels of a queue or subscription, as JSON. */
+  labelBytesMax: 16 * 1024,
   keyBytesMax: 256,
   /** Levels in an address (topic and path) or a filter. */
   addressLevelsMax: 128,

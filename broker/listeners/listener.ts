@@ -31,6 +31,8 @@ export interface ListenerContext {
   readonly allowedOrigins?: readonly string[] | undefined;
   /** How long an HTTP connection stays open between requests, in ms. */
   readonly httpKeepAliveMs?: number | undefined;
+  /** The user that SQS clients with a made-up key act as. Default: they are refused. */
+  readonly sqsAnonymousUser?: string | undefined;
   /** The node's certificate, for listeners that use TLS. */
   readonly tls?: TlsFiles | undefined;
 }

@@ -12,6 +12,8 @@ const defaultPorts: Readonly<Record<string, number>> = {
   wss: 443,
   mqtt: 1883,
   mqtts: 8883,
+  sqs: 9324,
+  sqss: 9324,
 };
 
 interface ListenAddress {
@@ -38,7 +40,7 @@ export function toListenAddress(url: URL, { insecure }: { readonly insecure: boo
   if (!bare) throw new ListenError('bad_url', `A listen address has a host and a port, nothing else: not ${url.href}`);
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const scheme = url.protocol.slice(0, -1);
-  const isClear = ['http', 'mqtt', 'ws'].includes(scheme);
+  const isClear = ['http', 'mqtt', 'ws', 'sqs'].includes(scheme);
   if (isClear && !insecure && !isLoopback(host)) {
     throw new ListenError(
       'not_loopback',

@@ -234,9 +234,13 @@ export class Directory {
     // `entryFor` must get the newest definition, or it would undo another change.
     await this.catchUp();
     const before = this.find(actor, action, kind, name);
-    await this.append(entryFor(before));
+    const entry = entryFor(before);
+    const offset = await this.append(entry);
     const record = this.records(kind).get(name);
     if (record?.id !== before.id) throw new BrokerError(`${kind}_not_found`);
+    // A conditional entry is ignored if another change came first. Each round, one of the writers succeeds.
+    if (entry.groupDefined?.ifDefinedAt && record.catalogOffset !== offset)
+      return this.alter(actor, action, kind, name, entryFor);
     await this.propagate(record);
     return seenBy(this.runtime, actor, record);
   }

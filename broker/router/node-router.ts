@@ -38,6 +38,7 @@ import type { Ends, EndsQuery } from './messages/result-types.ts';
 import { sendMessages } from './messages/send-messages.ts';
 import { MqttTopics } from './mqtt-topics.ts';
 import { expectReply, plainActor } from './partition-ports.ts';
+import { QueueDefinitions } from './queue-definitions.ts';
 import { UserQuotas } from './quotas/user-quotas.ts';
 import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
 import { RoutedSubscriptions } from './routed-subscriptions.ts';
@@ -60,6 +61,7 @@ export class NodeRouter implements Router {
   readonly sessions: ClientSessions;
   readonly sharedSubscriptions: SharedSubscriptions;
   readonly queues: GroupCalls;
+  readonly queueDefinitions: QueueDefinitions;
   readonly subscriptions: SubscriptionCalls;
   readonly topics: TopicCalls;
   readonly schedules: Router['schedules'];
@@ -79,6 +81,7 @@ export class NodeRouter implements Router {
     this.sessions = new ClientSessions(this.#directory, this.mqttTopics);
     this.clients = new RoutedClients(this.#directory, this.sessions);
     this.queues = new RoutedGroups(this.#directory, 'queue');
+    this.queueDefinitions = new QueueDefinitions(this.#directory);
     this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
     this.sharedSubscriptions = new SharedSubscriptions(this.#directory, this.subscriptions, this.mqttTopics);
     this.topics = new RoutedTopics(this.#directory);

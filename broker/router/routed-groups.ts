@@ -5,7 +5,7 @@ import { PurgeRequest } from '../../proto/http/queues.ts';
 import type { IEntry, IRetry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed } from '../core/catalog/allowed.ts';
-import type { GroupRecord } from '../core/catalog/catalog-record.ts';
+import { definedAnew, type GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Action, Actor } from '../core/catalog/may.ts';
 import { formatLease, parseLease } from '../core/dispatch/lease-token.ts';
 import { retryPauseMs } from '../core/dispatch/retry-policy.ts';
@@ -260,5 +260,6 @@ export function optionsUpdate(directory: Directory, actor: Actor, group: GroupRe
   const options = toGroupOptions(group.kind, patch, ports.ofRecord(group).length, group.options);
   if (options.private !== group.options.private) allowed(catalog, actor, 'changePrivate', group);
   const checked = withCheckedTargets(directory, actor, { ...group, options }, patch, group.options.webhook);
-  return redefinition(group, checked.options);
+  // Labels change name by name, so two changes at once must not overwrite each other.
+  return patch?.labels ? definedAnew({ ...group, options: checked.options }) : redefinition(group, checked.options);
 }

@@ -12,6 +12,7 @@ import type { QueueView } from './lists/view-types.ts';
 import type { FeedQuery, FeedView } from './messages/feed-types.ts';
 import type { MessageStatus, OutgoingMessage, SendIdentity, SendResult } from './messages/message-types.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
+import type { QueueDefinitions } from './queue-definitions.ts';
 import type { QuotaCalls } from './quotas/user-quotas.ts';
 import type { ScheduleCalls } from './schedules/schedule-types.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
@@ -22,6 +23,7 @@ import type { TopicCalls } from './topics/topic-types.ts';
  */
 export interface Router {
   readonly queues: GroupCalls;
+  readonly queueDefinitions: Pick<QueueDefinitions, 'get' | 'list'>;
   readonly subscriptions: SubscriptionCalls;
   readonly topics: TopicCalls;
   readonly schedules: ScheduleCalls;

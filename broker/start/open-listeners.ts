@@ -11,6 +11,7 @@ import type { NodeContext } from '../plugins/session.ts';
 export type ListenerOpener = (context: NodeContext, mqtt: () => MqttService) => Promise<OpenListener>;
 
 const mqttSchemes = ['mqtt', 'mqtts', 'ws', 'wss'];
+const otherSchemes = [...mqttSchemes, 'sqs', 'sqss'];
 
 /** Finds the listener for the scheme of an address. @throws ListenError */
 export function findListener(address: string, plugins: readonly PluginListener[]): ListenerOpener {
@@ -21,7 +22,9 @@ export function findListener(address: string, plugins: readonly PluginListener[]
   // Plugins come first, so a plugin for one of these schemes replaces the built-in listener.
   if (url !== null && mqttSchemes.includes(url.protocol.slice(0, -1)))
     return (context, mqtt) => openMqttListener(url, context, mqtt());
-  const known = [...all.map(({ scheme }) => scheme), ...mqttSchemes].map((scheme) => `${scheme}://`).join(', ');
+  if (url !== null && /^sqss?:$/.test(url.protocol))
+    return async (context) => (await import('../listeners/sqs/sqs-listener.ts')).openSqsListener(url, context);
+  const known = [...all.map(({ scheme }) => scheme), ...otherSchemes].map((scheme) => `${scheme}://`).join(', ');
   throw new ListenError('bad_url', `No listener speaks "${address}"; an address begins with one of ${known}`);
 }
 
@@ -52,6 +55,6 @@ export async function openListeners(
     throw error;
   }
   // Commands and other nodes take the first address for the REST API.
-  const isMqtt = ({ address }: OpenListener) => Number(mqttSchemes.includes(address.split(':')[0]!));
-  return listeners.sort((a, b) => isMqtt(a) - isMqtt(b));
+  const isOther = ({ address }: OpenListener) => Number(otherSchemes.includes(address.split(':')[0]!));
+  return listeners.sort((a, b) => isOther(a) - isOther(b));
 }

@@ -101,6 +101,8 @@ export type ServiceTokenList = { tokens: ServiceToken[] };
 export const NewServiceToken = component('NewServiceToken', {
   ...serviceToken,
   token: Type.String({ description: 'Send it in the Authorization header. It is shown only once' }),
+  accessKeyId: Type.Optional(Type.String({ description: 'Only with `sqs`' })),
+  secretAccessKey: Type.Optional(Type.String({ description: 'Only with `sqs`. It is shown only once' })),
 });
 export type NewServiceToken = Static<typeof NewServiceToken>;
 export const CreateServiceToken = component('CreateServiceToken', {
@@ -111,6 +113,7 @@ export const CreateServiceToken = component('CreateServiceToken', {
   short: Type.Optional(
     Type.Boolean({ description: 'Makes a token of 47 characters, for MQTT devices with little memory' }),
   ),
+  sqs: Type.Optional(Type.Boolean({ description: 'Also returns the token as an access key for SQS clients' })),
 });
 export type CreateServiceToken = Static<typeof CreateServiceToken>;
 export const ServiceTokenParams = exact({

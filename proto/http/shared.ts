@@ -61,7 +61,7 @@ function optionSchema(spec: OptionSpec): TSchema {
       return Type.Boolean({ description });
     case 'headers':
       return Type.Record(Type.String({ maxLength: 256 }), Type.String(), {
-        maxProperties: limits.headersMax,
+        maxProperties: spec.max ?? limits.headersMax,
         description,
       });
     default:

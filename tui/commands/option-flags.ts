@@ -12,20 +12,26 @@ import {
 } from '../../proto/options.ts';
 import { CommandError } from './command-error.ts';
 import { choice, duration, type FormHints, integer, type Option, optionName, repeated, size, text } from './option.ts';
-import { headerPairs, parseHeaders } from './parse/headers.ts';
+import { headerLines, headerPairs, parseHeaders } from './parse/headers.ts';
 import { safeText } from './print/safe-text.ts';
 import { bytesText, durationText, sizeText } from './print/units.ts';
 import type { Column } from './print/view.ts';
 
 type Values = Readonly<Record<string, unknown>>;
-type FlagKey<Name> = Name extends `${infer Key}Ms` ? Key : Name extends `${infer Key}eaders` ? `${Key}eader` : Name;
+type FlagKey<Name> = Name extends `${infer Key}Ms`
+  ? Key
+  : Name extends `${infer Key}eaders`
+    ? `${Key}eader`
+    : Name extends 'labels'
+      ? 'label'
+      : Name;
 type Flags<T extends OptionTable> = {
   readonly [K in keyof T as FlagKey<K>]: Option<
     T[K]['type'] extends 'headers' ? readonly string[] : OptionValue<T[K]> | undefined
   >;
 };
 
-const flagKey = (name: string): string => name.replace(/Ms$|(?<=[hH]eader)s$/, '');
+const flagKey = (name: string): string => name.replace(/Ms$|(?<=[hH]eader|^label)s$/, '');
 export const flagName = (name: string): string => `--${optionName(flagKey(name))}`;
 export const optionLabel = (name: string, { label }: OptionSpec): string =>
   label ?? optionName(flagKey(name)).replaceAll('-', ' ');
@@ -44,7 +50,7 @@ export function forUpdate(table: OptionTable, flags: Readonly<Record<string, Opt
   const changed = Object.entries(table).map(([name, spec]): [string, Option<unknown>] => {
     const flag = flags[flagKey(name)]!;
     if (spec.fixed) return [flagKey(name), { ...flag, shellOnly: true }];
-    const isRemovable = spec.default === undefined && spec.type !== 'text' && !spec.secret;
+    const isRemovable = spec.default === undefined && spec.type !== 'text' && spec.type !== 'headers';
     return [flagKey(name), isRemovable ? { ...flag, parse: (typed) => flag.parse(typed || '0') } : flag];
   });
   return { ...flags, ...Object.fromEntries(changed) };
@@ -59,6 +65,7 @@ const formHints = (name: string, spec: OptionSpec): FormHints => ({
   initial: typedText(spec, spec.default),
   rare: !everyday.includes(name) || spec === deliveryOptions.maxAttempts,
   ...(spec.secret && { secret: true, fromForm: (typed: string) => [typed.trim()] }),
+  ...(name === 'labels' && { shellOnly: true }),
   ...(name === 'headers' && { label: 'headers', hint: 'One name=value per line', fromForm: headerPairs }),
 });
 
@@ -122,6 +129,7 @@ function checkLength(typed: string, max: number): string {
 export function readFlags<T extends OptionTable>(table: T, flags: Values): OptionPatch<T> {
   return mapOptions(table, ({ type, secret }, name) => {
     const value = flags[flagKey(name)];
+    if (name === 'labels') return parseHeaders((value ?? []) as readonly string[], '--label: ');
     return type === 'headers' ? (secret ? readSecretHeaders : parseHeaders)(value as readonly string[]) : value;
   }) as OptionPatch<T>;
 }
@@ -130,6 +138,7 @@ export function readFlags<T extends OptionTable>(table: T, flags: Values): Optio
 export function typedText(spec: OptionSpec, value: unknown): string {
   const { type } = spec;
   if (value === undefined) return type === 'choice' ? spec.choices[0]! : '';
+  if (type === 'headers') return headerLines(value as Record<string, string>).replaceAll('\n', ', ');
   if (type === 'boolean') return value ? 'yes' : 'no';
   if (type === 'duration' && value !== 0) return durationText(value as number);
   return type === 'size' ? sizeText(value as number) : String(value);

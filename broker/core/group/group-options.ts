@@ -2,7 +2,13 @@ import { limits } from '../../../proto/limits.ts';
 import type { IGroupOptions } from '../../../proto/log-messages.ts';
 import { decodeOptions, groupOptions, type OptionValues, withDefaults } from '../../../proto/options.ts';
 
-const { expiredTo: _expiredTo, overflow: _overflow, webhookHeaders: _headers, ...others } = groupOptions;
+const {
+  expiredTo: _expiredTo,
+  overflow: _overflow,
+  webhookHeaders: _headers,
+  labels: _labels,
+  ...others
+} = groupOptions;
 const { webhook: _url, webhookSecret: _secret, webhookConcurrency: _concurrency, ...storedByName } = others;
 
 /** The target to which `broker/webhooks/` pushes the messages. The core only stores it. */
@@ -29,6 +35,8 @@ export interface GroupOptions extends OptionValues<typeof storedByName> {
   readonly dropOldest: boolean;
   /** Delivery is paused. Existing leases can still be settled. */
   readonly paused: boolean;
+  /** The labels as a JSON object. The core only stores them. */
+  readonly labels?: string;
   readonly webhook?: Webhook;
   readonly deadRoute?: NonNullable<IGroupOptions['deadRoute']>;
 }
@@ -43,6 +51,7 @@ export function decodeGroupOptions(options: IGroupOptions | null | undefined): G
     dropOldest: options?.dropOldest ?? false,
     paused: options?.paused ?? false,
     ...(url && secret && { webhook: { url, secret, ...ifSet, ...(headers?.[0] && { headers }) } }),
+    ...(options?.labels && { labels: options.labels }),
     ...(options?.deadTo && { deadRoute: { ...options.deadRoute } }),
   };
 }

@@ -52,7 +52,7 @@ const paramLengthMax = 16 * 1024;
 /** The timeout for the TLS handshake, and for the headers of a request. */
 const handshakeMs = 10_000;
 
-function createFastify(
+export function createFastify(
   tls: SecureContextOptions | undefined,
   { trustedProxies = [], idleMs = limits.connectionIdleMs, httpKeepAliveMs = 72_000 }: AppOptions,
 ): FastifyInstance {

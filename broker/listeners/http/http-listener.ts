@@ -1,12 +1,13 @@
 import type { Server } from 'node:https';
 import type { Socket } from 'node:net';
-import type { Listener, ListenerContext, OpenListener, TlsFiles } from '../listener.ts';
+import type { Listener, ListenerContext, TlsFiles } from '../listener.ts';
 import { addressOf, readServerTls, requireTls, toListenAddress, toListenError } from '../server-setup.ts';
 import { buildApp } from './app.ts';
 
-async function open(url: URL, context: ListenerContext, files?: TlsFiles): Promise<OpenListener> {
+/** Serves the application that `build` returns, with TLS if `files` are given. */
+export async function open(url: URL, context: ListenerContext, files?: TlsFiles, build = buildApp) {
   const at = toListenAddress(url, context);
-  const app = buildApp(context, files && readServerTls(files));
+  const app = build(context, files && readServerTls(files));
   const handshakes = files && new PendingHandshakes(app.server as Server);
   try {
     await app.listen({ ...at, listenTextResolver: () => '' });
@@ -17,7 +18,7 @@ async function open(url: URL, context: ListenerContext, files?: TlsFiles): Promi
   const renewTls = files && (() => (app.server as Server).setSecureContext(readServerTls(files)));
   return {
     address: addressOf(app.server, url),
-    close: (deadlineMs) => {
+    close: (deadlineMs: number) => {
       handshakes?.close();
       // Fastify waits for every response, so connections still open at the deadline are cut.
       const timer = setTimeout(() => app.server.closeAllConnections(), deadlineMs);

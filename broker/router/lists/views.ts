@@ -169,9 +169,9 @@ export function consumerViews(parts: readonly (readonly ConsumerView[])[]): Cons
 }
 
 function fromGroupOptions(kind: GroupRecord['kind'], options: LoggedOptions): GroupOptions {
-  const { deadOnExpiry, dropOldest, paused: _paused, deadRoute: _route, webhook, ...same } = options;
+  const { deadOnExpiry, dropOldest, paused: _paused, deadRoute: _route, webhook, labels, ...same } = options;
   const drops = dropOldest || kind === 'subscription';
-  const shown = { ...same, ...shownWebhook(webhook) };
+  const shown = { ...same, ...shownWebhook(webhook), ...(labels && { labels: JSON.parse(labels) }) };
   return { ...shown, expiredTo: deadOnExpiry ? 'dead' : 'drop', overflow: drops ? 'drop-oldest' : 'reject' };
 }
 

@@ -148,6 +148,20 @@ export const rooms: readonly Room[] = [
     node: true,
   },
   {
+    at: ['broker/listeners/sqs/'],
+    ours: [
+      'broker/listeners/http/',
+      'broker/listeners/audited-fields.ts',
+      'broker/listeners/server-setup.ts',
+      'broker/router/input-checks.ts',
+      'type:broker/',
+      'proto/',
+      ...coreErrors,
+    ],
+    packages: ['type:fastify'],
+    node: true,
+  },
+  {
     at: ['broker/listeners/http/'],
     ours: [
       'broker/listeners/audited-fields.ts',

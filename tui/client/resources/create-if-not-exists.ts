@@ -1,3 +1,4 @@
+import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { fieldsOf, type Item, type Kind, unsetValue } from '../definitions/sections.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -47,6 +48,7 @@ function differenceOf(kind: Kind, name: string, found: Item, { [name]: given }: 
   const field = fieldsOf[kind][name];
   if (given === undefined || !field || field.secret || field.onlyAtCreation) return [];
   const values = [found[name] ?? unsetValue(field), name === 'rate' && given === '0' ? '' : given];
+  if (name === 'labels') values[1] = mergeLabels(found.labels as Labels, given as Labels);
   const [from, to] = values.map((value) => JSON.stringify(value));
   if (from === to) return [];
   return `It already exists with ${['webhook', 'message'].includes(name) ? `another ${name}` : `${name} ${from}, not ${to}`}.`;

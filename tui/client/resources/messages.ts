@@ -9,6 +9,7 @@ import type {
 import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import type { MessageEnd } from '../../../proto/http/results.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
+import { fromMessageUuid } from '../../../proto/message-uuid.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { EndWaiter, type WaitOptions } from '../send/end-waiter.ts';
@@ -75,7 +76,7 @@ export class Messages extends GroupMessages {
   }
 
   /**
-   * Returns a message's state and, with `history`, its past events.
+   * Returns a message's state and, with `history`, its past events. It also takes the `MessageId` of SQS.
    * @throws ChasquiError `message_not_found`, `message_gone`, `invalid_message_id`.
    */
   status(id: string, options: CallOptions & MessageStatusQuery = {}): Promise<MessageStatus> {
@@ -83,7 +84,7 @@ export class Messages extends GroupMessages {
     return this.#calls.ask({
       ...rest,
       method: 'GET',
-      path: messagePaths.one(id),
+      path: messagePaths.one(fromMessageUuid(id)),
       query: { history },
       repeatable: true,
     });

@@ -9,7 +9,7 @@ export const replaceKey = defineCommand({
   summary: 'Replace the key that signs tokens; for admins',
   details: [
     'Do this when a backup or a store has leaked, because it contains the key. It works on a single node too.',
-    'All sessions end at once, also yours, and so do all tokens for programs except short ones. Passwords stay.',
+    'All sessions end at once, also yours, and so do all tokens for programs except short ones. SQS keys end too. Passwords stay.',
   ].join('\n'),
   arguments: {},
   options: { yes: confirmFlag },
@@ -29,7 +29,10 @@ function replacementText({ endedSessions, endedTokens, olderTokens, keptTokens }
     tokens.length === 0 ? [] : [title, ...tokens.map(({ id, username, name }) => `  ${name} of ${username} (${id})`)];
   return [
     `The signing key is replaced. ${countText(endedSessions, 'session')} ended, yours too: log in again with chasqui login.`,
-    ...list('These tokens have ended. Their users make new ones with chasqui token create:', endedTokens),
+    ...list(
+      'These tokens have ended, with their SQS keys. Their users make new ones with chasqui token create:',
+      endedTokens,
+    ),
     ...list('These older tokens stay listed, but have ended unless they begin with cq_:', olderTokens),
     `Still valid: passwords and ${countText(keptTokens.length, 'short token')}.`,
   ].join('\n');

@@ -1,4 +1,4 @@
-import { groupOptions } from '../../../proto/options.ts';
+import { groupOptions, noEffectPrefix } from '../../../proto/options.ts';
 import { webhookStopText } from '../../../proto/verdict.ts';
 import type { Chasqui, Queue, QueueClient, Subscription, SubscriptionClient } from '../../client/client.ts';
 import type { Groups } from '../../client/resources/groups.ts';
@@ -66,12 +66,14 @@ const states = ['ready', 'leased', 'scheduled', 'dead', 'acked', 'expired', 'dro
 
 /** The output of `info`. `own` are the lines that differ between queues and subscriptions. */
 export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]): string {
+  const hasNoEffect = Object.keys(view.options.labels ?? {}).some((name) => name.startsWith(noEffectPrefix));
   return details([
     ['name', view.name],
     ['owner', view.owner],
     ['created', view.createdAt],
     ...own,
     ...optionDetails(groupOptions, view.options),
+    ['warning', hasNoEffect ? `The labels ${noEffectPrefix}* are only stored. They protect nothing.` : undefined],
     ['webhook headers', view.webhookHeaderNames?.join(', ')],
     ['webhook set by', view.webhookSetBy],
     ['webhook stopped', view.webhookStopped && webhookStopText(view.webhookStopped)],

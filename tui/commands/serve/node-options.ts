@@ -45,7 +45,7 @@ export const nodeOptions = {
   plugin: repeated('file', 'A module with one more kind of --store or --listen, repeatable'),
   listen: repeated(
     'url',
-    `Address to listen on, repeatable: http, https, and for MQTT mqtt, mqtts, ws, wss; default ${defaultUrl}`,
+    `Address to listen on, repeatable: http, https, for MQTT mqtt, mqtts, ws, wss, and for SQS sqs, sqss; default ${defaultUrl}`,
   ),
   node: text('name', 'Name of the node; default node1, and none in a cluster'),
   partitions: integer(
@@ -73,6 +73,7 @@ export const nodeOptions = {
   mqttAutoTopics: choice('state', ['on', 'off'] as const, 'Whether MQTT clients create missing topics; default on'),
   mqttInFlightMax: integer('Most unacknowledged messages to an MQTT client; default 256 to 1024', 1, 10_000),
   mqttSessionExpiryMax: duration('Ends MQTT sessions after this long an absence; default never', { min: 1_000 }),
+  sqsAnonymousUser: text('user', 'For tests: SQS clients with any key act as this user; default: they are refused'),
   rateLimit: integer('Calls per second that one user may make; default no limit'),
   queueMetrics: integer(
     `How many of the busiest queues and subscriptions have metrics of their own; default ${limits.queueMetricsDefault}, 0: no queue has any`,
@@ -148,7 +149,7 @@ export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean):
     ...(given.trustedProxies.length === 0 ? {} : { trustedProxies: ranges('trusted-proxies', given.trustedProxies) }),
     ...(given.webhookAllow.length === 0 ? {} : { webhookAllow: ranges('webhook-allow', given.webhookAllow) }),
     ...defined({ webhookConnections, rateLimit, queueMetrics, maxFeatureLevel, adminPasswordFile }),
-    ...defined({ httpKeepAliveMs: given.httpKeepAlive }),
+    ...defined({ httpKeepAliveMs: given.httpKeepAlive, sqsAnonymousUser: given.sqsAnonymousUser }),
     logLevel: given.logLevel ?? 'info',
     insecure: given.insecure,
     ...tlsOf(given),

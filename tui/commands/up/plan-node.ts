@@ -18,14 +18,19 @@ export interface NodePlan {
  * Builds the settings of a local node whose owner can log in as admin without a password.
  * @throws CommandError `usage`
  */
-export function planNode(options: NodeOptions, shellEnv: CommandContext['shell']['env'], mqttPort?: number): NodePlan {
+export function planNode(
+  options: NodeOptions,
+  shellEnv: CommandContext['shell']['env'],
+  mqttPort?: number,
+  sqs = false,
+): NodePlan {
   const env = nodeVariables(options, shellEnv);
   const settings = nodeSettings(options, env, true);
   const isDefault = options.listen.length === 0 && (env[variableName('listen')] ?? '') === '';
   const mqtt = isDefault || mqttPort !== undefined ? [localMqttAddress(0, mqttPort)] : [];
-  const listen = isDefault ? mqtt : [...settings.listen, ...mqtt];
+  const listen = [...(isDefault ? [] : settings.listen), ...mqtt, ...localSqsAddresses(0, sqs)];
   // The screen and the commands need REST.
-  const anyPort = listen.every((address) => /^(mqtt|ws)s?:/.test(address));
+  const anyPort = listen.every((address) => /^(mqtt|ws|sqs)s?:/.test(address));
   return { settings: { ...settings, listen: anyPort ? [defaultUrl, ...listen] : listen }, anyPort };
 }
 
@@ -33,6 +38,9 @@ export function planNode(options: NodeOptions, shellEnv: CommandContext['shell']
 export function localMqttAddress(index: number, firstPort = 1883): string {
   return `mqtt://127.0.0.1:${firstPort === 0 ? 0 : firstPort + index}?fallback`;
 }
+
+/** The SQS address of the local node with this index, if `--sqs` asks for one. */
+export const localSqsAddresses = (index: number, sqs: boolean) => (sqs ? [`sqs://127.0.0.1:${9324 + index}`] : []);
 
 /** Replaces the REST address of a local node, which is its first. */
 export function withRestAddress(settings: ServeSettings, address: string): ServeSettings {

@@ -25,6 +25,7 @@ export function serveOptions({ cluster, tls, ...settings }: ServeSettings): Read
       'mqtt-auto-topics': settings.mqttAutoTopics,
       'mqtt-in-flight-max': settings.mqttInFlightMax,
       'mqtt-session-expiry-max': settings.mqttSessionExpiryMax && `${settings.mqttSessionExpiryMax}ms`,
+      'sqs-anonymous-user': settings.sqsAnonymousUser,
       'rate-limit': rateLimit,
       'max-feature-level': settings.maxFeatureLevel,
       'queue-metrics': queueMetrics,

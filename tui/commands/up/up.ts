@@ -1,5 +1,5 @@
 import { type CommandContext, defineCommand } from '../command.ts';
-import { integer } from '../option.ts';
+import { flag, integer } from '../option.ts';
 import { text } from '../print/view.ts';
 import { nodeOptions, nodeVariables } from '../serve/node-options.ts';
 import { runNode, type Serving } from '../serve/run-node.ts';
@@ -33,19 +33,20 @@ export const up = defineCommand({
       0,
       65_536 - nodesMax,
     ),
+    sqs: flag('Also serve SQS clients, at http://127.0.0.1:9324; further nodes take the next ports'),
     nodes: integer(`Start this many nodes, n1, n2 and so on, as one cluster; 1 to ${nodesMax}`),
   },
   examples: ['chasqui up', 'chasqui up --data ./try-it', 'chasqui up --nodes 3'],
   client: false,
   view: () => text((row: Serving | ClusterRow) => ('nodes' in row ? clusterText(row) : servingText(row))),
-  async *run({ options: { nodes, noMouse, mqttPort, ...options }, context }) {
+  async *run({ options: { nodes, noMouse, mqttPort, sqs, ...options }, context }) {
     if (nodes !== undefined) {
-      yield* upCluster(planCluster(nodes, options, nodeVariables(options, context.shell.env), mqttPort), context, {
+      yield* upCluster(planCluster(nodes, options, nodeVariables(options, context.shell.env), mqttPort, sqs), context, {
         noMouse,
       });
       return;
     }
-    const plan = planNode(options, context.shell.env, mqttPort);
+    const plan = planNode(options, context.shell.env, mqttPort, sqs);
     const { data } = plan.settings;
     const cluster = await findRunningCluster(data, context);
     if (cluster !== undefined) yield* upAttached(cluster, { data }, context, { noMouse });

@@ -5,7 +5,7 @@ import { optionName } from '../../option.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import { type NodeOptions, nodeOptions, nodeSettings, type ServeSettings } from '../../serve/node-options.ts';
 import { variableName } from '../../serve/node-variables.ts';
-import { localMqttAddress } from '../plan-node.ts';
+import { localMqttAddress, localSqsAddresses } from '../plan-node.ts';
 
 type Env = CommandContext['shell']['env'];
 type Key = keyof NodeOptions;
@@ -41,7 +41,7 @@ const ofOneNode: readonly Key[] = [
  * Validates the options of `chasqui up --nodes` and derives the settings for a local cluster of `count` nodes.
  * @throws CommandError `usage`
  */
-export function planCluster(count: number, typed: NodeOptions, env: Env, mqttPort?: number): ClusterPlan {
+export function planCluster(count: number, typed: NodeOptions, env: Env, mqttPort?: number, sqs = false): ClusterPlan {
   if (count > nodesMax) throw usageError(`--nodes: 1 to ${nodesMax}.`);
   const wrong = ofOneNode.find((key) => JSON.stringify(typed[key]) !== JSON.stringify(nodeOptions[key].absent));
   if (wrong !== undefined) throw usageError(`--${optionName(wrong)} is for one node; with --nodes each has its own.`);
@@ -62,7 +62,11 @@ export function planCluster(count: number, typed: NodeOptions, env: Env, mqttPor
           ...typed,
           ...{ node, coordinator, data: join(plan.data, node), expectNodes: count },
           ...{
-            listen: ['http://127.0.0.1:0', localMqttAddress(plan.names.indexOf(node), mqttPort)],
+            listen: [
+              'http://127.0.0.1:0',
+              localMqttAddress(plan.names.indexOf(node), mqttPort),
+              ...localSqsAddresses(plan.names.indexOf(node), sqs),
+            ],
             peerListen: '127.0.0.1:0',
           },
           clusterSecretFile: 'file' in secret ? secret.file : undefined,

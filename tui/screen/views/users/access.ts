@@ -1,4 +1,5 @@
 import type { Grant, NewServiceToken, ServiceToken } from '../../../../proto/http/access.ts';
+import { secretText } from '../../../commands/token/token-commands.ts';
 import { exportActions } from '../../dialogs/export.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { type Column, nameColumn } from '../../lists/columns.ts';
@@ -107,12 +108,13 @@ export const createToken = (screen: Screen): Action =>
     onDone: ({ rows }) => showSecret(screen, rows[0] as NewServiceToken),
   });
 
-function showSecret(screen: Screen, { name, token }: NewServiceToken): void {
-  const advice = 'This token is shown only once. Pass it to your program in CHASQUI_TOKEN.';
+function showSecret(screen: Screen, created: NewServiceToken): void {
+  const [{ name, accessKeyId }, token] = [created, secretText(created)];
+  const advice = `This token is shown only once. Pass it to your program in ${accessKeyId ? 'these variables' : 'CHASQUI_TOKEN'}.`;
   const pane = new TextPane(
     ({ width }) => ({
       title: [span(`Token ${name}`, 'title')],
-      lines: [...paragraph(advice, width, 'warn'), [], ...paragraph(token, width)],
+      lines: [...paragraph(advice, width, 'warn'), [], ...token.split('\n').flatMap((line) => paragraph(line, width))],
     }),
     () =>
       exportActions(screen, {

@@ -12,6 +12,8 @@ export type ListenerLoader = () => Promise<OpenAddress>;
 
 const httpSchemes = ['http', 'https'];
 const mqttSchemes = ['mqtt', 'mqtts', 'ws', 'wss'];
+const sqsSchemes = ['sqs', 'sqss'];
+const otherSchemes = [...mqttSchemes, ...sqsSchemes];
 
 /** Finds the listener for the scheme of an address. @throws ListenError */
 export function findListener(address: string, plugins: readonly PluginListener[]): ListenerLoader {
@@ -19,12 +21,13 @@ export function findListener(address: string, plugins: readonly PluginListener[]
   if (url !== null) {
     const scheme = url.protocol.slice(0, -1);
     if (httpSchemes.includes(scheme)) return () => loadHttp(url);
-    // A plugin for one of MQTT's schemes replaces the built-in listener.
+    // A plugin for a scheme of MQTT or SQS replaces the built-in listener.
     const plugin = plugins.find((plugin) => plugin.scheme === scheme);
     if (plugin !== undefined) return async () => (context) => plugin.open(url, context);
     if (mqttSchemes.includes(scheme)) return () => loadMqtt(url);
+    if (sqsSchemes.includes(scheme)) return () => loadSqs(url);
   }
-  const schemes = [...httpSchemes, ...plugins.map(({ scheme }) => scheme), ...mqttSchemes];
+  const schemes = [...httpSchemes, ...plugins.map(({ scheme }) => scheme), ...otherSchemes];
   const known = schemes.map((scheme) => `${scheme}://`).join(', ');
   throw new ListenError('bad_url', `No listener speaks "${address}"; an address begins with one of ${known}`);
 }
@@ -38,6 +41,11 @@ async function loadMqtt(url: URL): Promise<OpenAddress> {
   const { openMqttListener } = await import('../listeners/mqtt/mqtt-listener.ts');
   const { MqttService } = await import('../listeners/mqtt/mqtt-service.ts');
   return (context, mqtt) => openMqttListener(url, context, mqtt(MqttService));
+}
+
+async function loadSqs(url: URL): Promise<OpenAddress> {
+  const { openSqsListener } = await import('../listeners/sqs/sqs-listener.ts');
+  return (context) => openSqsListener(url, context);
 }
 
 /** Opens all listeners. If one fails, closes the others again. */
@@ -67,6 +75,6 @@ export async function openListeners(
     throw error;
   }
   // Commands and other nodes take the first address for the REST API.
-  const isMqtt = ({ address }: OpenListener) => Number(mqttSchemes.includes(address.split(':')[0]!));
-  return listeners.sort((a, b) => isMqtt(a) - isMqtt(b));
+  const isOther = ({ address }: OpenListener) => Number(otherSchemes.includes(address.split(':')[0]!));
+  return listeners.sort((a, b) => isOther(a) - isOther(b));
 }

@@ -17,10 +17,10 @@ export const commandGroups: Groups = {
 export const verbGroups: Groups = {
   Manage: /^(create|update|pause|resume)$/,
   'Send and receive': /^(send|publish|receive|work)$/,
-  Inspect: /^(ls|info|why|history|consumers|browse|read|latest|tail)$/,
+  Inspect: /^(ls|info|why|history|consumers|browse|read|latest|tree|tail)$/,
   Settle: /^(ack|nack|reject|extend|release)$/,
   Repair: /^(retry|redrive|resend|move|seek)$/,
-  Delete: /^(delete|purge|rm)$/,
+  Delete: /^(delete|clear|purge|rm)$/,
   More: /./,
 };
 
@@ -40,7 +40,7 @@ export const nodeGroups: Groups = {
   'Access and TLS': /^(registration|adminPassword|allowOrigin|trustedProxies|rateLimit|tls|insecure|localAdmin)/,
   Storage: /^(store|partitions|accept)/,
   Cluster: /^(node$|coordinator|peer|expectNodes|copies|minInSync|cluster)/,
-  Advanced: /^(?!(data|listen|nodes|config)$)/,
+  Advanced: /^(?!(data|listen|nodes|sqs|config)$)/,
 };
 
 export const groupOf = (groups: Groups, word: string): string | undefined =>

@@ -27,7 +27,7 @@ export function requestIdOf(request: Pick<IncomingMessage, 'headers'>): string {
 const lingerMs = 250;
 
 /** Adds the common response headers, and ends calls and connections when the listener closes. */
-export function addLifecycle(app: FastifyInstance, waiting: WaitingCalls, afterLinger: () => void): void {
+export function addLifecycle(app: FastifyInstance, waiting: WaitingCalls, afterLinger = () => {}): void {
   app.addHook('onRequest', (request, reply, done) => {
     reply.header('x-request-id', request.id).header('cache-control', 'no-store');
     // Refuse before the body is read.

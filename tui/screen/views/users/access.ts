@@ -1,4 +1,5 @@
 import type { Grant, NewServiceToken, ServiceToken } from '../../../../proto/http/access.ts';
+import { secretText } from '../../../commands/token/token-commands.ts';
 import { showSecret } from '../../dialogs/secret.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { type Column, nameColumn } from '../../lists/columns.ts';
@@ -106,5 +107,8 @@ export const createToken = (screen: Screen): Action =>
     verb: 'token create',
     label: 'create',
     form: {},
-    onDone: ({ rows }, { name }) => showSecret(screen, 'token', name!.trim(), (rows[0] as NewServiceToken).token),
+    onDone: ({ rows }) => {
+      const made = rows[0] as NewServiceToken;
+      showSecret(screen, made.accessKeyId ? 'key' : 'token', made.name, secretText(made));
+    },
   });

@@ -89,7 +89,7 @@ export const nodeMetricTable = {
   chasqui_storage_free_bytes: { type: 'gauge', help: 'Free space in the store, if known.' },
   chasqui_http_request_seconds: {
     type: 'histogram',
-    help: 'Request duration until the response was written. It includes the wait of long-polls.',
+    help: 'Request duration until the response was written. It includes the wait of long-polls, and the calls on the socket of the SDK.',
     labels: ['method', 'route', 'status'],
     buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5, 60],
   },

@@ -1,3 +1,5 @@
+// The codec is our own, because `mqtt-packet` loses the order of user properties and hides invalid UTF-8. The tests use
+// that package as an independent reference.
 import { parseShare } from '../../../../proto/mqtt-names.ts';
 import {
   type Ack,

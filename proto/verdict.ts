@@ -234,7 +234,7 @@ const rules = [
       const [error] = [...new Set(errors)].filter(Boolean).sort((a, b) => times(b) - times(a));
       const share = percent >= 0 && `${percent}% of recent tries failed`;
       const amount = [share, retrying && `${count(retrying)} waiting for a retry`].filter(Boolean).join(', ');
-      const sentence = `Failing: ${amount}.${error ? ` Commonest error: ${error.replace(/\.$/, '')}.` : ''}`;
+      const sentence = `Failing: ${amount}.${error ? ` Commonest error: ${errorWords(error)}.` : ''}`;
       return { facts: { retrying, ...(share && { failedPercent: percent }), ...(error && { error }) }, sentence };
     },
   },
@@ -277,7 +277,7 @@ const rules = [
     explain({ counts: { dead }, symptoms }) {
       const { since, error } = symptoms.lastDead ?? {};
       const letters = `${count(dead)} dead letter${dead === 1 ? '' : 's'}`;
-      const sentence = error ? `${letters}: ${error.replace(/\.$/, '')}.` : `${letters}.`;
+      const sentence = error ? `${letters}: ${errorWords(error)}.` : `${letters}.`;
       return { since, facts: { dead, ...(error && { error }) }, sentence };
     },
   },
@@ -315,6 +315,16 @@ export function troubleScore(health: Health, backlog: number): number {
   const worst = rules.findIndex((rule) => rule.applies(health));
   return (worst < 0 ? 0 : rules.length - worst) * 2 ** 40 + backlog;
 }
+
+const reasonWords = new Map([
+  ['attempts_exhausted', 'no tries left'],
+  ['lease_expired', 'the lease ran out'],
+  ['nacked', 'nacked without an error'],
+  ['rejected', 'rejected without a reason'],
+]);
+
+/** A consumer's error without its full stop. If there was none, the broker's code for the failure is put in words. */
+export const errorWords = (error: string): string => reasonWords.get(error) ?? error.replace(/\.$/, '');
 
 const count = (value: number): string => String(value).replace(/\B(?=(\d{3})+$)/g, ',');
 const rate = (perSecond: number): string =>

@@ -1,8 +1,18 @@
+import { AckTimes } from '../dispatch/ack-times.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
+import type { SettleItem } from './partition-input.ts';
 
-/** A queue or topic without traffic for this long is idle: its message rate has decayed to 0 and its chart is empty. */
+/** A queue or topic without traffic for this long is idle: its message rate has decayed to 0. */
 const idleMs = 150_000;
+const acksSampled = 16;
+
+type Failure = { readonly reason?: string | null; readonly error?: string | null };
+
+/** The failed tries among the returned or dead messages of an entry. */
+export const failedTries = (messages: readonly Failure[] | null | undefined): Failure[] =>
+  messages?.filter(({ reason }) => reason && reason !== 'expired' && reason !== 'resumed') ?? [];
 
 export interface Meters {
   readonly in: RateMeter;
@@ -12,13 +22,14 @@ export interface Meters {
   /** Counts failed deliveries. Absent until the first one. */
   failed?: RateMeter;
   lastError?: string;
+  ackTimes?: AckTimes;
   /** Whether the queue, subscription or topic is already listed as active. This saves a set lookup per message. */
   isActive?: boolean;
 }
 
-/** A partition leader's traffic statistics, for rates, charts, health reports and events. Delivery never uses them. */
+/** A partition leader's traffic statistics, for rates, health reports and events. Delivery never uses them. */
 export class Activity {
-  /** When this leader began to measure traffic, in ms since 1970. Earlier traffic is unknown. */
+  /** When this leader began, or when the clock last jumped, in ms since 1970. */
   since = 0;
   lacksCopiesSince: number | undefined;
   diskFullSince: number | undefined;
@@ -59,30 +70,33 @@ export class Activity {
     this.newDeadLetters.set(id, (this.newDeadLetters.get(id) ?? 0) + count);
   }
 
-  addFailures(id: number, failures: readonly { reason?: string | null; error?: string | null }[], now: number): void {
+  addFailures(id: number, messages: readonly Failure[], now: number): void {
+    const failures = failedTries(messages);
     const { error, reason } = failures.at(-1) ?? {};
-    if (!reason || reason === 'expired' || reason === 'resumed') return;
+    if (!reason) return;
     const meters = Object.assign(this.of(id), { lastError: error || reason });
     meters.failed ??= new RateMeter();
     meters.failed.add(failures.length, now);
   }
 
-  /** Restarts the per-second traffic history, for a new leader or after a clock jump. `totals` are partition-wide. */
-  begin(now: number, totals: Pick<Meters, 'in' | 'out'>): void {
-    this.since = now;
-    for (const meters of [totals, ...this.meters.values()]) {
-      meters.in.clearHistory();
-      meters.out.clearHistory();
+  /** Measures the time from send to ack of a request's acks. A large request is sampled. */
+  timeAcks(dispatcher: GroupDispatcher | undefined, items: readonly SettleItem[], now: number): void {
+    const stride = Math.ceil(items.length / acksSampled);
+    for (let i = Math.floor(now) % stride; i < items.length; i += stride) {
+      const { claim, action } = items[i]!;
+      const lease = claim && action.kind === 'ack' ? dispatcher?.leases.get(claim.offset) : undefined;
+      if (lease?.publishedAt === undefined || lease.nonce !== claim!.nonce || lease.settling) continue;
+      const meters = this.of(lease.group);
+      meters.ackTimes ??= new AckTimes();
+      meters.ackTimes.add(now - lease.publishedAt, stride, now);
     }
   }
 
-  /** Frees old traffic history, and unlists queues, subscriptions and topics without recent traffic or backlog. */
+  /** Unlists the queues, subscriptions and topics without recent traffic or backlog. */
   trim(now: number, groups: ReadonlyMap<number, DeliveryGroup>): void {
     for (const id of this.#active) {
       const meters = this.meters.get(id);
       const group = groups.get(id);
-      meters?.in.trim(now);
-      meters?.out.trim(now);
       const hasTraffic = meters !== undefined && now - Math.max(meters.in.lastAt, meters.out.lastAt) < idleMs;
       if (hasTraffic || (group !== undefined && group.live + group.dead.count > 0)) continue;
       this.#active.delete(id);

@@ -133,7 +133,7 @@ export class QueuePartition {
   /** Starts serving. Call this once the first entry of the leader epoch is committed. */
   becomeLeader(now: number): PartitionEffect[] {
     this.#leader.now = now;
-    this.activity.begin(this.#leader.now, this.totals);
+    this.activity.since = this.#leader.now;
     for (const part of this.#allParts) part.restore();
     return this.#leader.takeEffects();
   }
@@ -172,7 +172,10 @@ export class QueuePartition {
     publish: (input) => this.#parts.publishing.publish(input),
     receive: (input) => this.#parts.receiving.receive(input),
     cancelReceive: (input) => this.#parts.receiving.cancel(input),
-    settle: (input) => settle(this.#leader, input, this.#parts.publishing.isDiskFull),
+    settle: (input) => {
+      this.activity.timeAcks(this.dispatcher(input.group), input.items, this.#leader.now);
+      settle(this.#leader, input, this.#parts.publishing.isDiskFull);
+    },
     endLeases: (input) => endLeases(this.#leader, input),
     handOver: (input) => this.#parts.handOver.begin(input),
     applyDefinitions: (input) => applyDefinitions(this.#leader, this.#parts.runs, input),
@@ -389,7 +392,7 @@ export class QueuePartition {
    * deadline += byMs. A date that a sender chose stays.
    */
   #clockSet(byMs: number): void {
-    this.activity.begin(this.#leader.now, this.totals);
+    this.activity.since = this.#leader.now;
     for (const part of this.#allParts) part.clockSet(byMs);
   }
 }

@@ -1,14 +1,13 @@
-// The data that a partition's leader supplies for health verdicts and charts.
+// The data that a partition's leader supplies for health verdicts.
 import { fullness, type Health, type Symptoms } from '../../../proto/verdict.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { Meters } from '../../core/partition/activity.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
-import type { TrafficPart, TrafficSpan } from './partition-query.ts';
+import { firstLine } from '../history/series.ts';
 import { type QuerySource, readDeadLetterCauses, readEntries } from './query-source.ts';
 
 /** Caches the time and error of each group's newest dead letter, until its dead letters change. */
 const lastDeadCache = new WeakMap<DeliveryGroup, { count: number; died: number; last: Symptoms['lastDead'] }>();
-const errorLengthMax = 100;
 
 /** Reads and caches the time and error of each group's newest dead letter, before a health check. */
 export async function loadLastDead(source: QuerySource, groups: Iterable<DeliveryGroup>): Promise<void> {
@@ -60,11 +59,6 @@ function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: 
   const isReturned = !group.returned.isEmpty && group.returned.at(0).attempts > 0;
   const latest = errors.length === 0 ? [firstLine(meters?.lastError ?? '')] : errors;
   return { ...(keys && { keys }), tries: [{ failed, acked, isReturned, errors: latest }] };
-}
-
-function firstLine(text: string): string {
-  const [line = ''] = text.trim().split(/[\r\n]/, 1);
-  return line.length > errorLengthMax ? `${line.slice(0, errorLengthMax).toWellFormed()}…` : line;
 }
 
 /** Whether a group is plainly healthy: it is empty, and its partition lacks no replicas or disk. */
@@ -141,18 +135,5 @@ export function queueHealth(source: QuerySource, group: DeliveryGroup, now: numb
     consumers: Math.min(1, leased + (dispatcher?.waiters.size ?? 0)),
     paused: group.definition.paused,
     symptoms: symptomsOf(source, group),
-  };
-}
-
-/** Builds traffic chart data: messages in and out per second, and the time range that this leader has measured. */
-export function trafficOf(
-  { leader, now }: QuerySource,
-  meters: Omit<Meters, 'died'> | undefined,
-  span: TrafficSpan,
-): TrafficPart {
-  return {
-    known: { from: Math.ceil((leader?.activity.since ?? now) / 1000), until: Math.floor(now / 1000) },
-    in: meters?.in.history(span.from, span.until) ?? [],
-    out: meters?.out.history(span.from, span.until) ?? [],
   };
 }

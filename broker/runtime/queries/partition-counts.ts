@@ -1,7 +1,8 @@
 import type { GroupDispatcher } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
+import { copyOfHistory, historyPart, trafficOf } from '../history/read-history.ts';
 import { waitingInOrder } from './find-matches.ts';
-import { isCalm, loadFailures, partitionSymptoms, symptomsOf, trafficOf } from './group-health.ts';
+import { isCalm, loadFailures, partitionSymptoms, symptomsOf } from './group-health.ts';
 import type {
   Answers,
   ConsumerPart,
@@ -28,14 +29,18 @@ export async function groupParts(
   return (skipIdle ? groups.filter(isActive) : groups).map((group) => ({
     ...partOf(source, group, now),
     ...(symptoms && { symptoms: symptomsOf(source, group) }),
-    ...(span && { traffic: trafficOf(source, leader?.activity.meters.get(group.id), span) }),
+    ...(span && { traffic: trafficOf(source, span, { id: group.id }) }),
   }));
 }
+
+/** The times from send to ack are reported for this long after the last ack. */
+const ackTimesKeptMs = 3_600_000;
 
 function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
   const { id, definition, liveBytes, fillFrom, seek } = group;
   const dispatcher = leader?.dispatcher(id);
   const { inPerSecond, outPerSecond } = leader?.rates(id, now) ?? { inPerSecond: 0, outPerSecond: 0 };
+  const meters = leader?.activity.meters.get(id);
   return {
     id,
     catalogOffset: definition.catalogOffset,
@@ -47,6 +52,7 @@ function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): Gro
     consumers: consumerNames(dispatcher),
     filling: fillFrom !== undefined,
     seeking: seek !== undefined,
+    ...(meters?.ackTimes && now - meters.out.lastAt < ackTimesKeptMs && { ackTimes: meters.ackTimes.weights }),
   };
 }
 
@@ -73,7 +79,7 @@ export function topicParts(source: QuerySource, { ids, symptoms, span }: QueryOf
     const inPerSecond = leader?.rates(id, now).inPerSecond ?? 0;
     const retained = log.fold.retained.count(id);
     const { catalogOffset } = definition;
-    const charted = span && { traffic: trafficOf(source, leader?.activity.meters.get(id), span) };
+    const charted = span && { traffic: trafficOf(source, span, { id }) };
     return [
       {
         ...charted,
@@ -90,17 +96,15 @@ export function topicParts(source: QuerySource, { ids, symptoms, span }: QueryOf
   });
 }
 
-export function partitionTotals(source: QuerySource, { hidden = [], span }: QueryOf<'totals'>): Answers['totals'] {
+export function partitionTotals(source: QuerySource, query: QueryOf<'totals'>): Answers['totals'] {
+  const { hidden = [], span, history, copy } = query;
   const { log, leader, now, redelivered } = source;
   let [messages, dead] = [log.fold.liveTotal, 0];
   for (const group of activeGroups(source)) dead += group.dead.count;
   const rates = { in: leader?.totals.in.rate(now) ?? 0, out: leader?.totals.out.rate(now) ?? 0 };
-  const traffic = span && trafficOf(source, leader?.totals, span);
   const leaveOut = (id: number, side: 'in' | 'out') => {
     const meter = leader?.activity.meters.get(id)?.[side];
-    if (meter === undefined) return;
-    rates[side] = Math.max(0, rates[side] - meter.rate(now));
-    if (traffic) for (const [i, count] of meter.history(span.from, span.until).entries()) traffic[side][i]! -= count;
+    if (meter) rates[side] = Math.max(0, rates[side] - meter.rate(now));
   };
   for (const id of hidden) {
     const group = log.fold.groups.get(id);
@@ -116,7 +120,9 @@ export function partitionTotals(source: QuerySource, { hidden = [], span }: Quer
     inPerSecond: rates.in,
     outPerSecond: rates.out,
     redeliveredPerSecond: redelivered.rate(now),
-    ...(traffic && { traffic }),
+    ...(span && { traffic: trafficOf(source, span, { hidden }) }),
+    ...(history && { history: historyPart(log.fold, history, now) }),
+    ...(copy && { copy: copyOfHistory(log.fold) }),
   };
 }
 

@@ -4,6 +4,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { MessageResult } from '../../core/partition/partition-input.ts';
 import type { InboxCounts } from '../../core/session/inbox.ts';
+import type { HistoryPart, HistoryRead } from '../history/read-history.ts';
 import type { SchedulePart } from '../schedules/schedule-parts.ts';
 
 export type BrowseState = 'ready' | 'leased' | 'scheduled' | 'dead';
@@ -100,7 +101,15 @@ export type PartitionQuery =
   /** Gets the sort value of one queue, or undefined if the queue is not here. */
   | { readonly type: 'measure'; readonly group: number; readonly by: QueueMeasure }
   /** Gets sums over the partition, without the `hidden` queues, subscriptions and topics. */
-  | { readonly type: 'totals'; readonly hidden?: readonly number[]; readonly span?: TrafficSpan | undefined }
+  | {
+      readonly type: 'totals';
+      readonly hidden?: readonly number[];
+      readonly span?: TrafficSpan | undefined;
+      /** Asks for a history too. It is no query of its own, because an older release would fail on that. */
+      readonly history?: HistoryRead;
+      /** Asks for the partition's whole history, for another replica. */
+      readonly copy?: true;
+    }
   | { readonly type: 'storedBytes' }
   | { readonly type: 'inboxes'; readonly reads: readonly InboxRead[] }
   | { readonly type: 'inboxCounts'; readonly ids: readonly number[] }
@@ -193,6 +202,8 @@ export interface GroupPart {
   readonly consumers: readonly string[];
   readonly filling: boolean;
   readonly seeking: boolean;
+  /** The histogram of the times from send to ack. */
+  readonly ackTimes?: readonly number[];
   readonly symptoms?: Symptoms;
   readonly traffic?: TrafficPart;
 }
@@ -358,6 +369,8 @@ export interface Answers {
     /** Deliveries of messages that had been delivered before. */
     readonly redeliveredPerSecond: number;
     readonly traffic?: TrafficPart;
+    readonly history?: HistoryPart | undefined;
+    readonly copy?: Uint8Array | undefined;
   };
   /** The bytes that count for quotas, by owner or by the id of an automatic topic. */
   readonly storedBytes: ReadonlyMap<string | number, number>;

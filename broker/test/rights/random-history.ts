@@ -23,7 +23,7 @@ type JsonMessage = { payloadBase64?: string; payload?: string };
 
 const weights = {
   ...{ create: 5, delete: 1.5, makePrivate: 1, grant: 6, revoke: 3, disable: 0.4, handOver: 0.6, createToken: 1 },
-  ...{ publish: 14, send: 4, read: 10, receive: 10, watch: 2, poll: 8, connect: 6 },
+  ...{ publish: 14, send: 4, read: 10, receive: 10, watch: 2, poll: 8, connect: 6, chart: 6, purge: 1 },
 };
 const paths = { queue: '/queues', topic: '/topics', subscription: '/subscriptions' };
 
@@ -211,6 +211,31 @@ export class RandomHistory {
         ? this.#model.mayGetThrough(player, group, message)
         : this.#model.mayGet(player, 'consume', message, ''),
     );
+  }
+
+  async purge(): Promise<void> {
+    const thing = this.#thing(this.#random.pick(['queue', 'subscription']));
+    if (thing) await this.#call(this.#user(thing), 'POST', `${paths[thing.kind]}/${thing.name}/purge`, {});
+  }
+
+  /** Reads the charts. Their counts and marks may cover only things to which the reader has a right as a whole. */
+  async chart(): Promise<void> {
+    const [player, thing] = [this.#player(), this.#thing()];
+    const mayChart = (one: Thing | undefined) =>
+      ['publish', 'watch', 'admin'].some(
+        (right) => one && this.#model.has(player, right, one, `${one.name}/any/other`),
+      );
+    if (thing && (await this.#call(player, 'GET', `${paths[thing.kind]}/${thing.name}/history`)).ok) {
+      assert.ok(mayChart(thing), `the chart of the ${thing.kind} ${thing.name} reached ${describe(player)}`);
+      if (thing.isPrivate && ![thing.owner, this.#admin.name].includes(player.user)) this.#reached.set('chart', 1);
+    }
+    const { ok, body } = await this.#call(player, 'GET', '/history?span=1h');
+    if (!ok || player.user === this.#admin.name) return;
+    for (const { kind, name } of body.marks)
+      assert.ok(mayChart(this.#model.find(kind, name)), `a mark of ${name} reached ${describe(player)}`);
+    const visible = [...this.#messages.values()].filter(({ source }) => !source.isDeleted && mayChart(source));
+    const counted = body.in.reduce((sum: number, count: number | null) => sum + (count ?? 0), 0);
+    assert.ok(counted <= visible.length, `the broker's chart counts hidden messages for ${describe(player)}`);
   }
 
   async watch(): Promise<void> {

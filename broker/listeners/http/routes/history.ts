@@ -1,0 +1,25 @@
+import { History, HistoryQuery } from '../../../../proto/http/history.ts';
+import { routesOf } from '../describe-route.ts';
+
+const facts = {
+  querystring: HistoryQuery,
+  answers: { 200: { description: 'A figure for each step, oldest first', schema: History } },
+};
+
+/** The routes for the history of queues, subscriptions, topics and the whole broker. */
+export const historyRoutes = [
+  ...(['queue', 'subscription', 'topic'] as const).map((kind) =>
+    routesOf(`${kind}s`)(`GET /v1/${kind}s/:name/history`, `${kind}History`, {
+      ...facts,
+      summary: `The history of a ${kind}`,
+      handle: ({ router }, { identity, query, params: { name } }) =>
+        router.overview.history(identity, query, { kind, name }),
+    }),
+  ),
+  routesOf('cluster')('GET /v1/history', 'history', {
+    ...facts,
+    summary: 'The history of the whole broker',
+    description: 'The sums cover what you may see. A message to a topic counts once in `in`.',
+    handle: ({ router }, { identity, query }) => router.overview.history(identity, query),
+  }),
+];

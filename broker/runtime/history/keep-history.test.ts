@@ -1,0 +1,58 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
+import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
+import { TestClock, withRuntime } from '../test/with-runtime.ts';
+import { keepHistory } from './keep-history.ts';
+
+const ann = { user: 'ann', admin: false };
+const blank = { payload: Buffer.from('x'), contentType: 'text/plain', headers: [], dueAt: 0, sequence: undefined };
+
+/** Starts a node, sends a message, and stops two seconds later. Returns the backlog of the last `seconds`. */
+async function run(folder: string, node: { storage: MemoryStorageAdapter; clock: TestClock }, seconds: number) {
+  let keeper: Awaited<ReturnType<typeof keepHistory>> | undefined;
+  const backlog = await withRuntime(
+    async ({ router }) => {
+      await router.createQueue(ann, 'q', {}).catch(() => {});
+      await router.send(ann, [{ ...blank, queue: 'q', key: '' }], {});
+      node.clock.tick(2_000);
+      return (await router.overview.history(ann, {}, { kind: 'queue', name: 'q' })).backlog.slice(-seconds);
+    },
+    {
+      ...node,
+      beforeStart: async (runtime) => {
+        keeper = await keepHistory(runtime, node.clock, folder);
+      },
+    },
+  );
+  await keeper!.close();
+  return backlog;
+}
+
+const newNode = () => ({ storage: new MemoryStorageAdapter(), clock: new TestClock() });
+
+test('the history outlives restarts, and the time without a broker is a gap', () =>
+  withTemporaryFolder(async (folder) => {
+    const node = newNode();
+    node.clock.tick(500);
+    await run(folder, node, 1);
+    node.clock.tick(3_000);
+    await run(folder, node, 1);
+    assert.equal(await run(folder, node, 10), [null, 1, 1, 1, null, null, 2, 2, 3, 3]);
+  }));
+
+test('a node starts with a damaged file, or with the file of another store', () =>
+  withTemporaryFolder(async (folder) => {
+    const [node, file] = [newNode(), join(folder, 'history.bin')];
+    await run(folder, node, 1);
+    const bytes = readFileSync(file);
+    for (const damaged of [bytes.subarray(0, 40), 'text', '']) {
+      writeFileSync(file, damaged);
+      assert.is((await run(folder, node, 3))[0], null);
+    }
+    assert.equal(await run(folder, { ...newNode(), clock: node.clock }, 3), [null, 1, 1]);
+  }));
+
+test.run();

@@ -1,0 +1,75 @@
+import { readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import type { NodeRuntime } from '../node-runtime.ts';
+import type { Answers } from '../queries/partition-query.ts';
+import { type Clock, pause, withinTime } from '../time/clock.ts';
+import { decodeHistory, encodeHistory, RecordingFold } from './partition-history.ts';
+
+const trimMs = 600_000;
+/** A replica asks its leader for the history so often, with pauses and timeouts of so many ms. */
+const asking = { times: 120, pauseMs: 250, timeoutMs: 5_000 };
+
+/**
+ * Keeps the history of a node's replicas across restarts. `close` saves it in the data folder. A replica in a cluster
+ * also fetches its leader's, which covers a crash and a new node. The node works without either, and shows a gap.
+ */
+export async function keepHistory(runtime: NodeRuntime, clock: Clock, data: string) {
+  const file = join(data, 'history.bin');
+  const saved = await readFile(file)
+    .then((bytes) => new Map<string, Uint8Array>(deserialize(bytes)))
+    .catch(() => new Map<string, Uint8Array>());
+  // A node of a cluster may load a replica before its catalog.
+  const clusterId = () => (runtime.membership.clusterIdentity ?? runtime.cluster)?.id;
+  const folds = new Map<string, RecordingFold>();
+  const stopTrimming = clock.every(trimMs, () => {
+    for (const fold of folds.values()) fold.trimHistory(clock.now());
+  });
+  const closed = new AbortController();
+  let removed: Promise<void> | undefined;
+
+  const partitionLoaded = (partition: number): void => {
+    const log = runtime.runner(partition)?.log;
+    if (!(log?.fold instanceof RecordingFold)) return;
+    const key = `${clusterId()} ${partition}`;
+    const history = decodeHistory(saved.get(key) ?? new Uint8Array());
+    // The store may have been replaced by a backup.
+    if (history && history.end >= log.highWatermark && history.end <= log.logEnd) log.fold.history = history;
+    // After a crash the file would be outdated.
+    removed ??= rm(file, { force: true }).catch(() => {});
+    saved.delete(key);
+    folds.set(key, log.fold);
+    if (!runtime.membership.isAlone) void fetchHistory(runtime, partition, log.fold, closed.signal);
+  };
+  runtime.addHooks({ partitionLoaded });
+
+  const close = async (): Promise<void> => {
+    stopTrimming();
+    closed.abort();
+    if (removed === undefined) return;
+    await removed;
+    // A start that failed early has not loaded all replicas.
+    const copies = new Map([...saved].filter(([key]) => key.startsWith(`${clusterId()} `)));
+    for (const [key, { history }] of folds)
+      copies.set(key, encodeHistory({ ...history, stoppedAt: history.stoppedAt ?? clock.now() }));
+    await writeFile(`${file}.new`, serialize(copies), { mode: 0o600 })
+      .then(() => rename(`${file}.new`, file))
+      .catch(() => rm(`${file}.new`, { force: true }).catch(() => {}));
+  };
+  return { close };
+}
+
+async function fetchHistory(runtime: NodeRuntime, partition: number, fold: RecordingFold, signal: AbortSignal) {
+  const runner = runtime.runner(partition)!;
+  const call = { type: 'query', partition, query: { type: 'totals', copy: true } } as const;
+  let answer: Answers['totals'] | undefined;
+  for (let times = 0; times < asking.times && answer === undefined; times++) {
+    if (signal.aborted || runner.isServing || runner.log.fold !== fold) return;
+    await fold.adopt(runner.log.highWatermark, async () => {
+      const asked = runtime.membership.calls.askLeader(partition, call) as Promise<Answers['totals']>;
+      answer = await withinTime(runtime.after, asking.timeoutMs, asked, signal).catch(() => undefined);
+      return answer?.copy;
+    });
+    await pause(runtime.after, asking.pauseMs, signal);
+  }
+}

@@ -1,0 +1,112 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { historySpans } from '../../../proto/history-spans.ts';
+import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
+import { Random } from '../../test/simulation/random.ts';
+import { decodeHistory, encodeHistory, RecordingFold } from './partition-history.ts';
+import { historyPart } from './read-history.ts';
+
+const start = 1_800_000_000;
+
+/** A log with the queue 1, which any number of folds can apply. */
+class Log {
+  readonly entries: IEntry[] = [{ timestamp: start * 1000, groupDefined: { id: 1, name: 'q', options: {} } }];
+  readonly waiting: number[] = [];
+
+  send(second: number): void {
+    this.waiting.push(this.entries.length);
+    this.entries.push({ timestamp: second * 1000, message: { stream: 1 } });
+  }
+
+  ack(second: number): void {
+    const offset = this.waiting.shift()!;
+    const settled = { group: 1, outcome: Outcome.ACKED, count: 1, intervals: [0, offset + 1] };
+    this.entries.push({ timestamp: second * 1000, settled });
+  }
+
+  applyTo(fold: RecordingFold, from = 0, until = this.entries.length): RecordingFold {
+    for (let offset = from; offset < until; offset++) fold.apply(offset, this.entries[offset]!);
+    return fold;
+  }
+}
+
+const read = (fold: RecordingFold, seconds: number) =>
+  historyPart(fold, { id: 1, from: start + 1, until: start + 1 + seconds, stepSeconds: 1 }, Number.POSITIVE_INFINITY)!;
+
+test('after two days of random traffic, every step of every period has the exact counts, in a few kilobytes', () => {
+  const [log, random] = [new Log(), new Random(1)];
+  const events: { second: number; isSend: boolean }[] = [];
+  const until = start + 2 * 86_400 + 77;
+  for (let second = start; second < until; second += random.pick(until - second < 600 ? [0, 0, 1] : [0, 1, 60])) {
+    const isSend = log.waiting.length === 0 || random.chance(0.5);
+    log[isSend ? 'send' : 'ack'](second);
+    events.push({ second, isSend });
+  }
+  const fold = log.applyTo(new RecordingFold());
+  for (const { steps, stepSeconds } of Object.values(historySpans)) {
+    const from = (Math.ceil(until / stepSeconds) - steps) * stepSeconds;
+    const before = (second: number, isSend: boolean) =>
+      events.filter((one) => one.second < second && one.isSend === isSend).length;
+    const starts = Array.from({ length: steps }, (_, step) => from + step * stepSeconds);
+    const expected = {
+      backlog: starts.map((at) => before(at + stepSeconds, true) - before(at + stepSeconds, false)),
+      in: starts.map((at) => before(at + stepSeconds, true) - before(at, true)),
+      done: starts.map((at) => before(at + stepSeconds, false) - before(at, false)),
+    };
+    for (const id of [1, undefined]) {
+      const { backlog, done, in: sent } = historyPart(fold, { id, from, until, stepSeconds }, until * 1000)!;
+      assert.equal({ backlog, in: sent, done }, expected);
+    }
+  }
+  assert.ok(fold.history.byId.get(1)!.packed.length < 3_000);
+});
+
+test('a queue that has not changed for a day stores nothing, and its backlog is still drawn', () => {
+  const log = new Log();
+  log.send(start);
+  const fold = log.applyTo(new RecordingFold());
+  const until = start + 90_000;
+  fold.trimHistory(until * 1000);
+  assert.is(fold.history.byId.size, 0);
+  assert.equal(historyPart(fold, { id: 1, from: until - 2, until, stepSeconds: 1 }, until * 1000)!.backlog, [1, 1]);
+});
+
+test("a replica that takes over the leader's history counts each entry once, whether it is ahead or behind", async () => {
+  const log = new Log();
+  for (let second = 1; second <= 6; second++) log.send(start + second);
+  for (const appliedMeanwhile of [4, 5, 7]) {
+    const replica = log.applyTo(new RecordingFold(), 0, 3);
+    // The history is lost, as after a crash.
+    replica.history = new RecordingFold().history;
+    log.applyTo(replica, 3, 4);
+    assert.equal(read(replica, 3).in, [null, null, 1]);
+    await replica.adopt(4, async () => {
+      log.applyTo(replica, 4, appliedMeanwhile);
+      return encodeHistory(log.applyTo(new RecordingFold(), 0, 5 + Number(appliedMeanwhile === 4)).history);
+    });
+    log.applyTo(replica, appliedMeanwhile);
+    assert.equal(read(replica, 6).in, [1, 1, 1, 1, 1, 1]);
+    assert.equal(read(replica, 6).backlog, [1, 2, 3, 4, 5, 6]);
+  }
+});
+
+test('a clock that is set back far begins a new history, and a little counts into the newest second', () => {
+  const log = new Log();
+  for (const second of [2, 1]) log.send(start + second);
+  assert.equal(read(log.applyTo(new RecordingFold()), 2).in, [0, 2]);
+  log.send(start - 3_600);
+  assert.is(log.applyTo(new RecordingFold()).history.since, (start - 3_600) * 1000);
+});
+
+test('a copy with any damaged byte is ignored', () => {
+  const log = new Log();
+  log.send(start);
+  const bytes = encodeHistory(log.applyTo(new RecordingFold()).history);
+  assert.ok(decodeHistory(bytes));
+  for (const index of bytes.keys()) {
+    assert.not.ok(decodeHistory(bytes.with(index, bytes[index]! ^ 4)));
+    assert.not.ok(decodeHistory(bytes.subarray(0, index)));
+  }
+});
+
+test.run();

@@ -1,0 +1,185 @@
+import { deserialize, serialize } from 'node:v8';
+import { crc32 } from 'node:zlib';
+import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
+import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
+import { GroupFold } from '../../core/group/group-fold.ts';
+import { failedTries } from '../../core/partition/activity.ts';
+import { addFailure, addMark, addSeries, advance, keptSeconds, newSeries, type Series } from './series.ts';
+
+/** The id of the series that sums up everything deleted. Nobody has a right to it, so only admins see its counts. */
+export const deletedId = 0;
+const gapsMax = 50;
+/** A timestamp that lies so many seconds before the previous one means that the clock was set back. */
+const setBackSeconds = 60;
+/** Part of a copy's checksum. Raise it when the shape of the history changes: other copies are then ignored. */
+const formatVersion = 1;
+
+/**
+ * The counts of a partition over the last day. Every replica derives them from the committed entries and their
+ * timestamps, so a new leader has them too. They are not part of the log or of a checkpoint. Times are ms since 1970.
+ */
+export interface PartitionHistory {
+  /** The offset after the last counted entry. */
+  end: number;
+  /** The time of the first counted entry. Nothing is known before it. */
+  since: number;
+  /** The time of a shutdown that no entry has followed yet. */
+  stoppedAt: number | undefined;
+  /** The periods in which the broker was stopped. */
+  gaps: readonly (readonly [from: number, until: number])[];
+  readonly total: Series;
+  readonly byId: Map<number, Series>;
+}
+
+function newHistory(end: number, since: number): PartitionHistory {
+  return { end, since, stoppedAt: undefined, gaps: [], total: newSeries(0), byId: new Map() };
+}
+
+export function encodeHistory(history: PartitionHistory): Uint8Array {
+  const bytes = Buffer.concat([Buffer.alloc(4), serialize(history)]);
+  bytes.writeUInt32LE(crc32(bytes.subarray(4), formatVersion));
+  return bytes;
+}
+
+/** Reads a copy of a history. Undefined if it is damaged or has another format. */
+export function decodeHistory(bytes: Uint8Array): PartitionHistory | undefined {
+  try {
+    if (Buffer.from(bytes.subarray(0, 4)).readUInt32LE() !== crc32(bytes.subarray(4), formatVersion)) return undefined;
+    const history: PartitionHistory = deserialize(bytes.subarray(4));
+    // A view would keep all of `bytes` in memory.
+    for (const series of [history.total, ...history.byId.values()]) series.packed = new Uint8Array(series.packed);
+    return history;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The effect of an entry that is not a message on its queue, subscription or topic. */
+interface Change {
+  readonly id: number;
+  readonly isSubscription: boolean;
+  readonly accepted: number;
+  readonly growth: number;
+  readonly mark: string | undefined;
+}
+type Applied = [offset: number, entry: IEntry, reached: readonly DeliveryGroup[], change: Change | undefined];
+
+/** A partition's state that also keeps its history. */
+export class RecordingFold extends GroupFold {
+  history = newHistory(0, Number.POSITIVE_INFINITY);
+  /** The entries that were applied while a copy of the history is on its way here. */
+  #meanwhile: Applied[] | undefined;
+
+  override apply(offset: number, entry: IEntry): void {
+    let change: Change | undefined;
+    if (entry.message) super.apply(offset, entry);
+    else {
+      const id = subjectOf(entry);
+      const { live = 0, accepted = 0, isSubscription = false, definition } = this.groups.get(id) ?? {};
+      super.apply(offset, entry);
+      const after = this.groups.get(id);
+      const mark = markOf(entry, definition?.paused, after?.definition.paused);
+      const growth = (after?.live ?? 0) - live;
+      change = { id, isSubscription, accepted: (after?.accepted ?? accepted) - accepted, growth, mark };
+    }
+    this.#meanwhile?.push([offset, entry, this.reached, change]);
+    this.#record(offset, entry, this.reached, change);
+  }
+
+  /** Takes over the leader's history, unless this one reaches further back. `end` is the next offset to apply. */
+  async adopt(end: number, fetch: () => Promise<Uint8Array | undefined>): Promise<void> {
+    this.#meanwhile = [];
+    try {
+      const copy = decodeHistory((await fetch()) ?? new Uint8Array());
+      if (copy === undefined || copy.since > this.history.since || copy.end < end) return;
+      this.history = copy;
+      for (const applied of this.#meanwhile) this.#record(...applied);
+    } finally {
+      this.#meanwhile = undefined;
+    }
+  }
+
+  /** Frees the series that have not changed for a day. */
+  trimHistory(now: number): void {
+    const { byId } = this.history;
+    for (const [id, { second }] of byId) if (now / 1000 - second > keptSeconds) byId.delete(id);
+  }
+
+  #record(offset: number, entry: IEntry, reached: readonly DeliveryGroup[], change?: Change): void {
+    if (offset < this.history.end) return;
+    const at = entry.timestamp ?? 0;
+    const total = this.#moveTo(offset, at);
+    if (change !== undefined) {
+      this.#recordChange(entry, change, at);
+      return;
+    }
+    total.in += 1;
+    total.growth += reached.length;
+    if (entry.message!.address) this.#series(entry.message!.stream ?? 0).in += 1;
+    for (const { id } of reached) {
+      const series = this.#series(id);
+      series.in += 1;
+      series.growth += 1;
+    }
+  }
+
+  /** Moves the history to an entry, and returns the partition's total. Missing entries make it begin anew. */
+  #moveTo(offset: number, at: number): Series {
+    const second = Math.floor(at / 1000);
+    if (offset > this.history.end || offset === 0 || second < this.history.total.second - setBackSeconds)
+      this.history = newHistory(offset, at);
+    const { history } = this;
+    history.end = offset + 1;
+    if (history.stoppedAt !== undefined) {
+      history.gaps = [...history.gaps.slice(1 - gapsMax), [history.stoppedAt, at]];
+      history.stoppedAt = undefined;
+    }
+    return advance(history.total, Math.max(second, history.total.second));
+  }
+
+  #recordChange(entry: IEntry, { id, isSubscription, accepted, growth, mark }: Change, at: number): void {
+    const { total, byId } = this.history;
+    const done = entry.settled?.outcome === Outcome.ACKED ? (entry.settled.count ?? 0) : 0;
+    const failures = failedTries(entry.returned?.messages ?? entry.settled?.dead);
+    if (mark || accepted || growth || done || failures.length > 0) {
+      const series = this.#series(id);
+      series.in += accepted;
+      for (const row of [series, total]) {
+        row.growth += growth;
+        row.done += done;
+        row.failed += failures.length;
+      }
+      if (mark) addMark(series, mark, at);
+      for (const { error, reason } of failures) addFailure(series, error || reason!, at);
+    }
+    const removed = (entry.groupRemoved ?? entry.topicRemoved) && byId.get(id);
+    if (!removed) return;
+    byId.delete(id);
+    addSeries(this.#series(deletedId), removed, !isSubscription);
+  }
+
+  #series(id: number): Series {
+    const { total, byId } = this.history;
+    const series = byId.get(id) ?? byId.set(id, newSeries(total.second)).get(id)!;
+    return advance(series, total.second);
+  }
+}
+
+/** The id of the queue, subscription or topic whose counts or marks an entry may change. */
+function subjectOf(entry: IEntry): number {
+  const { settled, returned, redriven, purged, filled, seekBegun, sought } = entry;
+  const ofGroup = settled ?? returned ?? redriven ?? purged ?? filled ?? seekBegun ?? sought;
+  return (
+    ofGroup?.group ??
+    (entry.groupDefined ?? entry.groupRemoved ?? entry.topicRemoved)?.id ??
+    entry.topicTrimmed?.topic ??
+    0
+  );
+}
+
+function markOf(entry: IEntry, wasPaused?: boolean, isPaused?: boolean): string | undefined {
+  if (entry.purged || entry.topicTrimmed?.by) return 'purged';
+  if (entry.redriven || entry.seekBegun) return entry.redriven ? 'redriven' : 'moved';
+  if (wasPaused === undefined || isPaused === undefined || wasPaused === isPaused) return undefined;
+  return isPaused ? 'paused' : 'resumed';
+}

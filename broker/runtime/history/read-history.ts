@@ -1,0 +1,91 @@
+import type { Measure } from '../../../proto/history-spans.ts';
+import type { GroupFold } from '../../core/group/group-fold.ts';
+import { encodeHistory, type PartitionHistory, RecordingFold } from './partition-history.ts';
+import { type Cause, eachRow, type Row, type Series } from './series.ts';
+
+/** Selects one queue, subscription or topic, or else the whole partition without the `hidden` ones. */
+interface Selection {
+  readonly id?: number | undefined;
+  readonly hidden?: readonly number[] | undefined;
+}
+type Period = Readonly<Record<'from' | 'until', number>>;
+
+/** Asks for the steps of the period [from, until), in seconds since 1970. */
+export interface HistoryRead extends Selection, Period {
+  readonly stepSeconds: number;
+}
+
+/** One partition's share of a history. A step about which nothing is known is null. */
+export interface HistoryPart extends Record<Measure, (number | null)[]> {
+  readonly marks: readonly { readonly id: number; readonly at: number; readonly what: string }[];
+  readonly causes: readonly Cause[];
+}
+
+export const historyOf = (fold: GroupFold | undefined) => (fold instanceof RecordingFold ? fold.history : undefined);
+export const copyOfHistory = (fold: GroupFold) =>
+  fold instanceof RecordingFold ? encodeHistory(fold.history) : undefined;
+
+/** Sums up the selected rows by step. `growth` has one more element, for everything after the period. */
+function countSteps(fold: GroupFold, { total, byId }: PartitionHistory, read: HistoryRead) {
+  const { id, hidden = [], from, until, stepSeconds } = read;
+  const length = Math.ceil((until - from) / stepSeconds);
+  const zeros = () => new Array<number>(length + 1).fill(0);
+  const sums = { in: zeros(), done: zeros(), failed: zeros(), growth: zeros() };
+  const add = (series: Series | undefined, sign: number, inSign = sign) => {
+    const count = (row: Row) => {
+      const step = row.second < until ? Math.floor((row.second - from) / stepSeconds) : length;
+      sums.in[step]! += inSign * row.in;
+      sums.done[step]! += sign * row.done;
+      sums.failed[step]! += sign * row.failed;
+      sums.growth[step]! += sign * row.growth;
+    };
+    if (series !== undefined && series.second >= from) eachRow(series, count, from);
+  };
+  add(id === undefined ? total : byId.get(id), 1);
+  // A published message is counted once, for its topic.
+  for (const other of hidden) add(byId.get(other), -1, fold.groups.get(other)?.isSubscription ? 0 : -1);
+  return { ...sums, length };
+}
+
+/** Reads a history from a replica that is complete until the time `knownUntil`. */
+export function historyPart(fold: GroupFold, read: HistoryRead, knownUntil: number): HistoryPart | undefined {
+  const history = historyOf(fold);
+  if (history === undefined) return undefined;
+  const { id, hidden = [], from, stepSeconds } = read;
+  const { length, growth, ...sums } = countSteps(fold, history, read);
+  const liveOf = (group: number) => fold.groups.get(group)?.live ?? 0;
+  // The backlog is worked out backwards from the present one, so a backlog that never changes needs no rows.
+  const backlog = growth.map(() => 0);
+  backlog[length] =
+    id === undefined ? hidden.reduce((live, other) => live - liveOf(other), fold.liveTotal) : liveOf(id);
+  for (let step = length - 1; step >= 0; step--) backlog[step] = backlog[step + 1]! - growth[step + 1]!;
+  const gaps = [[Number.NEGATIVE_INFINITY, history.since], ...history.gaps, [knownUntil, Number.POSITIVE_INFINITY]];
+  const isKnown = Array.from({ length }, (_, step) => {
+    const start = (from + step * stepSeconds) * 1000;
+    return !gaps.some(([first, last]) => first! < start && start + stepSeconds * 1000 <= last!);
+  });
+  const known = (counts: number[]) => isKnown.map((is, step) => (is ? counts[step]! : null));
+  const skipped = new Set(hidden);
+  const marks: HistoryPart['marks'][number][] = [];
+  for (const one of id === undefined ? history.byId.keys() : [id])
+    for (const mark of history.byId.get(one)?.marks ?? [])
+      if (mark.at >= from * 1000 && !skipped.has(one)) marks.push({ id: one, ...mark });
+  return {
+    ...{ backlog: known(backlog), in: known(sums.in), done: known(sums.done), failed: known(sums.failed) },
+    marks: marks.sort((a, b) => a.at - b.at).slice(-marksMax),
+    causes: history.byId.get(id ?? -1)?.causes ?? [],
+  };
+}
+
+/** The most marks in one answer. */
+export const marksMax = 100;
+
+/** The messages in and out of each second, for lists and totals. An empty list stands for zeros. */
+export function trafficOf({ log, now }: { log: { fold: GroupFold }; now: number }, span: Period, of: Selection) {
+  const history = historyOf(log.fold);
+  const since = Math.min(now, history?.gaps.at(-1)?.[1] ?? history?.since ?? now);
+  const known = { from: Math.ceil(since / 1000), until: Math.floor(now / 1000) };
+  if (history === undefined || (of.id !== undefined && !history.byId.has(of.id))) return { known, in: [], out: [] };
+  const sums = countSteps(log.fold, history, { ...span, ...of, stepSeconds: 1 });
+  return { known, in: sums.in.slice(0, -1), out: sums.done.slice(0, -1) };
+}

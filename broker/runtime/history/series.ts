@@ -1,0 +1,177 @@
+// The counts of one queue, subscription or topic over a day. Only seconds with a change take memory, and older seconds
+// are merged into longer steps. A series is plain data, because it is saved and sent to other nodes.
+import { crc32 } from 'node:zlib';
+import { historySpans } from '../../../proto/history-spans.ts';
+
+/** The counts of one step. `second` is its start since 1970, and `growth` the change of the backlog. */
+export type Row = Record<'second' | 'in' | 'done' | 'failed' | 'growth', number>;
+
+/** The failed tries with one cause. `error` is the newest example. */
+export interface Cause {
+  readonly key: number;
+  error: string;
+  count: number;
+  readonly firstAt: number;
+  lastAt: number;
+}
+
+/** The newest row, and the earlier ones as packed numbers. */
+export interface Series extends Row {
+  packed: Uint8Array;
+  length: number;
+  /** The second of the last packed row. */
+  packedUntil: number;
+  /** The `length` and `packedUntil` after the last merged row. A reader of recent seconds begins there. */
+  oldLength: number;
+  oldUntil: number;
+  marks: readonly { readonly at: number; readonly what: string }[];
+  causes: readonly Cause[];
+}
+
+const noBytes = new Uint8Array();
+const none = [] as const;
+/** Five numbers of up to eight bytes. */
+const rowBytesMax = 40;
+/** The steps in which rows are kept, finest first. The extra seconds are for a node that asks late. */
+const tiers = Object.values(historySpans).map(({ steps, stepSeconds }) => ({
+  stepSeconds,
+  keptSeconds: steps * stepSeconds + 10,
+}));
+export const keptSeconds = tiers.at(-1)!.keptSeconds;
+
+export function newSeries(second: number): Series {
+  return {
+    second,
+    in: 0,
+    done: 0,
+    failed: 0,
+    growth: 0,
+    packed: noBytes,
+    length: 0,
+    packedUntil: 0,
+    oldLength: 0,
+    oldUntil: 0,
+    marks: none,
+    causes: none,
+  };
+}
+
+const toUnsigned = (value: number): number => (value < 0 ? -2 * value - 1 : 2 * value);
+const toSigned = (value: number): number => (value % 2 === 0 ? value / 2 : (-1 - value) / 2);
+
+/** Calls `visit` with each row from the second `from` on, oldest first. The row's object is used again. */
+export function eachRow(series: Series, visit: (row: Row) => void, from = 0): void {
+  const { packed, length, oldLength, oldUntil } = series;
+  const row = { second: from > oldUntil ? oldUntil : 0, in: 0, done: 0, failed: 0, growth: 0 };
+  let position = from > oldUntil ? oldLength : 0;
+  // Several times as fast as `VarintReader`, whose checks these bytes do not need.
+  const read = (): number => {
+    const byte = packed[position++]!;
+    return byte < 0x80 ? byte : byte - 0x80 + 0x80 * read();
+  };
+  while (position < length) {
+    row.second += read();
+    row.in = read();
+    row.failed = read();
+    row.growth = toSigned(read());
+    row.done = row.in - row.growth - toSigned(read());
+    if (row.second >= from) visit(row);
+  }
+  if (series.second >= from) visit(series);
+}
+
+/** Makes `second` the newest row. It must not lie before the present one. */
+export function advance(series: Series, second: number): Series {
+  if (second === series.second) return series;
+  if (series.length + rowBytesMax > series.packed.length) repack(series, second, (visit) => eachRow(series, visit));
+  pack(series, second);
+  return series;
+}
+
+/** Adds the rows of `other` to a series, with or without their accepted messages. */
+export function addSeries(series: Series, other: Series, withIn: boolean): void {
+  const rows: Row[] = [];
+  for (const one of [series, other])
+    eachRow(one, (row) => rows.push({ ...row, in: withIn || one === series ? row.in : 0 }));
+  rows.sort((a, b) => a.second - b.second);
+  repack(series, rows.at(-1)!.second, (visit) => rows.forEach(visit));
+}
+
+/** Packs the newest row, and begins an empty one. */
+function pack(series: Series, next: number): void {
+  const { second, packedUntil, failed, growth } = series;
+  // The messages that ended without an ack are few, so their number is shorter than `done`.
+  const unacked = series.in - series.done - growth;
+  for (let rest of [second - packedUntil, series.in, failed, toUnsigned(growth), toUnsigned(unacked)]) {
+    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) series.packed[series.length++] = (rest % 0x80) + 0x80;
+    series.packed[series.length++] = rest;
+  }
+  series.packedUntil = second;
+  series.second = next;
+  series.in = series.done = series.failed = series.growth = 0;
+}
+
+const scratch = new Uint8Array(
+  rowBytesMax * tiers.reduce((rows, one) => rows + one.keptSeconds / one.stepSeconds + 3, 0),
+);
+
+/** Replaces the rows of a series, merged into the steps that their age allows. It leaves room for more rows. */
+function repack(series: Series, now: number, rows: (visit: (row: Row) => void) => void): void {
+  const merged = Object.assign(newSeries(0), { packed: scratch });
+  rows((row) => {
+    const step = tiers.find((tier) => now - row.second < tier.keptSeconds)?.stepSeconds;
+    if (step === undefined) return;
+    const second = row.second - (row.second % step);
+    if (merged.second === 0) merged.second = second;
+    else if (second > merged.second) pack(merged, second);
+    if (step > 1) [merged.oldLength, merged.oldUntil] = [merged.length, merged.packedUntil];
+    merged.in += row.in;
+    merged.done += row.done;
+    merged.failed += row.failed;
+    merged.growth += row.growth;
+  });
+  // The room varies, so that equally busy queues are not all repacked in the same second.
+  const packed = new Uint8Array(merged.length + 64 + Math.floor((Math.random() * merged.length) / 8));
+  packed.set(scratch.subarray(0, merged.length));
+  Object.assign(series, { ...merged, packed, marks: series.marks, causes: series.causes });
+}
+
+const marksMax = 8;
+/** An operation may take several entries or partitions. Equal marks within this time are one. */
+export const sameMarkMs = 5_000;
+
+export function addMark(series: Series, what: string, at: number): void {
+  const last = series.marks.at(-1);
+  if (last?.what !== what || at - last.at > sameMarkMs)
+    series.marks = [...series.marks.slice(1 - marksMax), { at, what }];
+}
+
+export const causesMax = 5;
+/** A cause that returns after this time is a new incident. */
+const quietMs = 3_600_000;
+const errorLengthMax = 100;
+const statusOrId = /(?:HTTP|status|code) \d{3}\b|([\w-]*\d[\w-]*)/g;
+
+export function firstLine(text: string): string {
+  const [line = ''] = text.trim().split(/[\r\n]/, 1);
+  return line.length > errorLengthMax ? `${line.slice(0, errorLengthMax).toWellFormed()}…` : line;
+}
+
+/** Counts a failed try. Errors that differ only in numbers and ids have one cause, but HTTP statuses stay apart. */
+export function addFailure(series: Series, text: string, at: number): void {
+  let cause = series.causes.find(({ error }) => error === text);
+  // The copy lets go of the whole text, which may be a long stack trace.
+  const error = cause?.error ?? Buffer.from(firstLine(text)).toString();
+  const key = cause?.key ?? crc32(error.replace(statusOrId, (all, id) => (id ? '#' : all))) >> 2;
+  cause ??= series.causes.find((one) => one.key === key);
+  if (cause === undefined || at - cause.lastAt > quietMs) {
+    const weight = ({ count, lastAt }: Cause) => (at - lastAt > quietMs ? 0 : count);
+    const others = series.causes.filter((one) => one.key !== key).sort((a, b) => weight(b) - weight(a));
+    if (others.every((one) => weight(one) === 0)) addMark(series, 'failing', at);
+    cause = { key, error, count: 0, firstAt: at, lastAt: at };
+    series.causes = others.slice(0, causesMax - 1).concat(cause);
+  }
+  cause.error = error;
+  cause.count += 1;
+  cause.lastAt = at;
+}

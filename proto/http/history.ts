@@ -1,0 +1,41 @@
+import { type Static, Type } from 'typebox';
+import { spanNames } from '../history-spans.ts';
+import { Counter, countList, exact, Instant, oneOf } from './shared.ts';
+
+export const HistoryQuery = exact({
+  span: Type.Optional(oneOf(spanNames, 'The last 2m in seconds (default), 1h in half minutes, or 1d in ten minutes')),
+});
+export type HistoryQuery = Static<typeof HistoryQuery>;
+
+const example = {
+  ...{ from: '2030-01-31T12:00:00.000Z', until: '2030-01-31T12:00:03.000Z', stepSeconds: 1, missingPartitions: 0 },
+  ...{ backlog: [null, 0, 4], in: [null, 5, 5], done: [null, 5, 1], failed: [null, 0, 0], errors: [] },
+  marks: [{ at: '2030-01-31T12:00:02.100Z', what: 'paused', kind: 'queue', name: 'orders' }],
+};
+
+export const History = Type.Object(
+  {
+    from: Instant,
+    until: Instant,
+    stepSeconds: Type.Integer({ description: 'The length of a step. The last step ends early, at `until`' }),
+    backlog: countList('Ready, leased and scheduled messages at the end of each step. null: unknown, in all lists'),
+    in: countList('Messages accepted in each step'),
+    done: countList('Messages acked in each step'),
+    failed: countList('Tries that failed in each step'),
+    marks: Type.Array(
+      exact({
+        at: Instant,
+        what: Type.String({ description: 'failing, paused, resumed, purged, redriven, moved, down, stopped or up' }),
+        kind: Type.String({ description: 'queue, subscription, topic or node. Only admins get the marks of nodes' }),
+        name: Type.String(),
+      }),
+      { description: 'The newest events of the period, oldest first. More kinds may be added' },
+    ),
+    errors: Type.Array(exact({ error: Type.String(), count: Counter, firstAt: Instant, lastAt: Instant }), {
+      description: 'Failed tries of the last day by cause, commonest first. Only if you may read the messages',
+    }),
+    missingPartitions: Type.Integer({ description: 'Partitions without a leader, so that figures may be missing' }),
+  },
+  { additionalProperties: false, examples: [example] },
+);
+export type History = Static<typeof History>;

@@ -8,27 +8,17 @@ import type { Action, Page, Pane } from '../../page.ts';
 import type { CallOptions } from '../../polls.ts';
 import type { Screen, View } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
-import { chartLines, inAndOut, minuteSparkline } from '../../terminal/charts.ts';
+import { chartLines, sparkLine } from '../../terminal/charts.ts';
 import { joinFacts, span } from '../../terminal/line.ts';
 import { clamp, counted, formatRate } from '../../terminal/numbers.ts';
 import type { Token } from '../../terminal/theme.ts';
 import { clusterProblems } from '../cluster/problems.ts';
+import { readHistory, spanAction, spanTabs } from '../queues/history.ts';
 import { type Group, groupActions, groupColumns, nounOf, searchHint } from '../queues/queues.ts';
 import { lookOf, reasonText, troublesIn } from '../queues/verdict.ts';
 import { fetchWindow, showResource } from '../resources.ts';
 
-export const homeView: View = { name: 'home', open: homePage, watch: recordFailures };
-
-/** The dead letters and redeliveries of the last minute, by second. A node keeps no history of them. */
-const failureHistory = () => new Map<number, Record<'dead' | 'redeliveredPerSecond', number>>();
-const currentSecond = ({ connection }: Screen): number => Math.floor(connection.now() / 1000);
-
-function recordFailures(screen: Screen): void {
-  const history = screen.keep(failureHistory);
-  const { value, error } = screen.connection.totals();
-  if (value !== undefined && error === undefined) history.set(currentSecond(screen), value);
-  if (history.size > 60) history.delete(history.keys().next().value!);
-}
+export const homeView: View = { name: 'home', open: homePage };
 
 /** A row of "Needs attention". */
 interface Problem {
@@ -76,9 +66,13 @@ function homePage(screen: Screen): Page {
     onShow: () => {
       hadProblems = false;
     },
+    actions: () => [spanAction(screen)],
     layout: (area) => {
-      const [upper, rest] = splitRows(area, area.height < 20 ? 3 : 4 + 2 * Math.floor(area.height / 11));
       const { length } = attention.rows;
+      // The chart takes the rows that the lists do not need.
+      const spare = area.height - (length + 3) - Math.max(6, top.rows.length + 3);
+      const chartRows = clamp(spare, Math.floor(area.height * 0.35), Math.floor(area.height * 0.8));
+      const [upper, rest] = splitRows(area, area.height < 20 ? 3 : chartRows);
       hadProblems ||= length > 0 && !attention.isLoading();
       const isWell = !hadProblems && attention.search === '' && !attention.isLoading();
       const [middle, lower] = splitRows(rest, clamp(length + 3, 3, Math.ceil(rest.height / 2)));
@@ -93,14 +87,6 @@ function homePage(screen: Screen): Page {
 
 function overviewPane(screen: Screen): Pane {
   const { connection } = screen;
-  const trend = (of: 'dead' | 'redeliveredPerSecond'): string => {
-    const history = screen.keep(failureHistory);
-    const samples = Array.from(
-      { length: 60 },
-      (_, index) => history.get(currentSecond(screen) - 59 + index)?.[of] ?? null,
-    );
-    return screen.size.width < 110 ? '' : ` ${minuteSparkline(samples)}`.trimEnd();
-  };
   return {
     draw: ({ width, height }) => {
       const title = [span('Broker', 'title')];
@@ -112,24 +98,16 @@ function overviewPane(screen: Screen): Pane {
           ? [`Not counted: ${counted(totals.missingPartitions, 'partition')} without a leader`]
           : []),
         `${counted(totals.messages, 'message')} waiting`,
-        counted(totals.dead, 'dead letter') + trend('dead'),
-        `redelivered ${formatRate(totals.redeliveredPerSecond)}/s${trend('redeliveredPerSecond')}`,
+        counted(totals.dead, 'dead letter'),
+        `redelivered ${formatRate(totals.redeliveredPerSecond)}/s`,
         ...(stored === undefined ? [] : [`store ${bytesText(stored)}`]),
         ...(totals.programs === undefined ? [] : [counted(totals.programs, 'program')]),
-      ];
-      const chart = chartLines(inAndOut(totals, totals.traffic), { width, height: height - 1 });
+      ].map((fact) => [span(fact)]);
+      const chart = readHistory(screen, totals.traffic);
       return {
-        title,
-        lines: [
-          [
-            span(' '),
-            ...joinFacts(
-              facts.map((fact) => [span(fact)]),
-              width - 2,
-            ),
-          ],
-          ...chart,
-        ],
+        title: [...title, span('  '), ...joinFacts(facts, width - 10)],
+        lines: height < 5 ? [[span(' '), ...sparkLine(chart, width - 2)]] : chartLines(chart, { width, height }),
+        foot: spanTabs(screen),
       };
     },
   };

@@ -1,7 +1,7 @@
 // The views of queues and of subscriptions. Both are called groups, and they differ in little more than a filter.
 import { groupOptions } from '../../../../proto/options.ts';
 import type { Consumer } from '../../../client/client.ts';
-import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { ackTimeText, waitingIn } from '../../../commands/group/group-kind.ts';
 import { optionDetails } from '../../../commands/option-flags.ts';
 import type { Listed } from '../../../commands/overview.ts';
 import { bytesText } from '../../../commands/print/units.ts';
@@ -20,7 +20,6 @@ import { isLeaderless } from '../../messages/message.ts';
 import type { Action, Page } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
-import { inAndOut } from '../../terminal/charts.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
 import { counted, formatAge, formatCount, formatLeft, formatShort } from '../../terminal/numbers.ts';
 import { wrapWords } from '../../terminal/text.ts';
@@ -223,7 +222,7 @@ function deleteActions(screen: Screen, noun: GroupNoun, group: Group | undefined
 }
 
 function groupDetails(screen: Screen, group: Group, width: number): Details {
-  const { why, counts, options, bytes, owner } = group;
+  const { why, counts, options, bytes, owner, sendToAck } = group;
   const states = ['ready', 'leased', 'scheduled', 'dead', 'acked', 'expired', 'dropped', 'accepted'] as const;
   return {
     verdict: why.flatMap((reason) => {
@@ -232,9 +231,9 @@ function groupDetails(screen: Screen, group: Group, width: number): Details {
         span(` ${row === 0 ? sign : ' '} ${text}`, token),
       ]);
     }),
-    series: inAndOut(group.rates, group.traffic),
     counts: states.map((state) => [state, isLeaderless(group) ? '?' : formatCount(counts[state])]),
     facts: [
+      ...(sendToAck ? [`send to ack: ${ackTimeText(sendToAck)}`] : []),
       ...('filter' in group ? [`filter ${group.filter}`] : []),
       ...optionDetails(groupOptions, options).map((detail) => detail.join(' ')),
       `size ${isLeaderless(group) ? '?' : bytesText(bytes)}`,

@@ -17,6 +17,7 @@ const looks: Partial<Record<Cause, Look>> = {
   not_enough_copies: clusterFault,
   full: { sign: '■', token: 'danger', help: ['options', 'raises the limit'] },
   paused: { sign: '‖', token: 'warn', help: ['resume', 'resumes'] },
+  failing: { sign: '✖', token: 'danger' },
   dead_letters: { sign: '✖', token: 'danger', help: ['deadLetters', 'repairs them'] },
   keeping_up: { sign: '✔', token: 'ok' },
 };

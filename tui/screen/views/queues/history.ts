@@ -1,0 +1,109 @@
+// The history of a queue, subscription, topic or the whole broker, as its pane shows it.
+import { type HistorySpan, measures, spanNames } from '../../../../proto/history-spans.ts';
+import type { History, Traffic } from '../../../client/client.ts';
+import { hasCode } from '../../../commands/command-error.ts';
+import type { Action } from '../../page.ts';
+import type { CallOptions } from '../../polls.ts';
+import type { Screen } from '../../screen.ts';
+import type { Chart } from '../../terminal/charts.ts';
+import { type Line, lineWidth, paragraph, span, spread } from '../../terminal/line.ts';
+import { formatShort, formatTime } from '../../terminal/numbers.ts';
+
+const chosen = () => ({ span: '2m' as HistorySpan });
+const spanWords = { '2m': '2 minutes', '1h': 'hour', '1d': 'day' };
+
+/** Switches all charts to the next longer period. */
+export function spanAction(screen: Screen): Action {
+  const state = screen.keep(chosen);
+  const next = spanNames[(spanNames.indexOf(state.span) + 1) % spanNames.length]!;
+  return {
+    key: 'history',
+    label: `chart the last ${spanWords[next]}`,
+    isInstant: true,
+    run: () => void Object.assign(state, { span: next }),
+  };
+}
+
+/** The periods that H switches between, with the chosen one in brackets. */
+export function spanTabs(screen: Screen): Line {
+  const tabs = spanNames.map((name) =>
+    name === screen.keep(chosen).span ? span(`[${name}]`, 'accent') : span(` ${name} `, 'muted'),
+  );
+  return [span('H ', 'key'), ...tabs];
+}
+
+interface Subject {
+  readonly kind: 'queue' | 'subscription' | 'topic';
+  readonly name: string;
+}
+
+/** Reads the chart and the errors. The seconds of `traffic` stand in if the node has no history or refuses it. */
+export function readHistory(
+  screen: Screen,
+  traffic: Traffic | undefined,
+  of?: Subject,
+): Chart & Pick<History, 'errors'> {
+  const query = { ...screen.keep(chosen) };
+  const key = `history ${query.span} ${of?.kind} ${of?.name}`;
+  const fetch = async (call: CallOptions): Promise<History | null> => {
+    const asked = of ? screen.client[`${of.kind}s`].history(of.name, query, call) : screen.client.history(query, call);
+    return asked.then(
+      (next) => withEarlier(next, value),
+      (error: unknown) =>
+        hasCode(error, 'route_not_found') || hasCode(error, 'forbidden') ? null : Promise.reject(error),
+    );
+  };
+  const { value } = screen.read(key, fetch, { delayMs: of ? 60 : 0, everyMs: query.span === '2m' ? 1_000 : 5_000 });
+  const isUnknown = !value?.in.some((count) => count !== null);
+  const history =
+    value && !(isUnknown && query.span === '2m')
+      ? value
+      : fromTraffic(screen, query.span === '2m' ? traffic : undefined);
+  const { stepSeconds, marks, errors } = history;
+  const [from, until] = [Date.parse(history.from), Date.parse(history.until)];
+  const secondsOf = (step: number) => Math.min(stepSeconds, (until - from) / 1000 - step * stepSeconds);
+  const series = (of?.kind === 'topic' ? (['in'] as const) : measures).map((name) => ({
+    name,
+    samples: history[name].map((count, step) =>
+      count === null || name === 'backlog' ? count : count / secondsOf(step),
+    ),
+  }));
+  const text = ({ name, kind, what }: History['marks'][number]) => (of && kind !== 'node' ? what : `${name} ${what}`);
+  return {
+    from,
+    stepSeconds,
+    series,
+    errors,
+    marks: marks.map((mark) => ({ at: Date.parse(mark.at), text: text(mark) })),
+  };
+}
+
+function fromTraffic({ connection }: Screen, traffic: Traffic | undefined): History {
+  const until = traffic?.until ?? new Date(connection.now()).toISOString();
+  const from = new Date(Date.parse(until) - 120_000).toISOString();
+  const padded = (counts: Traffic['in'] = []) =>
+    Array.from({ length: 120 }, (_, step) => counts.at(step - 120) ?? null);
+  const counts = { backlog: padded(), in: padded(traffic?.in), done: padded(traffic?.out), failed: padded() };
+  return { from, until, stepSeconds: 1, ...counts, marks: [], errors: [], missingPartitions: 0 };
+}
+
+/** Keeps the steps that the screen has drawn, if the broker no longer knows them. */
+function withEarlier(next: History, earlier: History | null | undefined): History {
+  if (!earlier) return next;
+  const shift = (Date.parse(next.from) - Date.parse(earlier.from)) / 1000 / next.stepSeconds;
+  for (const name of measures)
+    next[name] = next[name].map((count, step) => count ?? earlier[name][step + shift] ?? null);
+  return next;
+}
+
+/** The failed tries by cause, each with its first time. A cause that has ended also has its last time. */
+export function errorLines({ connection }: Screen, errors: History['errors'], width: number): Line[] {
+  return errors.flatMap(({ error, count, firstAt, lastAt }) => {
+    const [first, last] = [Date.parse(firstAt), Date.parse(lastAt)];
+    const isOver = connection.now() - last > 60_000;
+    const when = [span(isOver ? `${formatTime(first)} to ${formatTime(last)}` : `since ${formatTime(first)}`, 'muted')];
+    const rows = paragraph(`${formatShort(count)}× ${error}`, width, isOver ? 'plain' : 'danger').slice(0, 2);
+    const end = lineWidth(rows.at(-1)!) + lineWidth(when) + 3 <= width ? rows.pop()! : [];
+    return [...rows, spread(end, when, width - 1)];
+  });
+}

@@ -17,6 +17,7 @@ import type { GrpcPeerOptions } from './replication/grpc-peer-network.ts';
 import { NodeRouter } from './router/node-router.ts';
 import { openEventLog } from './runtime/events/event-file.ts';
 import { queueFigures } from './runtime/figures/queue-figures.ts';
+import { keepHistory } from './runtime/history/keep-history.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
 import { RecordsDistrusted } from './runtime/recovery/admission.ts';
 import { prepareDataFolder, removeNodeFiles, writeNodeFile } from './runtime/store/data-folder.ts';
@@ -150,6 +151,7 @@ async function runOnce(
     node.certificates.close();
     await recordFailure(node.guard, node.clock, error);
     await Promise.all([node.runtime.close(), node.waitingPages.close(), node.eventsSaved()]);
+    await node.history.close();
     node.stopWatching();
     throw error;
   }
@@ -210,11 +212,12 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     newCluster: () => ({ id: randomUUID(), partitions: initialPartitions(settings), leaseSecret: randomBytes(16) }),
     onFailure,
   });
+  const history = await keepHistory(runtime, clock, settings.data);
   const watchers = [keepTime(clock, runtime.membership, events), reportPluginCrashes(settings.plugins ?? [], log)];
   const stopWatching = () => {
     for (const stop of watchers) stop();
   };
-  const services = { clock, log, guard, runtime, metrics, certificates, waitingPages };
+  const services = { clock, log, guard, runtime, metrics, certificates, waitingPages, history };
   return { ...services, settings, files, listeners, failed, version, addresses, stopWatching, eventsSaved };
 }
 
@@ -360,7 +363,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
       throw error;
     });
     node.stopWatching();
-    await node.eventsSaved();
+    await Promise.all([node.eventsSaved(), node.history.close()]);
     // The store may have failed during the stop. Waits until that is recorded.
     if (runtime.hasFailed) await failed;
     log.info('stopped');

@@ -83,7 +83,7 @@ export class NodeRouter implements Router {
     this.sharedSubscriptions = new SharedSubscriptions(this.#directory, this.subscriptions, this.mqttTopics);
     this.topics = new RoutedTopics(this.#directory);
     this.schedules = new RoutedSchedules(this.#directory);
-    this.overview = new Overview(this.#directory);
+    this.overview = new Overview(this.#directory, (actor, cursor) => this.events(actor, cursor));
     this.quotas = new UserQuotas(this.#directory, this.clients);
     runtime.addHooks({
       answerFeed: ({ actor, query }, signal) => pollFeed(this.#directory, actor, query, signal),

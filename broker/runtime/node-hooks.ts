@@ -19,6 +19,8 @@ export interface NodeHooks {
   tickQuotas?(): void;
   /** Moves dead letters to the queues that `deadTo` names. It is called at each tick for each partition led here. */
   moveDeadLetters?(runner: QueueRunner): void;
+  /** Called when a replica has loaded a checkpoint or snapshot, before it applies further entries. */
+  partitionLoaded?(partition: number): void;
   /** Returns the problems of a group's webhook, if this node pushes it. */
   webhookSymptoms?(group: number): Symptoms | undefined;
 }

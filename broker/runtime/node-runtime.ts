@@ -121,6 +121,7 @@ export class NodeRuntime {
       feeds: this.feeds,
       coordinator: () => this.membership.coordinator,
       onChange: () => this.#changed(),
+      onLoaded: (partition) => this.hooks.partitionLoaded?.(partition),
       onFull: () => this.#onDiskFull(),
       onFailure,
     });

@@ -30,6 +30,7 @@ function groupPaths(root: string) {
     pause: (name: string) => `${one(name)}/pause`,
     resume: (name: string) => `${one(name)}/resume`,
     why: (name: string) => `${one(name)}/why`,
+    history: (name: string) => `${one(name)}/history`,
     consumers: (name: string) => `${one(name)}/consumers`,
     messages: (name: string) => `${one(name)}/messages`,
     message: (name: string, id: string) => `${one(name)}/messages/${segment(id)}`,
@@ -54,6 +55,7 @@ export const topicPaths = {
   explain: '/v1/route',
   one: (name: string) => `/v1/topics/${segment(name)}`,
   purge: (name: string) => `/v1/topics/${segment(name)}/purge`,
+  history: (name: string) => `/v1/topics/${segment(name)}/history`,
   messages: (name: string) => `/v1/topics/${segment(name)}/messages`,
 } as const;
 
@@ -79,7 +81,7 @@ export const messagePaths = {
   ends: '/v1/messages/ends',
 } as const;
 
-export const statsPaths = { stats: '/v1/stats' } as const;
+export const statsPaths = { stats: '/v1/stats', history: '/v1/history' } as const;
 export const feedPaths = { feed: '/v1/feed', tickets: '/v1/feed/tickets' } as const;
 
 export const clusterPaths = {

@@ -66,6 +66,9 @@ export const groupView = {
   retrying: Type.Optional({ ...Counter, description: 'The part of `counts.scheduled` that waits for a retry' }),
   bytes: Counter,
   rates: exact({ inPerSecond: Type.Number(), outPerSecond: Type.Number() }),
+  sendToAck: Type.Optional(
+    exact({ medianMs: Counter, p99Ms: Counter }, { description: 'The time from send to ack of recent messages' }),
+  ),
   consumers: Counter,
   paused: Type.Boolean({ description: 'Delivery is paused. Existing leases can still be settled' }),
   pending: Type.Boolean(),

@@ -189,10 +189,13 @@ export const overviewQuery = {
   }),
 };
 
-const perSecond = (description: string) =>
+export const countList = (description: string) =>
   Type.Array(Type.Unsafe<number | null>({ type: ['integer', 'null'] }), { description });
 export const Traffic = exact(
-  { until: Instant, in: perSecond('Accepted messages'), out: perSecond('Acked messages; empty for a topic') },
-  { description: 'A count for each second before `until`, oldest first. null: unknown, as before a change of leader' },
+  { until: Instant, in: countList('Accepted messages'), out: countList('Acked messages; empty for a topic') },
+  {
+    description:
+      'A count for each second before `until`, oldest first. null: unknown, as while a partition has no leader',
+  },
 );
 export type Traffic = Static<typeof Traffic>;

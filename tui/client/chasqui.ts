@@ -1,5 +1,6 @@
 import type * as api from '../../proto/http/cluster.ts';
 import type { FeedTicket } from '../../proto/http/feeds.ts';
+import type { History, HistoryQuery } from '../../proto/http/history.ts';
 import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
 import { Definitions } from './definitions/definitions.ts';
@@ -177,6 +178,11 @@ export class Chasqui implements AsyncDisposable {
     const call = { ...options, method: 'GET', path: statsPaths.stats, repeatable: true } as const;
     const callFor = (waitMs: number) => ({ ...call, query: query.waitMs === undefined ? query : { ...query, waitMs } });
     return this.#calls.poll(query.waitMs ?? 0, callFor, ({ cursor }: Stats) => cursor === query.cursor);
+  }
+
+  /** Fetches the backlog and the counts of the whole broker over time, as far as you may see them. */
+  history(query: HistoryQuery = {}, options: CallOptions = {}): Promise<History> {
+    return this.#calls.ask({ ...options, method: 'GET', path: statsPaths.history, query, repeatable: true });
   }
 
   cluster(options?: CallOptions): Promise<api.Cluster> {

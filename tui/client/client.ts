@@ -25,6 +25,7 @@ export type {
 } from '../../proto/http/cluster.ts';
 export type { Receiver, RouteExplanation } from '../../proto/http/explain.ts';
 export type { FeedMessage as FeedMessageJson, FeedTicket } from '../../proto/http/feeds.ts';
+export type { History, HistoryQuery } from '../../proto/http/history.ts';
 export type {
   BrowsedMessage,
   BrowsePage,

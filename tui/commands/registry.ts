@@ -23,6 +23,7 @@ function sharedWith<Kind>(noun: string, kind: () => Promise<Kind>) {
 }
 
 const resources = () => import('./resource-commands.ts');
+const histories = () => import('./stats/history.ts');
 const queues = () => import('./queue/queue-commands.ts');
 const topics = () => import('./topic/topic-commands.ts');
 const subs = () => import('./sub/sub-commands.ts');
@@ -36,6 +37,7 @@ function groupCommands(noun: string, kind: () => Promise<GroupKind>): Loaders {
   return {
     ...shared(resources, 'ls', 'info', 'update', 'rm'),
     ...shared(() => import('./group/why.ts'), 'why'),
+    ...shared(histories, 'history'),
     ...shared(manage, 'purge', 'pause', 'resume', 'consumers'),
     ...shared(() => import('./group/receive.ts'), 'receive'),
     ...shared(() => import('./group/settle-commands.ts'), 'ack', 'nack', 'reject', 'extend', 'release'),
@@ -60,6 +62,7 @@ const registry: Readonly<Loaders> = {
   ...groupCommands('queue', queueKind),
   ...from('queue', () => import('./queue/move.ts'), 'move'),
   ...sharedWith('topic', async () => (await topics()).topicKind)(resources, 'create', 'ls', 'info', 'update', 'rm'),
+  'topic history': async () => (await histories()).history((await topics()).topicKind),
   ...from('topic', topics, 'purge', 'publish', 'read', 'latest', 'tail'),
   ...from('sub', subs, 'create', 'seek'),
   ...groupCommands('sub', async () => (await subs()).subscriptionKind),
@@ -69,6 +72,7 @@ const registry: Readonly<Loaders> = {
   'message status': async () => (await import('./message/status.ts')).status,
   'message wait': async () => (await import('./message/wait.ts')).wait,
   stats: async () => (await import('./stats/stats.ts')).stats,
+  history: async () => (await histories()).history(),
   'cluster status': async () => (await import('./cluster/status.ts')).status,
   'cluster events': async () => (await import('./cluster/events.ts')).events,
   'cluster settings': async () => (await import('./cluster/settings.ts')).settings,

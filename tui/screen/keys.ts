@@ -18,6 +18,7 @@ export const keyTable = {
   zoom: { keys: ['+'], meaning: 'Enlarge the pane, or shrink it again' },
   search: { keys: ['/'], meaning: 'Search the list' },
   sort: { keys: ['s'], meaning: 'Sort the list by a column' },
+  history: { keys: ['H'], meaning: 'Chart the last two minutes, hour or day' },
   mark: { keys: [' '], meaning: 'Mark or unmark the row' },
   markAll: { keys: ['*'], meaning: 'Mark or unmark all rows' },
   copy: { keys: ['y'], meaning: 'Copy the name, payload or command' },

@@ -25,6 +25,7 @@ export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   readonly consumer: string;
   /** When this leader granted the lease. Absent if an earlier leader did. */
   readonly grantedAt?: number;
+  readonly publishedAt?: number;
   deadline: number;
   /** The action that finishes this lease, such as an ack, while its log entry is uncommitted. */
   settling: { readonly action: string; readonly entryOffset: number } | undefined;
@@ -459,6 +460,7 @@ export class GroupDispatcher {
       outlivesNode: waiter.outlivesNode,
       isReturned: returned !== undefined,
       grantedAt: now,
+      publishedAt,
       deadline: now + (waiter.leaseMs ?? this.group.definition.leaseMs),
       settling: undefined,
     };

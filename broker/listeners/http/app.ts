@@ -29,6 +29,7 @@ import { clientRoutes } from './routes/clients.ts';
 import { clusterRoutes } from './routes/cluster.ts';
 import { feedRoutes } from './routes/feed.ts';
 import { groupRoutes } from './routes/group.ts';
+import { historyRoutes } from './routes/history.ts';
 import { messageRoutes } from './routes/messages.ts';
 import { operationRoutes } from './routes/operations.ts';
 import { queueRoutes } from './routes/queues.ts';
@@ -91,6 +92,7 @@ const routes = [
   topicRoutes,
   subscriptionRoutes,
   groupRoutes,
+  historyRoutes,
   messageRoutes,
   feedRoutes,
   clientRoutes,

@@ -89,6 +89,10 @@ const easyRouter: EdgeScript['router'] = {
   overview: {
     why: async () => [],
     list: async () => ({ items: [], cursor: undefined }),
+    history: async () => ({
+      ...{ from: new Date(0).toISOString(), until: new Date(0).toISOString(), stepSeconds: 1, missingPartitions: 0 },
+      ...{ backlog: [], in: [], done: [], failed: [], marks: [], errors: [] },
+    }),
     rights: async () => ({ actions: [] }),
   },
   ...easyGroups,

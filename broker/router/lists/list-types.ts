@@ -1,3 +1,4 @@
+import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { Traffic } from '../../../proto/http/shared.ts';
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { ListSort } from '../../../proto/list-search.ts';
@@ -73,7 +74,7 @@ export interface StatsQuery {
 export interface StatsView {
   readonly cursor: string;
   readonly at: number;
-  readonly node: Omit<Answers['totals'], 'traffic'> & {
+  readonly node: Omit<Answers['totals'], 'traffic' | 'history' | 'copy'> & {
     /** The number of queues that the caller may see. */
     readonly queues: number;
     readonly rssBytes: number;
@@ -92,5 +93,7 @@ export interface StatsView {
 export interface OverviewCalls {
   why(actor: Actor, kind: 'queue' | 'subscription', name: string): Promise<readonly Reason[]>;
   list<K extends keyof ViewsByKind>(actor: Actor, kind: K, query: ListRequest): Promise<ListPage<ViewsByKind[K]>>;
+  /** The history of a queue, subscription or topic. Without `of`, the sum of all that the caller may see. */
+  history(actor: Actor, query: HistoryQuery, of?: { kind: keyof ViewsByKind; name: string }): Promise<History>;
   rights(actor: Actor, query: RightsQuery): Promise<Rights>;
 }

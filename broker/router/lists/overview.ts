@@ -9,6 +9,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
 import type { Directory, Kind } from '../directory.ts';
 import { invalidField } from '../input-checks.ts';
+import { historyCall, type ReadEvents } from './gather-history.ts';
 import type { ListPage, ListRequest, OverviewCalls } from './list-types.ts';
 import { listPage } from './listing.ts';
 import { Survey } from './survey.ts';
@@ -17,9 +18,11 @@ import { diagnosedViews } from './views.ts';
 
 export class Overview implements OverviewCalls {
   readonly #directory: Directory;
+  readonly history: OverviewCalls['history'];
 
-  constructor(directory: Directory) {
+  constructor(directory: Directory, events: ReadEvents) {
     this.#directory = directory;
+    this.history = historyCall(directory, events);
   }
 
   why(actor: Actor, kind: GroupRecord['kind'], name: string): Promise<readonly Reason[]> {

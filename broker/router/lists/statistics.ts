@@ -1,6 +1,7 @@
 import { isShownTo, withTopicPrivacy } from '../../core/catalog/allowed.ts';
 import type { GroupRecord, QueueRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import { deletedId } from '../../runtime/history/partition-history.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import { formatCursor, parseNumberCursor } from '../cursor.ts';
 import type { Directory } from '../directory.ts';
@@ -49,18 +50,9 @@ async function chosenQueues(
  * are requested, unavailable partitions are skipped and counted instead of failing the call.
  */
 async function nodeTotals(directory: Directory, actor: Actor, seconds: number | undefined): Promise<StatsView['node']> {
-  const { catalog, ports } = directory;
+  const { ports } = directory;
   const survey = new Survey(directory, seconds);
-  const isShown = isShownTo(catalog, actor);
-  const hidden = new Map(ports.all.map((port) => [port, [] as number[]]));
-  const countShown = (kind: 'queue' | 'topic' | 'subscription'): number => {
-    const records = directory.records(kind);
-    const candidates = actor.scope ? records.sorted() : actor.admin ? [] : privateRecords(directory, kind);
-    const others = candidates.filter((one) => !isShown(one));
-    for (const record of others) for (const port of ports.ofRecord(record)) hidden.get(port)!.push(record.id);
-    return records.size - others.length;
-  };
-  const [queues, topics, subscriptions] = [countShown('queue'), countShown('topic'), countShown('subscription')];
+  const { hidden, queues, topics, subscriptions } = hiddenFrom(directory, actor);
   const answers = ports.all.map((port) => {
     const query = { type: 'totals', hidden: hidden.get(port)!, span: survey.span } as const;
     return seconds === undefined ? port.query(query) : survey.ask(port, query);
@@ -72,6 +64,25 @@ async function nodeTotals(directory: Directory, actor: Actor, seconds: number | 
     ...sumFields(totals, ['messages', 'dead', 'inPerSecond', 'outPerSecond', 'redeliveredPerSecond']),
     rssBytes: process.memoryUsage.rss(),
     ...(seconds !== undefined && { topics, subscriptions, traffic, missingPartitions: survey.missing.size }),
+  };
+}
+
+/** The ids in each partition that the caller may not see, and the number of things that they may see. */
+export function hiddenFrom(directory: Directory, actor: Actor, isShown = isShownTo(directory.catalog, actor)) {
+  const { ports } = directory;
+  const hidden = new Map(ports.all.map((port) => [port, actor.admin && !actor.scope ? [] : [deletedId]]));
+  const countShown = (kind: 'queue' | 'topic' | 'subscription'): number => {
+    const records = directory.records(kind);
+    const candidates = actor.scope ? records.sorted() : actor.admin ? [] : privateRecords(directory, kind);
+    const others = candidates.filter((one) => !isShown(one));
+    for (const record of others) for (const port of ports.ofRecord(record)) hidden.get(port)!.push(record.id);
+    return records.size - others.length;
+  };
+  return {
+    hidden,
+    queues: countShown('queue'),
+    topics: countShown('topic'),
+    subscriptions: countShown('subscription'),
   };
 }
 

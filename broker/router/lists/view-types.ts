@@ -20,6 +20,7 @@ export interface GroupView extends ResourceView {
   /** Bytes of the messages that are not settled. */
   readonly bytes: number;
   readonly rates: { readonly inPerSecond: number; readonly outPerSecond: number };
+  readonly sendToAck?: { readonly medianMs: number; readonly p99Ms: number };
   readonly consumers: number;
   /** Delivery is paused. Sending and settling still work. */
   readonly paused: boolean;

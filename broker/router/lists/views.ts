@@ -5,6 +5,7 @@ import { verdict } from '../../../proto/verdict.ts';
 import { isAllowed } from '../../core/catalog/allowed.ts';
 import type { GroupRecord, SubscriptionStart as LoggedStart, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import { ackPercentiles } from '../../core/dispatch/ack-times.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/group/group-options.ts';
 import type {
   Answers,
@@ -128,7 +129,14 @@ export function groupView<R extends GroupRecord>(
   const pending = isPending(record, parts, partitions.length);
   const age = oldest && { oldestAt: Math.min(...oldest.map(({ publishedAt }) => publishedAt)) };
   const retrying = parts.reduce((sum, part) => sum + (part.retrying ?? Number.NaN), 0);
-  const state = { ...(retrying >= 0 && { retrying }), paused, pending, ...webhookState(record) };
+  const sendToAck = ackPercentiles(parts.map(({ ackTimes = [] }) => ackTimes));
+  const state = {
+    ...(retrying >= 0 && { retrying }),
+    ...(sendToAck && { sendToAck }),
+    paused,
+    pending,
+    ...webhookState(record),
+  };
   const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, ...state };
   if (record.kind === 'queue') return { ...view, partition: partitions[0], ...age } as ViewsByKind[R['kind']];
   const filling = parts.some((part) => part.filling);

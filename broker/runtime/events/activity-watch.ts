@@ -16,7 +16,7 @@ interface Burst {
   grewAt: number;
 }
 
-/** Reports bursts of dead letters in the partitions that this node leads, and frees their old chart data. */
+/** Reports bursts of dead letters in the partitions that this node leads, and unlists their idle queues. */
 export class ActivityWatch {
   readonly #events: EventLog;
   readonly #bursts = new Map<number, Burst>();

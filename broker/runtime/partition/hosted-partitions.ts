@@ -7,13 +7,14 @@ import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { CatalogPartition } from '../../core/catalog/catalog-partition.ts';
-import { GroupFold } from '../../core/group/group-fold.ts';
+import type { GroupFold } from '../../core/group/group-fold.ts';
 import type { Fold } from '../../core/log/fold.ts';
 import { PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
 import type { PartitionInput } from '../../core/partition/partition-input.ts';
 import { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
+import { RecordingFold } from '../history/partition-history.ts';
 import type { Maintenance } from '../store/maintenance.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';
@@ -23,8 +24,7 @@ import { FollowerReads } from './follower-reads.ts';
 import { type CatalogRunner, PartitionRunner, type QueueRunner } from './partition-runner.ts';
 import type { RunnerTools } from './runner-types.ts';
 
-interface HostOptions
-  extends Omit<RunnerTools, 'cache' | 'readAhead' | 'followerReads' | 'send' | 'install' | 'onLoaded'> {
+interface HostOptions extends Omit<RunnerTools, 'cache' | 'readAhead' | 'followerReads' | 'send' | 'install'> {
   readonly maintenance: Maintenance;
   readonly network: PeerNetwork | undefined;
   readonly rowCacheBytes: number | undefined;
@@ -60,7 +60,10 @@ export class HostedPartitions {
       followerReads: new FollowerReads(tools.clock),
       send: (to, partition, message) => network?.send(to, partition, message),
       install: (from, partition) => this.#install(network!, from, partition),
-      onLoaded: (partition, checkpointOffset) => maintenance.add(this.runnerOf(partition)!, checkpointOffset),
+      onLoaded: (partition, checkpointOffset) => {
+        maintenance.add(this.runnerOf(partition)!, checkpointOffset);
+        tools.onLoaded(partition, checkpointOffset);
+      },
     };
     this.#maintenance = maintenance;
     const factory = {
@@ -153,7 +156,7 @@ export class HostedPartitions {
       return { key: createHmac('sha256', cluster.leaseSecret).update('chasqui dedup ids').digest(), idsMax: max };
     };
     const factory = {
-      newLog: (stored: StoredLog) => this.#newLog(new GroupFold(), stored),
+      newLog: (stored: StoredLog) => this.#newLog<GroupFold>(new RecordingFold(), stored),
       newMachine: (log: PartitionLog<GroupFold>) => {
         const machine = new QueuePartition(log, { dedupRule });
         this.totals.push(machine.totals);

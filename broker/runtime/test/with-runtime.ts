@@ -59,6 +59,7 @@ export async function withRuntime<T>(
     maxFeatureLevel?: number;
     /** Collects the failures, for tests in which the node does not start. */
     failures?: Error[];
+    beforeStart?: (runtime: NodeRuntime) => Promise<void>;
   } = {},
 ): Promise<T> {
   const { storage = new MemoryStorageAdapter(), clock = new TestClock(), failures = [] } = options;
@@ -74,6 +75,7 @@ export async function withRuntime<T>(
     newCluster: () => ({ id: 'test', partitions: 3, leaseSecret: new Uint8Array(16).fill(7) }),
     onFailure: (error) => failures.push(error),
   });
+  await options.beforeStart?.(runtime);
   await runtime.start();
   try {
     return await use({ runtime, router: new NodeRouter(runtime, 'memory'), clock, storage, failures });

@@ -4,6 +4,7 @@ import { runPages } from '../readme/document-commands.ts';
 /** In the README's order. They build on the node and the queue of the README. */
 const guides = [
   'screen',
+  'history',
   'queues',
   'delivery',
   'schedules',

@@ -1,3 +1,4 @@
+import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { GroupPaths } from '../../../proto/http/paths.ts';
 import type {
   Consumer,
@@ -35,6 +36,11 @@ export class Groups<View> extends RestCalls {
   /** Says why a queue or subscription is stuck: at least one finding, worst first. */
   why(name: string, options: CallOptions = {}): Promise<Reason[]> {
     return this.calls.ask({ ...options, method: 'GET', path: this.paths.why(name), repeatable: true });
+  }
+
+  /** Fetches the backlog and the counts of a queue or subscription over time, with events and errors. */
+  history(name: string, query: HistoryQuery = {}, options: CallOptions = {}): Promise<History> {
+    return this.calls.ask({ ...options, method: 'GET', path: this.paths.history(name), query, repeatable: true });
   }
 
   /** Pauses delivery. Sending still works. @throws ChasquiError `forbidden`. */

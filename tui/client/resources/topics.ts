@@ -1,4 +1,5 @@
 import type { ExplainQuery, RouteExplanation } from '../../../proto/http/explain.ts';
+import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import { topicPaths } from '../../../proto/http/paths.ts';
 import type { PurgeResult } from '../../../proto/http/queues.ts';
 import type {
@@ -36,6 +37,11 @@ export class Topics extends RestCalls {
   /** Returns one page of topics, by name. Pass its `cursor` to get the next page. The last page has none. */
   list(query: ListNamesQuery = {}, options: CallOptions = {}): Promise<TopicPage> {
     return this.calls.ask({ ...options, method: 'GET', path: topicPaths.all, query, repeatable: true });
+  }
+
+  /** Fetches the number of messages published over time. */
+  history(name: string, query: HistoryQuery = {}, options: CallOptions = {}): Promise<History> {
+    return this.calls.ask({ ...options, method: 'GET', path: topicPaths.history(name), query, repeatable: true });
   }
 
   /** Fetches a topic's options and current state. @throws ChasquiError `topic_not_found`. */

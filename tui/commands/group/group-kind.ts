@@ -62,6 +62,10 @@ function ageText({ oldestAt }: GroupView): string {
   return durationText(Math.max(0, Math.floor((Date.now() - Date.parse(oldestAt)) / 1000)) * 1000);
 }
 
+export const ackTimeText = ({ medianMs, p99Ms }: NonNullable<GroupView['sendToAck']>): string =>
+  `median ${roughDuration(medianMs)}, p99 ${roughDuration(p99Ms)}`;
+const roughDuration = (ms: number) => (ms >= 1000 && ms < 60_000 ? `${ms / 1000}s` : durationText(ms));
+
 const states = ['ready', 'leased', 'scheduled', 'dead', 'acked', 'expired', 'dropped', 'accepted'] as const;
 
 /** The output of `info`. `own` are the lines that differ between queues and subscriptions. */
@@ -82,6 +86,7 @@ export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]
     ['oldest', view.oldestAt],
     ['in', `${rateText(view.rates.inPerSecond)}/s`],
     ['out', `${rateText(view.rates.outPerSecond)}/s`],
+    ['send to ack', view.sendToAck && ackTimeText(view.sendToAck)],
     ['consumers', view.consumers],
     ['pending', view.pending ? 'yes, its definition has not reached its partitions yet' : undefined],
   ]);

@@ -144,11 +144,15 @@ function makeSteady({ client, connection }: Screen): void {
 
 /** Copies an answer. Past times become 90 seconds ago, future ones lie 25 seconds ahead, and traffic is a wave. */
 function steady(value: unknown, key = ''): unknown {
-  if (key === 'traffic') {
-    const wave = (shift: number) =>
-      Array.from({ length: 100 }, (_, second) => Math.round(5 + 3 * Math.sin((second + shift) / 4)));
-    return { in: wave(0), out: wave(-2) };
+  const wave = (shift: number, length = 100) =>
+    Array.from({ length }, (_, second) => Math.round(5 + 3 * Math.sin((second + shift) / 4)));
+  if (key === 'traffic') return { in: wave(0), out: wave(-2) };
+  if (key === '' && value instanceof Object && 'backlog' in value) {
+    const [from, until] = [steadyNow - 120_000, steadyNow].map((ms) => new Date(ms).toISOString());
+    const counts = { backlog: wave(6, 120), in: wave(0, 120), done: wave(-2, 120), failed: wave(0, 120).fill(0) };
+    return { ...(steady(value, 'history') as object), from, until, ...counts, marks: [] };
   }
+  if (key === 'sendToAck') return { medianMs: 12, p99Ms: 340 };
   if (key === 'storage') return { ...(value as object), bytes: 2 ** 20, freeBytes: 2 ** 31 };
   if (typeof value === 'string') return steadyText(value, key);
   if (typeof value === 'number') return steadyNumber(value, key);

@@ -12,11 +12,13 @@ import type { Action, Page, Pane, Placed } from '../page.ts';
 import type { CallOptions } from '../polls.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { type Area, type Box, type Size, splitColumns, splitRows } from '../terminal/box.ts';
-import { chartLines, minuteSparkline, type Series, scaledRateLine } from '../terminal/charts.ts';
-import { joinFacts, type Line, span, wrapFacts } from '../terminal/line.ts';
+import { type Area, splitColumns, splitRows } from '../terminal/box.ts';
+import { minuteSparkline } from '../terminal/charts.ts';
 import { clamp } from '../terminal/numbers.ts';
-import { truncateName } from '../terminal/text.ts';
+import { type Details, detailsBox } from './queues/details.ts';
+import { spanAction } from './queues/history.ts';
+
+export type { Details };
 
 export type Noun = keyof Listed;
 type Resource = Listed[Noun];
@@ -106,17 +108,6 @@ export const resourceCommands = (screen: Screen, noun: Noun, typed: string): Act
   })),
 ];
 
-/** The details of the selected queue, subscription or topic. */
-export interface Details {
-  /** The verdict, which comes first at every size. */
-  readonly verdict: readonly Line[];
-  readonly series: readonly Series[];
-  readonly counts: readonly (readonly [label: string, value: string])[];
-  readonly facts: readonly string[];
-  /** The table of consumers or subscriptions. It is fetched only if it is shown. */
-  table(): readonly Line[];
-}
-
 /** A list above the details and the messages of its selected row. */
 export function resourcePage<Row extends Resource>(
   screen: Screen,
@@ -124,7 +115,7 @@ export function resourcePage<Row extends Resource>(
 ): Page {
   const { list, messages } = parts;
   const details = new TextPane((size) =>
-    detailsBox(list.selected!.name, parts.details(list.selected!, size.width), size),
+    detailsBox(screen, list.selected!, parts.details(list.selected!, size.width), size),
   );
   const layout = (area: Area): Placed[] => {
     const row = list.selected;
@@ -151,28 +142,10 @@ export function resourcePage<Row extends Resource>(
   return {
     layout,
     select: (name) => list.select(name),
-    actions: () => [...(list.selected && screen.focused(screen.pages[0]) === list ? [open] : []), ...parts.actions()],
+    actions: () => [
+      ...(list.selected && screen.focused(screen.pages[0]) === list ? [open] : []),
+      ...parts.actions(),
+      spanAction(screen),
+    ],
   };
-}
-
-/** Fits the details into a box. The numbers come before the chart, which takes the rows that are left. */
-function detailsBox(name: string, { verdict, series, counts, facts, table }: Details, { width, height }: Size): Box {
-  const title = [span(truncateName(name, width - 2), 'accent')];
-  const factLines = facts.map((fact) => [span(fact, 'muted')]);
-  if (height < 7) {
-    const rest = height > verdict.length ? [[span(' '), ...joinFacts(factLines, width - 2)]] : [];
-    return { title, lines: [...verdict, ...rest], foot: scaledRateLine(series, width < 70 ? 8 : 16) };
-  }
-  const cellWidth = Math.min(26, Math.floor((width - 4) / 2));
-  const cells = counts.map(([label, value]) => [
-    span(` ${label}`, 'muted'),
-    span(`${value.padStart(cellWidth - label.length)} `),
-  ]);
-  const rows = Math.ceil(cells.length / 2);
-  const numbers = cells.slice(0, rows).map((cell, row) => [...cell, ...(cells[rows + row] ?? [])]);
-  const gap = height < 18 ? [] : [[]];
-  const fixed = [...gap, ...numbers, ...wrapFacts(factLines, width), ...gap];
-  const others = table();
-  const chartHeight = clamp(height - verdict.length - fixed.length - Math.max(3, others.length), 3, 21);
-  return { title, lines: [...verdict, ...chartLines(series, { width, height: chartHeight }), ...fixed, ...others] };
 }

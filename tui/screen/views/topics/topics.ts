@@ -161,7 +161,6 @@ function topicDetails(screen: Screen, topic: Topic, width: number): Details {
   const { name, kept, accepted, bytes, partitions, retained, options, owner } = topic;
   return {
     verdict: [],
-    series: [{ name: 'in', perSecond: topic.inPerSecond, samples: topic.traffic?.in ?? [] }],
     counts: [
       ['kept', formatCount(kept)],
       ['size', bytesText(bytes)],

@@ -123,6 +123,7 @@ export class NodeRuntime {
       onChange: () => this.#changed(),
       // The free space is reported every second, also to idle partitions.
       onInput: (type) => type === 'room' || this.#ticker.wake(),
+      onLoaded: (partition) => this.hooks.partitionLoaded?.(partition),
       onFull: () => this.#onDiskFull(),
       onFailure,
     });

@@ -4,7 +4,7 @@ import type { Chasqui, Queue, QueueClient, Subscription, SubscriptionClient } fr
 import type { Groups } from '../../client/resources/groups.ts';
 import { flag } from '../option.ts';
 import { optionColumns, optionDetails } from '../option-flags.ts';
-import { ageText, bytesText, countText, rateText } from '../print/units.ts';
+import { ageText, bytesText, countText, durationText, rateText } from '../print/units.ts';
 import { type Column, details, table } from '../print/view.ts';
 import type { ResourceKind } from '../resource-commands.ts';
 
@@ -57,6 +57,10 @@ export function groupTable<View extends GroupView>(empty: string, own: readonly 
 
 const whyColumn: Column<GroupView> = { title: 'WHY', cell: ({ why }) => why?.[0]?.cause.replaceAll('_', ' ') ?? '' };
 
+export const ackTimeText = ({ medianMs, p99Ms }: NonNullable<GroupView['sendToAck']>): string =>
+  `median ${roughDuration(medianMs)}, p99 ${roughDuration(p99Ms)}`;
+const roughDuration = (ms: number) => (ms >= 1000 && ms < 60_000 ? `${ms / 1000}s` : durationText(ms));
+
 const states = ['ready', 'leased', 'scheduled', 'dead', 'acked', 'expired', 'dropped', 'accepted'] as const;
 
 /** The output of `info`. `own` are the lines that differ between queues and subscriptions. */
@@ -79,6 +83,7 @@ export function groupDetails(view: GroupView, own: Parameters<typeof details>[0]
     ['oldest', view.oldestAt],
     ['in', `${rateText(view.rates.inPerSecond)}/s`],
     ['out', `${rateText(view.rates.outPerSecond)}/s`],
+    ['send to ack', view.sendToAck && ackTimeText(view.sendToAck)],
     ['consumers', view.consumers],
     ['pending', view.pending ? 'yes, its definition has not reached its partitions yet' : undefined],
   ]);

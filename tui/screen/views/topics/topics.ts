@@ -185,7 +185,6 @@ function topicDetails(screen: Screen, topic: Topic, width: number): Details {
   const nobody = readers && mqtt ? `No subscriptions${mqtt.error ? '' : ' or MQTT clients'}. S subscribes.` : '…';
   return {
     verdict: paragraph(to.length > 0 ? `Goes to ${to.join(' and ')}.` : nobody, width),
-    series: [{ name: 'in', perSecond: topic.inPerSecond, samples: topic.traffic?.in ?? [] }],
     counts: [
       ['kept', formatCount(kept)],
       ['size', bytesText(bytes)],

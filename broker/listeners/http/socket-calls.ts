@@ -8,6 +8,7 @@ import { packedBatchType } from '../../../proto/packed-batch.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { reportFailure, toProblem } from './error-responses.ts';
+import { HeldSettlements } from './held-settlements.ts';
 import { readPackedBatch } from './packed-body.ts';
 import { readAny, readBody, readMessages } from './request-body.ts';
 import { type HttpEdge, identify, type Route, requestIdOf } from './request-handling.ts';
@@ -50,6 +51,11 @@ class SocketCall extends EventEmitter {
     return requestIdOf(this);
   }
 
+  /** Whether the answer has leased messages. Their handler waits for `close`, to release them. */
+  get hasLeased(): boolean {
+    return this.listenerCount('close') > 0;
+  }
+
   get routeOptions() {
     return { url: this.route?.options.url };
   }
@@ -73,6 +79,8 @@ export class SocketCalls {
   readonly #open = new Map<number, SocketCall>();
   /** The latest answered calls that leased messages. A cancellation may have crossed the answer. */
   readonly #cancellable = new Map<number, SocketCall>();
+  readonly #settlements = new HeldSettlements();
+  readonly #socket: Socket;
   readonly #usage: { open: number; endedAt: number };
   #callsLeft: number = limits.requestsPerConnectionMax;
   #headers: NonNullable<CallHead[2]> = {};
@@ -85,6 +93,7 @@ export class SocketCalls {
     { edge, routes, idleMs }: { edge: HttpEdge; routes: ReadonlyMap<string, SocketRoute>; idleMs: number },
   ) {
     this.#webSocket = webSocket;
+    this.#socket = upgrade.socket;
     this.#edge = edge;
     this.#routes = routes;
     this.#usage = edge.programs.keep(upgrade, webSocket);
@@ -135,7 +144,9 @@ export class SocketCalls {
     if (--this.#callsLeft === 0) this.retire();
     this.#open.set(id, call);
     this.#usage.open += 1;
-    void this.#answer(id, call, path, body);
+    const start = () => void this.#answer(id, call, path, body);
+    if (path.endsWith('/settle')) this.#settlements.add(start);
+    else start();
   }
 
   async #answer(id: number, call: SocketCall, path: string, body: Buffer): Promise<void> {
@@ -149,6 +160,12 @@ export class SocketCalls {
       const problem = toProblem(reportFailure(error as FastifyError, request, log, metrics), request.id);
       call.code(problem.status);
       answer = problem;
+    }
+    if (call.hasLeased) this.#settlements.delivered();
+    // Answers that are ready together leave in one write.
+    if (this.#open.size > 1 && !this.#socket.writableCorked) {
+      this.#socket.cork();
+      process.nextTick(() => this.#socket.uncork());
     }
     const head = `[${id},${call.statusCode}]\n`;
     const message = Buffer.isBuffer(answer)
@@ -165,7 +182,7 @@ export class SocketCalls {
 
   #end(id: number, call: SocketCall): void {
     this.#open.delete(id);
-    if (call.listenerCount('close') > 0) this.#cancellable.set(id, call);
+    if (call.hasLeased) this.#cancellable.set(id, call);
     if (this.#cancellable.size > cancellableMax) this.#cancellable.delete(this.#cancellable.keys().next().value!);
     if (this.#isClosing) this.close();
   }

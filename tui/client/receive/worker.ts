@@ -4,7 +4,7 @@ import type { AckOptions } from '../resources/results.ts';
 import { wrongField } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
-import { after, sleep } from '../transport/timers.ts';
+import { after, sleep, soon } from '../transport/timers.ts';
 import { failureText } from './failure-text.ts';
 import { interruption, Job, type JobEnd } from './job.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
@@ -249,7 +249,9 @@ export class Worker {
         resolve();
         if (--this.#unconfirmed === 0) this.#onConfirmed?.();
       };
-      const acked = mayGoOn ? ReceivedMessage.ackForWorker(message, resolve) : message.ack();
+      // The ack is written by the end of this turn. A prefetched job must not start before, because it may crash.
+      const onSent = () => (this.#waiting.length > 0 ? soon(resolve) : resolve());
+      const acked = mayGoOn ? ReceivedMessage.ackForWorker(message, onSent) : message.ack();
       acked.then(answered, (error) => {
         report(error);
         answered();

@@ -63,6 +63,11 @@ export class CallSocket {
     this.#headers = headers;
     this.#calls.set(id, handler);
     handler.onRequestStart({ abort: (reason) => this.#cancel(id, reason) });
+    // A worker's next receive follows its ack at once, and both leave in one write.
+    if (path.endsWith('/settle')) {
+      this.#socket.cork();
+      process.nextTick(() => this.#socket.uncork());
+    }
     this.#socket.write(frame);
     return true;
   }

@@ -161,6 +161,7 @@ export class SocketCalls {
       call.code(problem.status);
       answer = problem;
     }
+    call.body = undefined; // The call may outlive its answer.
     if (call.hasLeased) this.#settlements.delivered();
     // Answers that are ready together leave in one write.
     if (this.#open.size > 1 && !this.#socket.writableCorked) {

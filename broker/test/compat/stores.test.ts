@@ -213,4 +213,28 @@ test('a data folder of commit c4bb6b09 opens after kill -9 with its messages, re
     }
   }));
 
+test('a data folder of feature level 5 opens after kill -9 with its grants, quotas, labels and moved dead letters', () =>
+  withTemporaryFolder(async (data) => {
+    execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-5.tgz', '-C', data]);
+    const node = await startNode(testNodeSettings(data));
+    try {
+      const nodes = node.addresses[0]!;
+      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+      assert.ok((await admin.clusterSettings()).closed);
+      for (const name of ['checkpointed', 'logged']) {
+        const { deadTo, rate, labels } = (await admin.queue(name).info()).options;
+        assert.equal([deadTo, rate, labels], [`${name}-dead`, '1000/d', { team: name }]);
+        assert.is((await take(admin.queue(name), 1))[0]!.json(), 'waiting');
+        assert.is((await take(admin.queue(`${name}-dead`), 1))[0]!.json(), 'spoilt');
+        assert.is((await admin.users.info(name)).maxQueues, 3);
+        const mayPublish = async (path: string) =>
+          (await admin.grants.explain({ username: name, action: 'publish', name: `${name}-fleet/${path}` }))
+            .decisions[0]!.allowed;
+        assert.equal([await mayPublish(`${name}/state`), await mayPublish('other/state')], [true, false]);
+      }
+    } finally {
+      await node.close();
+    }
+  }));
+
 test.run();

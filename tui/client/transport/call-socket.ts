@@ -12,7 +12,11 @@ export class CallSocket {
   /** Resolves with whether the socket closed during a long-poll, as it does behind a proxy with a very short timeout. */
   readonly closed: Promise<boolean>;
   readonly #socket: Socket;
-  readonly #calls = new Map<number, ResponseHandler | undefined>();
+  /**
+   * The open calls. A cancelled or answered one loses its handler: the map's discarded tables would keep its messages
+   * alive through two garbage collections.
+   */
+  readonly #calls = new Map<number, { handler: ResponseHandler | undefined }>();
   #lastId = 0;
   #headers: PoolRequest['headers'] = noHeaders;
   #usedAt = performance.now();
@@ -38,7 +42,7 @@ export class CallSocket {
     });
     this.closed = new Promise((resolve) => {
       socket.once('close', () => {
-        for (const handler of this.#calls.values()) handler?.onResponseError(unabortable, cause);
+        for (const { handler } of this.#calls.values()) handler?.onResponseError(unabortable, cause);
         resolve(!this.#isRetired && this.#calls.size > 0 && performance.now() - this.#usedAt > 500);
       });
     });
@@ -61,7 +65,7 @@ export class CallSocket {
     this.#lastId = id;
     this.#usedAt = now;
     this.#headers = headers;
-    this.#calls.set(id, handler);
+    this.#calls.set(id, { handler });
     handler.onRequestStart({ abort: (reason) => this.#cancel(id, reason) });
     // A worker's next receive follows its ack at once, and both leave in one write.
     if (path.endsWith('/settle')) {
@@ -75,7 +79,7 @@ export class CallSocket {
   /** Takes no more calls, and closes once the open ones are answered. */
   retire(): Promise<unknown> {
     this.#isRetired = true;
-    if (![...this.#calls.values()].some(Boolean)) this.#socket.destroySoon();
+    if (![...this.#calls.values()].some(({ handler }) => handler)) this.#socket.destroySoon();
     return this.closed;
   }
 
@@ -85,11 +89,17 @@ export class CallSocket {
 
   /** Tells the node that the call's answer will be ignored. The call keeps its place until that answer comes. */
   #cancel(id: number, reason: Error): void {
-    if (this.#calls.get(id) === undefined || this.#socket.destroyed) return;
-    this.#calls.set(id, undefined);
+    if (this.#takeHandler(id) === undefined || this.#socket.destroyed) return;
     this.#socket.write(frameOf(opcodes.binary, `[${id}]\n`, '')!);
     // A call without an answer may mean that the connection is dead. The retry must take another.
     if (this.#isRetired || (reason as { reason?: string }).reason !== 'aborted') void this.retire();
+  }
+
+  #takeHandler(id: number): ResponseHandler | undefined {
+    const call = this.#calls.get(id);
+    const handler = call?.handler;
+    if (call !== undefined) call.handler = undefined;
+    return handler;
   }
 
   #receive(chunk: Buffer): void {
@@ -123,7 +133,7 @@ export class CallSocket {
   #takeAnswer(message: Buffer): void {
     const headEnd = message.indexOf(10);
     const [id, status] = JSON.parse(message.toString('latin1', 0, headEnd)) as AnswerHead;
-    const handler = this.#calls.get(id);
+    const handler = this.#takeHandler(id);
     this.#calls.delete(id);
     handler?.onResponseStart(unabortable, status, noHeaders);
     handler?.onResponseData(unabortable, message.subarray(headEnd + 1));

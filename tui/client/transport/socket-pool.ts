@@ -5,8 +5,9 @@ import { callSocket, socketPaths } from '../../../proto/call-socket.ts';
 import { CallSocket } from './call-socket.ts';
 import type { Pool, PoolRequest, ResponseHandler } from './pool.ts';
 
-/** The number of REST calls after which a socket is opened. A script that makes fewer never pays for one. */
+/** The number of small REST calls after which a socket is opened. A script that makes fewer never pays for one. */
 const callsBeforeSocket = 3;
+const smallBodyMax = 4_096;
 const upgradeTimeoutMs = 3_000;
 /** How long the client stays with REST after a refused upgrade, or after a proxy cut a silent socket. */
 const refusedMs = 60_000;
@@ -32,9 +33,13 @@ export class SocketPool implements Pool {
 
   dispatch(request: PoolRequest, handler: ResponseHandler): boolean {
     const { method, path, headers } = request;
-    const found = method === 'POST' && headers.authorization !== undefined ? socketPaths.exec(path) : null;
+    const found =
+      method === 'POST' && headers.authorization !== undefined && request.body !== null ? socketPaths.exec(path) : null;
     if (found === null) return this.#rest.dispatch(request, handler);
-    if (this.#current?.call(found[2]!, request, handler)) return true;
+    if (this.#current?.isUsable)
+      return this.#current.call(found[2]!, request, handler) || this.#rest.dispatch(request, handler);
+    if (request.body!.length > smallBodyMax || performance.now() < this.#upgradeAt)
+      return this.#rest.dispatch(request, handler);
     const { onResponseStart } = handler;
     handler.onResponseStart = (controller, status, answered) => {
       if (answered[callSocket.offerHeader] === callSocket.protocol && status < 300) this.#offered(found[1]!, headers);

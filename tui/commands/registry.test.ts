@@ -101,7 +101,7 @@ test('help lists commands, verbs and options under headings, and ends with examp
   assert.not.match(page('queue --help') + page('sub --help') + page('schedule --help'), '<name>');
   assert.match(page('queue create --help'), /\nWebhook:\n {2}--webhook </);
   const everyday = /\nOptions:(.*?)\n\n/s.exec(page('up --help'))![1]!.match(/^ {2}--\S+/gm);
-  assert.equal(everyday?.join(''), '  --data  --config  --listen  --nodes');
+  assert.equal(everyday?.join(''), '  --data  --config  --listen  --sqs  --nodes');
   for (const noun of Object.keys(nouns)) assert.match(page(`${noun} --help`), /\nExamples:\n {2}\S/);
 });
 

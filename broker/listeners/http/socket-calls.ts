@@ -8,7 +8,7 @@ import { packedBatchType } from '../../../proto/packed-batch.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { reportFailure, toProblem } from './error-responses.ts';
-import { HeldSettlements } from './held-settlements.ts';
+import { HeldAcks } from './held-acks.ts';
 import { readPackedBatch } from './packed-body.ts';
 import { readAny, readBody, readMessages } from './request-body.ts';
 import { type HttpEdge, identify, type Route, requestIdOf } from './request-handling.ts';
@@ -79,7 +79,7 @@ export class SocketCalls {
   readonly #open = new Map<number, SocketCall>();
   /** The latest answered calls that leased messages. A cancellation may have crossed the answer. */
   readonly #cancellable = new Map<number, SocketCall>();
-  readonly #settlements = new HeldSettlements();
+  readonly #acks = new HeldAcks();
   readonly #socket: Socket;
   readonly #usage: { open: number; endedAt: number };
   #callsLeft: number = limits.requestsPerConnectionMax;
@@ -145,8 +145,12 @@ export class SocketCalls {
     this.#open.set(id, call);
     this.#usage.open += 1;
     const start = () => void this.#answer(id, call, path, body);
-    if (path.endsWith('/settle')) this.#settlements.add(start);
-    else start();
+    const isSettle = path.endsWith('/settle');
+    if (isSettle && hasOnlyAcks(body)) this.#acks.add(start);
+    else {
+      if (isSettle) this.#acks.flush();
+      start();
+    }
   }
 
   async #answer(id: number, call: SocketCall, path: string, body: Buffer): Promise<void> {
@@ -162,7 +166,7 @@ export class SocketCalls {
       answer = problem;
     }
     call.body = undefined; // The call may outlive its answer.
-    if (call.hasLeased) this.#settlements.delivered();
+    if (call.hasLeased) this.#acks.delivered();
     // Answers that are ready together leave in one write.
     if (this.#open.size > 1 && !this.#socket.writableCorked) {
       this.#socket.cork();
@@ -209,6 +213,9 @@ export class SocketCalls {
     return await route.handle(this.#edge, request, call as unknown as FastifyReply);
   }
 }
+
+/** Whether a settle request has the form in which the SDK writes plain acks: one list, and no other field. */
+const hasOnlyAcks = (body: Buffer): boolean => body.toString('latin1', 0, 8) === '{"ack":[' && !body.includes(':', 8);
 
 function parse(request: FastifyRequest, body: Buffer, isSend: boolean): unknown {
   if (isSend && request.headers['content-type'] === packedBatchType) return readPackedBatch(request, body);

@@ -13,14 +13,18 @@ const heldMax = 256;
 export class GatheredSends {
   readonly #tell: (input: InputOf<'publishAll'>) => void;
   readonly #held: Publish[] = [];
+  /** Whether the latest request was a send. */
+  #wasSend = false;
 
   constructor(tell: (input: InputOf<'publishAll'>) => void) {
     this.#tell = tell;
   }
 
-  /** Holds a request if it is a small send. Returns whether it did. */
-  hold(request: { readonly type?: unknown }, id: number): boolean {
-    if (request.type !== 'publish' || this.#held.length >= heldMax) return false;
+  /** Holds a request if it is a small send that follows another during a write. Returns whether it did. */
+  hold(request: { readonly type?: unknown }, id: number, isWriting: boolean): boolean {
+    const followsSend = this.#wasSend;
+    this.#wasSend = request.type === 'publish';
+    if (!(isWriting && followsSend && this.#wasSend) || this.#held.length >= heldMax) return false;
     const { messages } = request as Publish;
     const isSmall = messages.every(
       ({ message }, at) => at < smallMax.messages && (message.payload?.length ?? 0) <= smallMax.bytes,

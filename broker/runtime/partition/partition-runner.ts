@@ -113,8 +113,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     return new Promise((resolve) => {
       const id = this.#requests.add(input, this.#tools.clock.steady(), resolve);
       begun?.(id);
-      const isWriting = this.log.writeEnd > this.log.durableEnd;
-      if (isWriting && this.#gathered.hold(input, id)) return;
+      if (this.#gathered.hold(input, id, this.log.writeEnd > this.log.durableEnd)) return;
       this.#gathered.passOn();
       this.tell({ ...input, id } as I);
     });
@@ -170,6 +169,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   tick(now: number): void {
     const { clock } = this.#tools;
     const { machine, log } = this;
+    this.#gathered.passOn(); // A stalled disk must not hold up refusals, or the followers.
     const isDue = machine !== undefined && (machine.nextDeadline <= clock.now() || clock.setBy !== this.#clockSetBy);
     if (isDue) this.tell({ type: 'tick' });
     this.#requests.decide(log, now);

@@ -1,0 +1,25 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { waitUntil } from '../../test/rig/wait-until.ts';
+import { HeldAcks } from './held-acks.ts';
+
+/** Lets acks arrive in one turn, and returns how many have started at its end. No timer can fire before that. */
+function startedInTurn(count: number, isFollowedByDelivery: boolean, seen = { started: 0 }): Promise<number> {
+  const held = new HeldAcks();
+  for (let added = 0; added < count; added++) held.add(() => seen.started++);
+  if (isFollowedByDelivery) held.delivered();
+  return new Promise((resolve) => setImmediate(() => resolve(seen.started)));
+}
+
+test('an ack that no delivery follows starts in the same turn', async () => {
+  assert.is(await startedInTurn(2, false), 2);
+});
+
+test('acks that a delivery follows wait a moment for others, unless they are eight', async () => {
+  const seen = { started: 0 };
+  assert.is(await startedInTurn(7, true, seen), 0);
+  await waitUntil('they start', () => seen.started === 7);
+  assert.is(await startedInTurn(8, true), 8);
+});
+
+test.run();

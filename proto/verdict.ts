@@ -233,7 +233,9 @@ const rules = [
       const times = (error: string) => errors.filter((other) => other === error).length;
       const [error] = [...new Set(errors)].filter(Boolean).sort((a, b) => times(b) - times(a));
       const share = percent >= 0 && `${percent}% of recent tries failed`;
-      const amount = [percent > 0 && share, retrying && `${count(retrying)} waiting for a retry`].filter(Boolean).join(', ');
+      const amount = [percent > 0 && share, retrying && `${count(retrying)} waiting for a retry`]
+        .filter(Boolean)
+        .join(', ');
       const sentence = `Failing: ${amount}.${error ? ` Commonest error: ${errorWords(error)}.` : ''}`;
       return { facts: { retrying, ...(share && { failedPercent: percent }), ...(error && { error }) }, sentence };
     },

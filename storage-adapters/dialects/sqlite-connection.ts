@@ -2,6 +2,7 @@ import { closeSync, fsyncSync, openSync, statSync, utimesSync } from 'node:fs';
 import Database, { type Database as Connection } from 'better-sqlite3';
 import { StorageError } from '../storage-adapter.ts';
 
+/** Pages of 8 KiB would save a third of the CPU for large messages, but each small commit would take 15 to 30 µs longer. */
 export const pageSize = 4096;
 
 /** The WAL size at which SQLite checkpoints on each commit. Reader threads normally checkpoint much earlier. */

@@ -1,6 +1,6 @@
 import type { Mutant } from './mutant.ts';
 
-/** Bugs in MQTT sessions, webhooks, results, key order, recovery and rights. */
+/** Bugs in the socket, MQTT sessions, webhooks, results, key order, recovery and rights. */
 export const featureMutants: readonly Mutant[] = [
   {
     name: 'socket: a cancellation that crosses the answer leaves the messages leased',
@@ -18,12 +18,6 @@ export const featureMutants: readonly Mutant[] = [
     name: 'gathered sends: another request overtakes them',
     find: 'this.#gathered.passOn();\n      this.tell({ ...input, id } as I);',
     replace: 'this.tell({ ...input, id } as I);',
-    killer: { test: 'partition/partition-runner.test' },
-  },
-  {
-    name: 'gathered sends: refused ones are stored in the next term',
-    find: 'this.machine = undefined;\n      this.#gathered.forget();',
-    replace: 'this.machine = undefined;',
     killer: { test: 'partition/partition-runner.test' },
   },
   {

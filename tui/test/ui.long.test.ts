@@ -80,7 +80,7 @@ test('after a resize the screen is as if it were drawn anew', () =>
       [narrow, /^╰─{78}╯\n.*\n.*q quit$/m],
     ] as const) {
       await terminal.resize(size);
-      const after = withoutCharts(await terminal.until(sign));
+      const after = withoutCharts(await terminal.until(withHistory(sign)));
       // Without this, the old frame would match before Ctrl-L is handled.
       await terminal.wipe();
       await terminal.press('C-l');
@@ -96,8 +96,13 @@ test('after a resize the screen is as if it were drawn anew', () =>
     await terminal.until(/exit code/);
   }));
 
-/** Charts grow while the test looks. */
-const withoutCharts = (screen: string): string => screen.replace(/[▁▂▃▄▅▆▇█·]+/g, '').replace(/ +/g, ' ');
+/** Matches only once the charts have their figures. Until then they show a question mark. */
+const withHistory = ({ source }: RegExp) =>
+  new RegExp(`(?<![\\s\\S])(?![\\s\\S]*(?:waiting|failed) +\\?)[\\s\\S]*?(?:${source})`, 'm');
+
+/** Charts grow and their times move while the test looks. */
+const withoutCharts = (screen: string): string =>
+  screen.replace(/[▁▂▃▄▅▆▇█·]+|\d\d:\d\d:\d\d/g, '').replace(/ +/g, ' ');
 
 test('ten kilobytes are pasted as one text, and sent as they are', () =>
   withUp(wide, async ({ terminal }) => {

@@ -18,7 +18,7 @@ test('a browser without a network shows the reference: routes, who may call them
       'correct horse',
       'user_exists',
     ]);
-    assert.match(text, 'Chasqui REST API');
+    assert.match(text, 'OpenAPI 3.1.0');
   }));
 
 /** A proxy that serves the node under a path of its own. */

@@ -17,7 +17,7 @@ function releaseStartMemory(): void {
   if (getHeapStatistics().used_heap_size > collectedBytesMax) return;
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('globalThis.gc') as NodeJS.GCFunction | undefined;
-  // With changed flags, V8 would refuse cached code.
+  // The flag is reset, because V8 refuses cached code after a change of flags.
   if (globalThis.gc === undefined) setFlagsFromString('--no-expose-gc');
   collect?.({ type: 'major', execution: 'sync', flavor: 'last-resort' });
 }

@@ -70,7 +70,7 @@ async function publish({ router, identity, invocationId }: SqsCall, messages: re
   const results = await router.send(identity, messages, invocationId ? { idempotencyKey: invocationId } : {});
   const errors = results.flatMap((result) => ('error' in result ? result.error : []));
   const common = errors.find(({ code }) => ![400, 413].includes(errorCatalogue[code].status));
-  // With an invocation id, a retry cannot double the messages that were accepted.
+  // The invocation id keeps a retry from doubling the accepted messages.
   const isRetried = invocationId && common && errorCatalogue[common.code].status === 503;
   if (common && (isRetried || errors.length === results.length)) throw new BrokerError(common.code, common);
   return results;

@@ -18,6 +18,8 @@ const releaseMs = 5;
 const pagesAtOnce = 4;
 /** The size of a page in the write-ahead log, with its header. */
 const frameBytes = pageSize + 24;
+/** Measuring the write-ahead log takes a tenth of a small commit. So it is done only after this many appends or bytes. */
+const unmeasuredMax = { commits: 8, bytes: 64 * 1024 };
 
 /** The length of the write-ahead log in bytes. */
 export interface WalLength {
@@ -154,7 +156,7 @@ function readerCalls(session: SqliteSession) {
 }
 
 /** Locks and migrates the SQLite file, and returns the functions that the main thread may call on this worker. */
-async function openForWriting(path: string) {
+async function openForWriting(path: string, appendRoom: SharedArrayBuffer) {
   const lock = takeLock(path);
   let connection: Database | undefined;
   const close = () => {
@@ -167,7 +169,8 @@ async function openForWriting(path: string) {
     const durability = configureWriter(connection);
     const applied = isNew ? [] : connection.prepare<[], { name: string }>('select name from knex_migrations').all();
     if (!isUpToDate(applied)) await migrate(connection);
-    return { ...writerCalls(new SqliteSession(connection), path), durability: () => durability, close };
+    const calls = writerCalls(new SqliteSession(connection), path, appendRoom);
+    return { ...calls, durability: () => durability, close };
   } catch (error) {
     close();
     throw sqliteError(error, path);
@@ -196,64 +199,74 @@ async function migrate(connection: Database): Promise<void> {
   await migrateStore(database).finally(() => database.destroy());
 }
 
-function writerCalls(session: SqliteSession, path: string) {
+function writerCalls(session: SqliteSession, path: string, appendRoom: SharedArrayBuffer) {
   const node = session.write(beginBoot(randomUUID(), randomUUID()));
   const store = new LogStore(node, session.read(readPartitions()));
   const dropSlice = () => session.write(store.dropUnfinished());
   for (let dropped = dropSlice(); dropped !== undefined; dropped = dropSlice()) store.keep(dropped);
   let fullCount = 0;
   const room = new WalRoom(path);
-  let wal = session.walLength();
+  const bytes = new Uint8Array(appendRoom);
+  const unmeasured = { commits: 0, bytes: 0 };
   const measureWal = () => {
-    wal = session.walLength();
-    room.committed(wal.bytes);
+    const wal = session.walLength();
+    room.committed(wal.bytes, unmeasured.commits + 1);
+    unmeasured.commits = unmeasured.bytes = 0;
+    return wal;
+  };
+  /** Runs one write transaction. `fullSeen` counts the disk-full errors that the caller has seen. */
+  const write = (operation: WriteOperation, fullSeen: number) => {
+    // An earlier write hit a full disk after this one was sent. This write may depend on it, so it fails too.
+    if (fullSeen < fullCount) throw new StorageError('full', 'an earlier write found the disk full');
+    try {
+      const written = session.write(store.write(operation));
+      store.keep(written);
+      return written.continueWith;
+    } catch (error) {
+      if (!(error instanceof StorageError) || error.code !== 'full') throw error;
+      fullCount += 1;
+      if (session.read(store.endsAsKnown())) throw error;
+      throw new StorageError('failed', `${path} kept part of a write that failed on a full disk`);
+    }
   };
   return {
     ...readerCalls(session),
     identity: () => store.identity,
-    copyWal() {
-      wal = session.copyWal();
-      return wal;
-    },
     releasePages: (pages: number) => ({ pages: session.releasePages(pages), wal: session.walLength() }),
-    /**
-     * Runs one write transaction. `fullSeen` counts the disk-full errors that the caller has seen. If it missed one,
-     * this write fails too, because it may depend on the failed write.
-     */
-    write(operation: WriteOperation, fullSeen: number) {
-      // An earlier write hit a full disk after this one was sent. This write may depend on it, so it fails too.
-      if (fullSeen < fullCount) throw new StorageError('full', 'an earlier write found the disk full');
-      try {
-        const written = session.write(store.write(operation));
-        store.keep(written);
-        // Measuring takes a tenth of a small commit. So that one is answered first, with the length before it.
-        if (operation.kind === 'append' && operation.packed.bytes.length < pageSize) afterAnswer = measureWal;
-        else measureWal();
-        return { continueWith: written.continueWith, wal };
-      } catch (error) {
-        if (!(error instanceof StorageError) || error.code !== 'full') throw error;
-        fullCount += 1;
-        if (session.read(store.endsAsKnown())) throw error;
-        throw new StorageError('failed', `${path} kept part of a write that failed on a full disk`);
-      }
+    write: (operation: WriteOperation, fullSeen: number): WriteAnswer => ({
+      continueWith: write(operation, fullSeen),
+      wal: measureWal(),
+    }),
+    /** Appends the batches in the shared memory. Its arguments are only numbers, which cross threads fastest. */
+    append(fullSeen: number, size: number, numbers: readonly number[]): WriteAnswer | undefined {
+      write({ kind: 'append', packed: { numbers, bytes } }, fullSeen);
+      unmeasured.bytes += size;
+      const isDue = unmeasured.commits + 1 >= unmeasuredMax.commits || unmeasured.bytes >= unmeasuredMax.bytes;
+      if (isDue) return { wal: measureWal() };
+      unmeasured.commits += 1;
+      return undefined;
     },
   };
 }
 
-export type WriterCalls = Awaited<ReturnType<typeof openForWriting>> & { open(path: string): void };
-export type ReaderCalls = ReturnType<typeof openForReading> & { open(path: string): void };
+interface WriteAnswer {
+  readonly continueWith?: WriteOperation | undefined;
+  readonly wal: WalLength;
+}
+
+type Opening = { open(path: string, appendRoom?: SharedArrayBuffer): void };
+export type WriterCalls = Awaited<ReturnType<typeof openForWriting>> & Opening;
+export type ReaderCalls = ReturnType<typeof openForReading> & Opening;
 export type Calls = Record<string, (...args: never[]) => unknown>;
 export type Answer = { readonly value: unknown } | Pick<StorageError, 'code' | 'message'>;
 
 const callsWhileClosed: Calls = {
-  async open(path: string) {
-    calls = workerData === 'writer' ? await openForWriting(path) : openForReading(path);
+  async open(path: string, appendRoom: SharedArrayBuffer) {
+    calls = workerData === 'writer' ? await openForWriting(path, appendRoom) : openForReading(path);
   },
 };
 /** The functions that the main thread may call on this worker. `open` replaces them with a writer's or reader's. */
 let calls = callsWhileClosed;
-/** Work of the current call that its answer does not wait for. */
-let afterAnswer: (() => void) | undefined;
 
 async function answer(name: string, args: never[]): Promise<void> {
   try {
@@ -266,12 +279,6 @@ async function answer(name: string, args: never[]): Promise<void> {
     const { code, message } = error instanceof StorageError ? error : new StorageError('failed', String(error));
     parentPort?.postMessage({ code, message } satisfies Answer);
   }
-  try {
-    afterAnswer?.();
-  } catch {
-    // The next write meets the same error, and reports it.
-  }
-  afterAnswer = undefined;
 }
 
 // Calls run one at a time. The main thread matches answers to calls by their order.

@@ -72,7 +72,7 @@ export class SqliteDialect implements Dialect {
     idleThreads = undefined;
     for (const { worker } of [this.#writer, ...this.#readers]) worker.ref();
     try {
-      await this.#writer.call('open', [this.#path]);
+      await this.#writer.call('open', [this.#path, this.appendRoom]);
       await Promise.all(this.#readers.map((reader) => reader.call('open', [this.#path])));
       this.#durability = await this.#writer.call('durability', []);
       return await this.#writer.call('identity', []);
@@ -106,9 +106,12 @@ export class SqliteDialect implements Dialect {
     const fullSeen = this.#fullSeen;
     this.#wasWritten = true;
     try {
-      const { continueWith, wal } = await this.#openWriter().call('write', [operation, fullSeen], transfer);
-      this.#copyWhenDue(wal);
-      return continueWith;
+      const writer = this.#openWriter();
+      const answer = await (operation.kind === 'append' && operation.packed.bytes.buffer === this.appendRoom
+        ? writer.call('append', [fullSeen, operation.packed.bytes.length, operation.packed.numbers])
+        : writer.call('write', [operation, fullSeen], transfer));
+      if (answer !== undefined) this.#copyWhenDue(answer.wal);
+      return answer?.continueWith;
     } catch (error) {
       if (error instanceof StorageError && error.code === 'full') this.#fullSeen = fullSeen + 1;
       throw error;

@@ -19,9 +19,9 @@ export class WalRoom {
     this.#path = `${databasePath}-wal`;
   }
 
-  /** Takes the length of the log after a commit, and extends the file if it is nearly used up. */
-  committed(usedBytes: number): void {
-    const isSmall = usedBytes - this.#used < smallCommitBytes;
+  /** Takes the length of the log after some commits, and extends the file if it is nearly used up. */
+  committed(usedBytes: number, commits = 1): void {
+    const isSmall = usedBytes - this.#used < commits * smallCommitBytes;
     if (usedBytes < this.#used) this.#size = 0; // SQLite began the log anew, and may have shortened the file.
     this.#used = usedBytes;
     const needed = usedBytes + stepBytes / 4;

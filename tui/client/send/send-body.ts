@@ -24,9 +24,10 @@ export function payloadField({ payload }: EncodedMessage): string {
 export function packedBody(
   producerId: string,
   batch: readonly NumberedMessage[],
-  decidedBelow: Readonly<Record<number, number>>,
+  decidedBelow: readonly (readonly [partition: number, sequence: number])[],
 ): string | Uint8Array {
-  let head = `{"producerId":"${producerId}","decidedBelow":${JSON.stringify(decidedBelow)},"messages":[`;
+  const below = decidedBelow.map(([partition, sequence]) => `"${partition}":${sequence}`);
+  let head = `{"producerId":"${producerId}","decidedBelow":{${below.join()}},"messages":[`;
   let previous: NumberedMessage | undefined;
   for (const message of batch) {
     const continues =

@@ -346,13 +346,11 @@ export class SendLane {
   }
 
   /** The lowest undecided sequence number of the request's producer, for each partition of the request. */
-  #decidedBelow({ producerId, firsts }: OpenRequest): Record<number, number> {
-    const below: Record<number, number> = {};
-    for (const partition of firsts.keys()) {
+  #decidedBelow({ producerId, firsts }: OpenRequest): (readonly [partition: number, sequence: number])[] {
+    return Array.from(firsts.keys(), (partition) => {
       const oldest = this.#open.find((open) => open.producerId === producerId && open.firsts.has(partition))!;
-      below[partition] = oldest.firsts.get(partition)!;
-    }
-    return below;
+      return [partition, oldest.firsts.get(partition)!];
+    });
   }
 
   /** Time until the newest message of the batch times out. */

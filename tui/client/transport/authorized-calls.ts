@@ -12,6 +12,7 @@ export class AuthorizedCalls {
   readonly #tokens: TokenSource;
   /** Longest long-poll to ask for. After a proxy cuts one off, it is half of the time that this poll lasted. */
   #longestPollMs: number;
+  #latest: { readonly token?: string | undefined; readonly header?: string | undefined } = {};
 
   constructor(transport: Transport, tokens: TokenSource, longestPollMs = Number.POSITIVE_INFINITY) {
     this.#transport = transport;
@@ -31,13 +32,19 @@ export class AuthorizedCalls {
   async call(call: Call): Promise<Answer> {
     const token = await this.#tokens.current();
     try {
-      return await this.#transport.call(withToken(call, token));
+      return await this.#transport.call(call, this.#authorizationOf(token));
     } catch (error) {
       if (token === undefined || !(error instanceof ChasquiError) || !renewable.has(error.code)) throw error;
       const renewed = await this.#tokens.renew(token);
       if (renewed === undefined) throw error;
-      return this.#transport.call(withToken(call, renewed));
+      return this.#transport.call(call, this.#authorizationOf(renewed));
     }
+  }
+
+  /** The `Authorization` header for a token. It is built once, so that the socket sees at once that it is unchanged. */
+  #authorizationOf(token: string | undefined): string | undefined {
+    if (token !== this.#latest.token) this.#latest = { token, header: token && `Bearer ${token}` };
+    return this.#latest.header;
   }
 
   /**
@@ -60,10 +67,6 @@ export class AuthorizedCalls {
     const { body, bytes } = await this.call(call);
     return withPayloadText<T>(body, bytes);
   }
-}
-
-function withToken(call: Call, token: string | undefined): Call {
-  return token === undefined ? call : { ...call, headers: { ...call.headers, authorization: `Bearer ${token}` } };
 }
 
 function withPayloadText<T>(body: unknown, bytes: Uint8Array): T {

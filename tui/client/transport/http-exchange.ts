@@ -42,7 +42,7 @@ export class ExchangeError extends Error {
 }
 
 /** The `User-Agent` header. Its process id tells the node which calls come from the same program. */
-const userAgent = `chasqui-client (${globalThis.process?.pid})`;
+export const userAgent = `chasqui-client (${globalThis.process?.pid})`;
 
 /**
  * Sends one HTTP request. An abort is ignored once the response has begun, because the response may contain leased
@@ -53,8 +53,7 @@ export function exchange(dispatcher: Pool, request: HttpRequest): Promise<HttpAn
   const { method, path, headers, body, signal } = request;
   return new Promise((resolve, reject) => {
     const running = new Exchange(request, resolve, reject);
-    const all = { 'user-agent': userAgent, ...headers };
-    if (!running.ended) dispatcher.dispatch({ method, path, headers: all, body }, running);
+    if (!running.ended) dispatcher.dispatch({ method, path, headers, body }, running);
     signal?.addEventListener('abort', running.onAbort, { once: true });
   });
 }

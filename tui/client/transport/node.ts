@@ -1,6 +1,6 @@
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
-import { exchange, type HttpAnswer } from './http-exchange.ts';
+import { exchange, type HttpAnswer, userAgent } from './http-exchange.ts';
 import type { NodeAddress } from './node-address.ts';
 import type { OpenPool, Pool } from './pool.ts';
 import { SilenceWatch } from './silence-watch.ts';
@@ -83,7 +83,7 @@ export class Node {
     return exchange(this.pool, {
       method: 'GET',
       path: this.address.prefix + clusterPaths.readyz,
-      headers: {},
+      headers: { 'user-agent': userAgent },
       body: null,
       timeoutMs: probeTimeoutMs,
       signal,

@@ -12,7 +12,8 @@ export interface TokenSource {
 }
 
 export function fixedToken(token: string | undefined): TokenSource {
-  const current = async () => (token === undefined ? undefined : trimmedToken(token));
+  let trimmed: string | undefined;
+  const current = async () => (token === undefined ? undefined : (trimmed ??= trimmedToken(token)));
   return { hasToken: token !== undefined, current, renew: async () => undefined };
 }
 

@@ -3,7 +3,7 @@ import type { Problem } from '../../../proto/http/shared.ts';
 import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
 import { foreignFailure } from './foreign-answer.ts';
-import { ExchangeError, exchange, type HttpAnswer, type HttpRequest } from './http-exchange.ts';
+import { ExchangeError, exchange, type HttpAnswer, type HttpRequest, userAgent } from './http-exchange.ts';
 import { Leaders, type Place, type ReportedLeaders } from './leaders.ts';
 import type { Node } from './node.ts';
 import { type KnownNodes, NodeList, type ReportedNode } from './node-list.ts';
@@ -91,7 +91,6 @@ interface RetryState {
   isRepeated: boolean;
 }
 
-const json = { 'content-type': 'application/json' };
 /** Timeout of one try of a call at one node. A long-poll's wait is added to it. */
 const attemptTimeoutMs = 10_000;
 /** A node is probed after this long without a response, during a normal call and during a long-poll. */
@@ -141,7 +140,7 @@ export class Transport {
    * Makes a REST call, with retries and failover to other nodes until its timeout.
    * @throws ChasquiError, or the reason of `signal`.
    */
-  async call(call: Call): Promise<Answer> {
+  async call(call: Call, authorization?: string): Promise<Answer> {
     const timeoutMs = call.timeoutMs ?? this.#options.timeoutMs + (call.waitMs ?? 0);
     const retry: RetryState = {
       deadline: performance.now() + timeoutMs,
@@ -149,14 +148,18 @@ export class Transport {
       pauses: 0,
       isRepeated: false,
     };
+    const headers = headersOf(call, authorization);
     let repeated = false;
     let before: ChasquiError | undefined;
     for (let failures = 1; ; failures++) {
       call.signal?.throwIfAborted();
       if (this.#closed) throw closedError();
       const node = this.#nodes.next(retry.tried, this.#leaders.urlOf(call.place));
-      const outcome = await this.#try(node, call, retry.deadline);
-      if (!('error' in outcome)) return { ...outcome, repeated, node: node.url };
+      const outcome = await this.#try(node, call, headers, retry.deadline);
+      if (!('error' in outcome)) {
+        const { status, body, bytes, sentAt } = outcome;
+        return { status, body, bytes, sentAt, repeated, node: node.url };
+      }
       call.signal?.throwIfAborted();
       const { error, rule } = outcome;
       repeated ||= rule?.done === 'maybe';
@@ -203,17 +206,18 @@ export class Transport {
   async #try(
     node: Node,
     call: Call,
+    headers: HttpRequest['headers'],
     deadline: number,
   ): Promise<Pick<Answer, 'status' | 'body' | 'bytes' | 'sentAt'> | Failure> {
-    const left = deadline - performance.now();
+    const begun = performance.now();
+    const left = deadline - begun;
     // A call that cannot be retried waits until its deadline.
     const timeoutMs = call.repeatable === true ? Math.min(left, attemptTimeoutMs + (call.waitMs ?? 0)) : left;
-    const begun = performance.now();
     try {
       const answer = await exchange(node.pool, {
         method: call.method,
         path: node.address.prefix + call.path + queryText(call.query),
-        headers: headersOf(call),
+        headers,
         body: call.body ?? null,
         timeoutMs,
         signal: call.signal,
@@ -295,12 +299,13 @@ export class Transport {
   }
 }
 
-function headersOf({ body, headers, requestId }: Call): Record<string, string> {
-  return {
-    ...(body === undefined ? {} : json),
-    ...(requestId === undefined ? {} : { 'x-request-id': requestId }),
-    ...headers,
-  };
+function headersOf({ body, headers, requestId }: Call, authorization: string | undefined): HttpRequest['headers'] {
+  const all: Record<string, string> = { 'user-agent': userAgent };
+  if (body !== undefined) all['content-type'] = 'application/json';
+  if (requestId !== undefined) all['x-request-id'] = requestId;
+  Object.assign(all, headers);
+  if (authorization !== undefined) all.authorization = authorization;
+  return all;
 }
 
 /** Whether undici refused a header or a path, for example a token with a line break. */

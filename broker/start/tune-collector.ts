@@ -5,8 +5,28 @@ import { runInNewContext } from 'node:vm';
 export function tuneCollector({ cluster }: { readonly cluster?: unknown }): void {
   // A cluster node must not pause, because it already answers its peers.
   if (cluster === undefined) releaseStartMemory();
+  if (!process.versions.v8.startsWith('14.')) return;
   // V8 14 collects the whole heap after every 64 MB of buffers, which takes most of the CPU with large messages.
-  if (process.versions.v8.startsWith('14.')) setFlagsFromString('--external-memory-accounted-in-global-limit');
+  setFlagsFromString('--external-memory-accounted-in-global-limit');
+  adjustGrowth();
+}
+
+/** A heap may grow to four times its live size while it is below `used`, and its limit is above `limit`. */
+const smallHeap = { used: 96 * 1024 * 1024, limit: 1024 * 1024 * 1024, growingPercent: 300 };
+let growingPercent = 0;
+/** Calls back after the full collection that has removed a registered object. */
+const collections = new FinalizationRegistry(adjustGrowth);
+
+/**
+ * Lets a small heap grow further between two full collections. Payloads lie outside the heap, so V8 expects little growth,
+ * and would collect ten times a second under large messages. A large heap, or a small machine, keeps V8's own choice.
+ */
+function adjustGrowth(): void {
+  const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+  const percent = used < smallHeap.used && limit > smallHeap.limit ? smallHeap.growingPercent : 0;
+  if (percent !== growingPercent) setFlagsFromString(`--heap-growing-percent=${percent}`);
+  growingPercent = percent;
+  collections.register({}, undefined);
 }
 
 /** A larger heap is left to V8, because collecting it would delay the start noticeably. */

@@ -23,3 +23,25 @@ export type CallHead = readonly [id: number, path?: string, headers?: Readonly<R
 
 /** The head of an answer. Id 0 asks the client to make no further calls on this socket. */
 export type AnswerHead = readonly [id: number, status: number];
+
+export const opcodes = { continuation: 0, binary: 2, close: 8, ping: 9, pong: 10 };
+
+/**
+ * Builds a WebSocket frame in one buffer. A client's frame has a mask of zeros, which leaves the bytes as they are: masks
+ * protect proxies from the scripts of web pages.
+ */
+export function frameOf(sender: 'client' | 'node', opcode: number, head: string, body: string | Uint8Array): Buffer {
+  const length = Buffer.byteLength(head) + Buffer.byteLength(body);
+  const [code, lengthEnd] = length < 126 ? [length, 2] : length < 65_536 ? [126, 4] : [127, 10];
+  const start = sender === 'client' ? lengthEnd + 4 : lengthEnd;
+  const frame = Buffer.allocUnsafe(start + length);
+  frame[0] = 128 | opcode;
+  frame[1] = sender === 'client' ? 128 | code : code;
+  if (code === 126) frame.writeUInt16BE(length, 2);
+  if (code === 127) frame.writeBigUInt64BE(BigInt(length), 2);
+  if (sender === 'client') frame.writeUInt32BE(0, lengthEnd);
+  const bodyStart = start + frame.write(head, start);
+  if (typeof body === 'string') frame.write(body, bodyStart);
+  else frame.set(body, bodyStart);
+  return frame;
+}

@@ -72,11 +72,12 @@ declare module 'fastify' {
   }
 }
 
-const bearer = /^Bearer +([^\s]+)$/i;
+/** The token of an Authorization header. Undefined if the header has another form. */
+export const bearerToken = (authorization: string): string | undefined =>
+  /^Bearer +([^\s]+)$/i.exec(authorization)?.[1];
 
-/** Returns the caller that an Authorization header names. It waits only if the token may be newer than the catalog. */
-export function identify(auth: Auth, authorization: string): Identity | Promise<Identity> {
-  const token = bearer.exec(authorization)?.[1];
+/** Returns the caller that a token names. It waits only if the token may be newer than the catalog. */
+export function identify(auth: Auth, token: string | undefined): Identity | Promise<Identity> {
   if (token === undefined) {
     throw new BrokerError('unauthenticated', { detail: 'The Authorization header is not "Bearer" and a token.' });
   }
@@ -118,7 +119,7 @@ export function addRoute(app: FastifyInstance, edge: HttpEdge, route: Route): vo
   const onRequest = async (request: FastifyRequest, reply: FastifyReply) => {
     const { authorization } = request.headers;
     if (token === 'none' || (token === 'ifBearer' && !/^bearer /i.test(authorization ?? ''))) return;
-    if (authorization !== undefined) request.identity = await identify(edge.auth, authorization);
+    if (authorization !== undefined) request.identity = await identify(edge.auth, bearerToken(authorization));
     else if (identifyByUrl !== undefined) request.identity = await identifyByUrl(edge, request);
     else if (token === 'required') throw new BrokerError('unauthenticated');
     if (token === 'required') edge.programs.note(request, reply);

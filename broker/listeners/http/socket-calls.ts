@@ -1,8 +1,16 @@
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
+import { clearInterval, setInterval } from 'node:timers';
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify';
 import type { WebSocket } from 'ws';
-import { type CallHead, callSocket, socketPaths } from '../../../proto/call-socket.ts';
+import {
+  type AnswerHead,
+  type CallHead,
+  callSocket,
+  frameOf,
+  opcodes,
+  socketPaths,
+} from '../../../proto/call-socket.ts';
 import { limits } from '../../../proto/limits.ts';
 import { packedBatchType } from '../../../proto/packed-batch.ts';
 import type { Identity } from '../../auth/auth.ts';
@@ -11,7 +19,7 @@ import { reportFailure, toProblem } from './error-responses.ts';
 import { HeldAcks } from './held-acks.ts';
 import { readPackedBatch } from './packed-body.ts';
 import { readAny, readBody, readMessages } from './request-body.ts';
-import { type HttpEdge, identify, type Route, requestIdOf } from './request-handling.ts';
+import { bearerToken, type HttpEdge, identify, type Route, requestIdOf } from './request-handling.ts';
 
 type Part = 'params' | 'headers' | 'body';
 type Validate = ReturnType<FastifyRequest['compileValidationSchema']>;
@@ -25,7 +33,6 @@ export interface SocketRoute extends Route {
 const heartbeatMs = 3_000;
 /** The number of answers with leased messages that a client can still cancel. */
 const cancellableMax = 16;
-const binary = { binary: true };
 export const parts: readonly Part[] = ['params', 'headers', 'body'];
 
 /**
@@ -36,14 +43,16 @@ class SocketCall extends EventEmitter {
   readonly method = 'POST';
   readonly raw = this;
   readonly headers: Readonly<Record<string, string | undefined>>;
+  readonly token: string | undefined;
   route: SocketRoute | undefined;
   identity: Identity | null = null;
   params: unknown;
   body: unknown;
   statusCode = 200;
 
-  constructor(headers: SocketCall['headers']) {
+  constructor(headers: SocketCall['headers'], token: string | undefined) {
     super();
+    this.token = token;
     this.headers = headers;
   }
 
@@ -84,6 +93,8 @@ export class SocketCalls {
   readonly #usage: { open: number; endedAt: number };
   #callsLeft: number = limits.requestsPerConnectionMax;
   #headers: NonNullable<CallHead[2]> = {};
+  /** The token in `#headers`. V8 hashes a string only once, so keeping it speeds up each check. */
+  #token: string | undefined;
   #isClosing = false;
 
   /** `upgrade` is the request that opened the socket. `idleMs` is how long the socket may be unused or stalled. */
@@ -107,7 +118,7 @@ export class SocketCalls {
 
   /** Asks the client to make its next calls elsewhere. */
   retire(): void {
-    this.#webSocket.send('[0,0]\n', binary);
+    this.#send([0, 0], '');
   }
 
   /** Closes the socket as soon as its open calls are answered. */
@@ -120,24 +131,32 @@ export class SocketCalls {
     this.#webSocket.terminate();
   }
 
+  /** Writes a message as one buffer, which is faster than the library's two. `done` gets the error of a closed socket. */
+  #send([id, status]: AnswerHead, body: string | Buffer, done?: (error?: Error | null) => void): void {
+    if (this.#webSocket.readyState !== this.#webSocket.OPEN) done?.(new Error('The socket is closed.'));
+    else this.#socket.write(frameOf('node', opcodes.binary, `[${id},${status}]\n`, body), done);
+  }
+
+  /** Sends heartbeats, and closes a silent socket. The socket's own timeout would cost time in each read and write. */
   #watchSilence(socket: Socket, idleMs: number): void {
-    let [position, movedAt] = [0, 0];
-    socket.setTimeout(Math.min(heartbeatMs, idleMs)).on('timeout', () => {
-      if (socket.bytesRead !== position) [position, movedAt] = [socket.bytesRead, performance.now() - socket.timeout!];
-      if (performance.now() - movedAt >= idleMs) return this.terminate();
-      if (this.#open.size > 0 && socket.writableLength === 0) this.#webSocket.pong();
-      socket.setTimeout(socket.timeout!);
-    });
+    let [position, movedAt] = [socket.bytesRead, performance.now()];
+    const look = () => {
+      if (socket.bytesRead !== position) [position, movedAt] = [socket.bytesRead, performance.now()];
+      if (performance.now() - movedAt >= idleMs) this.terminate();
+      else if (this.#open.size > 0 && socket.writableLength === 0) this.#webSocket.pong();
+    };
+    const timer = setInterval(look, Math.min(heartbeatMs, idleMs / 2)).unref();
+    this.#webSocket.once('close', () => clearInterval(timer));
   }
 
   #take(message: Buffer): void {
     const headEnd = message.indexOf(10);
     const head = readHead(message, headEnd);
     const [id = 0, path, headers = this.#headers] = head ?? [];
-    this.#headers = headers;
+    if (headers !== this.#headers) [this.#headers, this.#token] = [headers, bearerToken(headers.authorization ?? '')];
     if (head !== undefined && path === undefined) (this.#open.get(id) ?? this.#cancellable.get(id))?.emit('close');
     else if (head === undefined || this.#open.has(id) || this.#open.size >= callSocket.openCallsMax) this.terminate();
-    else this.#begin(id, new SocketCall(headers), path!, message.subarray(headEnd + 1));
+    else this.#begin(id, new SocketCall(headers, this.#token), path!, message.subarray(headEnd + 1));
   }
 
   #begin(id: number, call: SocketCall, path: string, body: Buffer): void {
@@ -146,7 +165,7 @@ export class SocketCalls {
     this.#usage.open += 1;
     const start = () => void this.#answer(id, call, path, body);
     const isSettle = path.endsWith('/settle');
-    if (isSettle && hasOnlyAcks(body)) this.#acks.add(start);
+    if (isSettle && hasFewAcks(body)) this.#acks.add(start);
     else {
       if (isSettle) this.#acks.flush();
       start();
@@ -172,11 +191,8 @@ export class SocketCalls {
       this.#socket.cork();
       process.nextTick(() => this.#socket.uncork());
     }
-    const head = `[${id},${call.statusCode}]\n`;
-    const message = Buffer.isBuffer(answer)
-      ? Buffer.concat([Buffer.from(head), answer])
-      : head + JSON.stringify(answer);
-    this.#webSocket.send(message, binary, (error) => {
+    const text = Buffer.isBuffer(answer) ? answer : JSON.stringify(answer);
+    this.#send([id, call.statusCode], text, (error) => {
       this.#usage.open -= 1;
       this.#usage.endedAt = performance.now();
       metrics.answered('POST', call.route?.options.url ?? '', call.statusCode, (this.#usage.endedAt - begun) / 1000);
@@ -199,7 +215,7 @@ export class SocketCalls {
     const route = this.#routes.get(kind === undefined ? path : `/v1/${kind}/:name/${verb}`)!;
     call.route = route;
     if (this.#edge.waiting.ended) throw new BrokerError('shutting_down', { retryAfterMs: 1000 });
-    const identity = identify(this.#edge.auth, call.headers.authorization ?? '');
+    const identity = identify(this.#edge.auth, call.token);
     call.identity = identity instanceof Promise ? await identity : identity;
     call.params = name?.includes('%') ? { name: decodeName(name) } : { name };
     const request = call as unknown as FastifyRequest;
@@ -214,8 +230,9 @@ export class SocketCalls {
   }
 }
 
-/** Whether a settle request has the form in which the SDK writes plain acks: one list, and no other field. */
-const hasOnlyAcks = (body: Buffer): boolean => body.toString('latin1', 0, 8) === '{"ack":[' && !body.includes(':', 8);
+/** Whether a settle request is small, and has the form in which the SDK writes plain acks: one list, and no other field. */
+const hasFewAcks = (body: Buffer): boolean =>
+  body.length <= 2048 && body.toString('latin1', 0, 8) === '{"ack":[' && !body.includes(':', 8);
 
 function parse(request: FastifyRequest, body: Buffer, isSend: boolean): unknown {
   if (isSend && request.headers['content-type'] === packedBatchType) return readPackedBatch(request, body);

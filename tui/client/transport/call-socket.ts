@@ -1,11 +1,11 @@
 import type { Socket } from 'node:net';
-import { type AnswerHead, type CallHead, callSocket } from '../../../proto/call-socket.ts';
+import { type AnswerHead, type CallHead, callSocket, frameOf, opcodes } from '../../../proto/call-socket.ts';
 import type { PoolRequest, ResponseHandler } from './pool.ts';
 
 /** A socket that was unused for this long is replaced, because a proxy or the node may be closing it. */
 const idleMs = 30_000;
 const noHeaders = {};
-const opcodes = { continuation: 0, binary: 2, close: 8, ping: 9, pong: 10 };
+const maskedHeaderBytes = 8;
 
 /** The client's end of a WebSocket that carries calls. The SDK depends on no WebSocket library. */
 export class CallSocket {
@@ -60,8 +60,8 @@ export class CallSocket {
     if (!this.isUsable || isFull || body === null || body.length > callSocket.messageBytesMax) return false;
     const id = this.#lastId + 1;
     const head: CallHead = areEqual(headers, this.#headers) ? [id, path] : [id, path, headers];
-    const frame = frameOf(opcodes.binary, `${JSON.stringify(head)}\n`, body);
-    if (frame === undefined) return false;
+    const frame = frameOf('client', opcodes.binary, `${JSON.stringify(head)}\n`, body);
+    if (frame.length > maskedHeaderBytes + callSocket.messageBytesMax) return false;
     this.#lastId = id;
     this.#usedAt = now;
     this.#headers = headers;
@@ -90,7 +90,7 @@ export class CallSocket {
   /** Tells the node that the call's answer will be ignored. The call keeps its place until that answer comes. */
   #cancel(id: number, reason: Error): void {
     if (this.#takeHandler(id) === undefined || this.#socket.destroyed) return;
-    this.#socket.write(frameOf(opcodes.binary, `[${id}]\n`, '')!);
+    this.#socket.write(frameOf('client', opcodes.binary, `[${id}]\n`, ''));
     // A call without an answer may mean that the connection is dead. The retry must take another.
     if (this.#isRetired || (reason as { reason?: string }).reason !== 'aborted') void this.retire();
   }
@@ -121,7 +121,7 @@ export class CallSocket {
   #takeFrame(first: number, payload: Buffer): void {
     const opcode = first & 15;
     if (opcode === opcodes.close) this.#socket.destroy();
-    else if (opcode === opcodes.ping) this.#socket.write(frameOf(opcodes.pong, '', payload)!);
+    else if (opcode === opcodes.ping) this.#socket.write(frameOf('client', opcodes.pong, '', payload));
     else if (opcode === opcodes.pong) return;
     else if (first < 128) this.#fragments.push(payload);
     else
@@ -155,23 +155,4 @@ function payloadOf(frame: Buffer): readonly [start: number, end: number] {
   if (code < 126) return [2, 2 + code];
   const [start, size] = code === 126 ? [4, 2] : [10, 6];
   return [start, frame.length < start ? start : start + frame.readUIntBE(start - size, size)];
-}
-
-/**
- * Builds a client's frame. Undefined if it would be too large. The mask is zero, which leaves the bytes as they are:
- * masks protect proxies from the scripts of web pages.
- */
-function frameOf(opcode: number, head: string, body: string | Uint8Array): Buffer | undefined {
-  const length = Buffer.byteLength(head) + Buffer.byteLength(body);
-  if (length > callSocket.messageBytesMax) return undefined;
-  const start = length < 126 ? 6 : 8;
-  const frame = Buffer.allocUnsafe(start + length);
-  frame[0] = 128 | opcode;
-  frame[1] = 128 | Math.min(length, 126);
-  frame.writeUInt16BE(length, 2);
-  frame.writeUInt32BE(0, start - 4);
-  const bodyStart = start + frame.write(head, start);
-  if (typeof body === 'string') frame.write(body, bodyStart);
-  else frame.set(body, bodyStart);
-  return frame;
 }

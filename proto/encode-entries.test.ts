@@ -17,4 +17,19 @@ test('a kept entry pins no unrelated memory', () => {
   );
 });
 
+test('entries have the bytes that the generated encoder writes', () => {
+  const message = { stream: 7, payload: Buffer.alloc(300, 1), key: 'größe', headers: [{ name: 'a', value: 'b' }] };
+  const entries = [
+    { timestamp: 1_800_000_000_000, message },
+    { message },
+    { timestamp: 5, message: {} },
+    { timestamp: 5, purged: {} },
+  ];
+  const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex');
+  assert.equal(
+    encodeEntries(entries).map(hex),
+    entries.map((entry) => hex(Entry.encode(entry).finish())),
+  );
+});
+
 test.run();

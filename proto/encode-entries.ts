@@ -1,13 +1,22 @@
 import protobuf from 'protobufjs/minimal.js';
-import { Entry, type IEntry } from './log-messages.ts';
+import { Entry, type IEntry, Message } from './log-messages.ts';
 
+/** The protobuf tags of the fields `timestamp` and `message` of an entry. */
+const [timestampTag, messageTag] = [1 << 3, (3 << 3) | 2];
 const slabBytes = 64 * 1024;
 let slab = Buffer.alloc(0);
 let used = 0;
 
 /** Encodes log entries as protobuf into one shared buffer. Keeping the results pins no unrelated memory. */
 export function encodeEntries(entries: readonly IEntry[]): Uint8Array[] {
-  return encodeEach(entries, Entry.encode, allocate);
+  return encodeEach(entries, encodeEntry, allocate);
+}
+
+/** Writes the same bytes as `Entry.encode`. For a message, it does not look for the entry's other kinds. */
+function encodeEntry(entry: IEntry, writer: protobuf.Writer): void {
+  const { timestamp, message } = entry;
+  if (!message || !timestamp) Entry.encode(entry, writer);
+  else Message.encode(message, writer.uint32(timestampTag).uint64(timestamp).uint32(messageTag).fork()).ldelim();
 }
 
 /**
@@ -65,7 +74,7 @@ export function encodeEach<T>(
 export function streamOfEntry(bytes: Uint8Array): number {
   const reader = protobuf.Reader.create(bytes);
   // Fields are written in the order of their numbers: `timestamp` (1), `message` (3), and in that `stream` (1).
-  if (bytes[0] === 1 << 3) reader.skip(1).skip();
+  if (bytes[0] === timestampTag) reader.skip(1).skip();
   if (reader.uint32() >>> 3 !== 3) return 0;
   return Number(reader.skip().skip(1).uint64());
 }

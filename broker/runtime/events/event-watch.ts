@@ -6,6 +6,7 @@ import {
   type PartitionRecord,
   type VersionedRecord,
 } from '../../core/replica/partition-record.ts';
+import { restMs } from '../time/ticker.ts';
 import type { EventLog } from './event-log.ts';
 
 /** A view of the cluster's nodes and partitions at one moment. Two views are compared to find changes to report. */
@@ -56,7 +57,8 @@ export class EventWatch {
     const gapMs = this.#lookedAt === undefined ? lookMs : now - this.#lookedAt;
     if (gapMs < lookMs) return;
     this.#lookedAt = now;
-    if (gapMs > pausedMs) {
+    // A single node may have rested during the gap.
+    if (gapMs > pausedMs && (gapMs > pausedMs + restMs || cluster() !== undefined)) {
       this.#events.note('node_paused', { seconds: Math.round(gapMs / 1_000) });
       this.#graceUntil = now + graceMs;
     }

@@ -27,6 +27,14 @@ test('the store is asked at first, and then once a second while little is append
   assert.is(asked.times, 2);
 });
 
+test('a disk with plenty of space is asked every five seconds until something is appended', async () => {
+  const { journal, asked, watch } = withSpace(2_048 * mebibyte);
+  for (let now = 1_000; now <= 6_000; now += 1_000) await watch.measure(now);
+  assert.is(asked.times, 2);
+  journal.handedInBytes = 1;
+  assert.is(await watch.measure(7_000), 2_048 * mebibyte);
+});
+
 test('free space is measured sooner after large appends', async () => {
   const { journal, watch } = withSpace(64 * mebibyte);
   await watch.measure(1_000);

@@ -2,10 +2,10 @@ import { lacksDiskSpace } from '../../../proto/limits.ts';
 import type { StorageAdapter, StorageStats } from '../../../storage-adapters/storage-adapter.ts';
 import type { Journal } from './journal.ts';
 
-/**
- * Interval between checks of free disk space while nothing is appended: another program may fill the disk or free it.
- */
-const idleMs = 1_000;
+/** The interval between checks of free disk space. Another program may fill the disk or free it. */
+const checkMs = 1_000;
+/** The interval while nothing is appended and this much space is free. A check wakes three threads. */
+const resting = { checkMs: 5_000, freeBytes: 1024 ** 3 };
 /** Free disk space is rechecked early once appends used this fraction of it. A check costs more than a message. */
 const remeasureFraction = 1 / 64;
 
@@ -48,7 +48,9 @@ export class SpaceWatch {
   async measure(now: number): Promise<number | undefined> {
     const { handedInBytes } = this.#journal;
     const appended = handedInBytes - this.#measuredBytes;
-    const isDue = appended > this.#space * remeasureFraction || now - this.#measuredAt >= idleMs;
+    const isResting = appended === 0 && (this.freeBytes ?? 0) >= resting.freeBytes;
+    const intervalMs = isResting ? resting.checkMs : checkMs;
+    const isDue = appended > this.#space * remeasureFraction || now - this.#measuredAt >= intervalMs;
     if (!isDue || this.#isMeasuring) return undefined;
     this.#isMeasuring = true;
     this.#measuredAt = now;

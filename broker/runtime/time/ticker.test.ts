@@ -13,10 +13,10 @@ async function ticksIn({ runtime, clock }: RuntimeRig, ms: number): Promise<numb
   return ticks;
 }
 
-test('an idle node wakes twice a second', () =>
+test('an idle node wakes once a second', () =>
   withRuntime(async (rig) => {
     await ticksIn(rig, 3_000);
-    assert.is(await ticksIn(rig, 10_000), 20);
+    assert.is(await ticksIn(rig, 10_000), 10);
   }));
 
 test('an input of a partition ends the rest, even if it has no effect', () =>

@@ -2,7 +2,7 @@ import type { Clock } from './clock.ts';
 
 const tickMs = 50;
 /** The interval between the ticks of a resting node. No periodic check that goes on at rest needs a shorter one. */
-export const restMs = 500;
+export const restMs = 1_000;
 /** The number of ticks after the last activity before the rest begins. Work in several steps ends meanwhile. */
 const quietTicks = 20;
 

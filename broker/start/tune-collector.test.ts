@@ -5,14 +5,13 @@ import * as assert from 'uvu/assert';
 /** Prints the growth that the collector is given while the heap is small, large, and small again. */
 const program = `
   import { syncBuiltinESMExports } from 'node:module';
-  import { setImmediate as nextTurn } from 'node:timers/promises';
   import v8 from 'node:v8';
   let percent = 0;
   v8.setFlagsFromString = (flag) => (percent = Number(/growing-percent=(\\d+)/.exec(flag)?.[1] ?? percent));
   syncBuiltinESMExports();
   const { tuneCollector } = await import(${JSON.stringify(import.meta.resolve('./tune-collector.js'))});
   const collect = async () => {
-    for (let round = 0; round < 5; round++) await nextTurn(gc());
+    for (let round = 0; round < 5; round++) await gc({ type: 'major', execution: 'async' });
     return percent;
   };
   tuneCollector({ cluster: {} });

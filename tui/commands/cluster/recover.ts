@@ -100,7 +100,7 @@ function rowText(row: Row): string {
     : 'Nothing to recover: ZooKeeper has the cluster, and every partition has an in-sync copy on a registered node.';
 }
 
-function planText({ scope, answered, missing, partitions, lacking, nodesNeeded, safe }: Plan): string {
+function planText({ scope, answered, missing, partitions, lacking, nodesNeeded, safe, code }: Plan): string {
   const atRisk = partitions.filter((one) => !one.safe);
   const lines = atRisk.flatMap(({ partition, node, empty, risk, holds }) => [
     `Partition ${partition} ${empty ? 'starts empty' : `continues from ${node}`}: ${risk}.`,
@@ -122,6 +122,7 @@ function planText({ scope, answered, missing, partitions, lacking, nodesNeeded, 
     ]),
     ...lines,
     safe ? 'No confirmed message is lost.' : 'Confirmed messages may be lost, and settled ones may be delivered again.',
+    ...(safe ? [] : [`To carry out this plan, use --accept-loss ${code}.`]),
   ].join('\n');
 }
 

@@ -28,6 +28,16 @@ test('each line of stdin is sent or settled without waiting for the next', () =>
     }
   }));
 
+test('on a terminal, a sentence says what became of each message', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q --lease 1h');
+    await run('queue send q 1');
+    const { lease } = (await run('queue receive q')).rows[0];
+    const said = async (verb: string) => (await run(`queue ${verb} q ${lease}`, { terminal: { stdout: true } })).out;
+    assert.match(await said('extend'), /^Lease \S+: extended until \S+Z\.\n$/);
+    assert.is(await said('reject'), `Lease ${lease}: the message is now a dead letter.\n`);
+  }));
+
 test('more leases than fit one request are settled, and so is the line of the largest message', () =>
   withCommands(async ({ run }) => {
     await run('queue create q --lease 1h');

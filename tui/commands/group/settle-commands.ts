@@ -108,10 +108,18 @@ export const release = settleCommand('release', {
 
 type SettledLease = { readonly lease: string } & (Settled | SettleRefused);
 
+const outcomeTexts: Record<Settled['outcome'], string> = {
+  acked: 'the message is acked',
+  returned: 'the message will be tried again',
+  dead: 'the message is now a dead letter',
+  released: 'the message is released',
+  extended: 'extended',
+};
+
 const settledView = (): TextView<{ readonly lease: string } & Settled> =>
   textView(({ lease, outcome, leaseUntil }) => {
     const until = leaseUntil === undefined ? '' : ` until ${leaseUntil}`;
-    return `${outcome}${until}  ${lease}`;
+    return `Lease ${lease}: ${outcomeTexts[outcome]}${until}.`;
   });
 
 /**

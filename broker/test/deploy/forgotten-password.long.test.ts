@@ -24,13 +24,13 @@ test('one start with --local-admin replaces a forgotten password, and a changed 
   withNodeProcess({}, (node) =>
     withTemporaryFolder(async (folder) => {
       const adminPasswordFile = join(folder, 'admin.password');
-      writeFileSync(adminPasswordFile, 'a new password');
+      writeFileSync(adminPasswordFile, 'correct horse');
       const restart = (localAdmin: boolean) =>
         node.kill('SIGTERM').then(() => node.restart({ localAdmin, adminPasswordFile }));
       await restart(true);
       installProgram(join(folder, 'bin'), process.cwd());
       const env = { PATH: `${folder}/bin:${process.env.PATH}`, HOME: folder };
-      await withShell({ folder, env }, (shell) =>
+      await withShell({ folder, env, terminal: true }, (shell) =>
         runCommands(shell, steps('chasqui'), (text) => text.replace('/var/lib/chasqui', node.data)),
       );
       await restart(false);

@@ -6,8 +6,10 @@ const findMachine = `machine=$MACHINES/\${1#root@}
 [ -d "$machine" ] || { echo "ssh: connect to host \${1#root@} port 22: No route to host" >&2; exit 255; }
 `;
 
-/** A fake ssh. It runs the command locally, with paths and home inside the machine's folder. */
-const ssh = `#!/bin/sh
+/** A fake ssh. It runs the command locally, with paths and home inside the machine's folder. Only `-qt` gives it the terminal. */
+const ssh = `#!/bin/bash
+set -o pipefail
+[ "$1" = -qt ] && shift || { [ -t 1 ] && { "$0" "$@" | cat; exit; }; }
 ${findMachine}shift
 command=$(printf '%s' "$*" | sed "s#/opt/chasqui#$PROGRAM#g; s#/etc/chasqui#$machine/etc/chasqui#g; s#/var/lib/#$machine/var/lib/#g")
 cd "$machine/root" && HOME=$machine/root MACHINE=$machine exec sh -c "$command"

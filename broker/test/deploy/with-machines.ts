@@ -64,7 +64,7 @@ function desk(folder: string, program: string): Parameters<typeof withShell>[0] 
   installStandIns(bin);
   const path = [bin, dirname(process.execPath), process.env.PATH].join(':');
   const env = { PATH: path, HOME: home, LANG: 'C.UTF-8', MACHINES: folder, PROGRAM: program };
-  return { folder: program, env, atEnd: endMachines };
+  return { folder: program, env, atEnd: endMachines, terminal: true };
 }
 
 function startServers(places: readonly string[], config: string, subnet: string): ZooKeeperServer[] {

@@ -28,7 +28,7 @@ test('the samples in Python and Go have at most 20 lines, and send, receive and 
       samples.map(([, , file]) => file),
       ['jobs.py', 'jobs.go'],
     );
-    await withShell({ folder, env }, async (shell) => {
+    await withShell({ folder, env, terminal: true }, async (shell) => {
       await runCommands(shell, commandsOf(page), (text) => text.replace('http://127.0.0.1:7470', url));
       for (const [, command, file, code] of samples) {
         assert.ok(code!.trimEnd().split('\n').length <= 20, `${file} is too long`);

@@ -15,7 +15,7 @@ const guide = readShellBlocks(readFileSync('deploy/README.md', 'utf8'));
 const start = guide.filter(({ section }) => section === 'Three machines');
 
 async function receives(shell: Shell, command: string, payload: string): Promise<void> {
-  const { output } = await shell.run(command);
+  const { output } = await shell.run(`${command} --json`);
   assert.ok(output.includes(`"payload":${payload}`), output);
 }
 

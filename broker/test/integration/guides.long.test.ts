@@ -1,28 +1,20 @@
-import { test } from 'uvu';
-import { runPages } from '../readme/document-commands.ts';
+import { readdirSync } from 'node:fs';
+import { afterReadme, commandsOf, runPages } from '../readme/document-commands.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
 
-/** In the README's order. They build on the node and the queue of the README. */
-const guides = [
-  'screen',
-  'history',
-  'queues',
-  'delivery',
-  'schedules',
-  'topics',
-  'programs',
-  'workers',
-  'results',
-  'browser',
-  'access',
-  'quotas',
-  'definitions',
-  'node',
-  'dead-letters',
-  'webhooks',
-  'secrets',
-];
+const test = testUnless(missingPackage('bsdutils'));
+
+/** These pages are generated, or need more than one plain node. They have tests of their own. */
+const testedElsewhere = /^(?:cluster|coming-from|commands|databases|mqtt|sdk|sqs|troubleshooting|tutorial)\.md$/;
+
+/** `PAGES=queues,topics` runs only these. */
+const chosen = process.env.PAGES?.split(',').map((name) => `${name}.md`) ?? readdirSync('docs');
+const guides = chosen
+  .filter((file) => file.endsWith('.md') && !testedElsewhere.test(file))
+  .map((file) => `docs/${file}`)
+  .filter((page) => commandsOf(page).length > 0);
 
 test('every command and program of the guides in docs/ works, and prints what is shown', () =>
-  runPages(['README.md', ...guides.map((name) => `docs/${name}.md`)]));
+  runPages(guides, afterReadme));
 
 test.run();

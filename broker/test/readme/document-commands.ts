@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { missingPackage } from '../rig/test-unless.ts';
 import { patienceMs } from '../rig/wait-until.ts';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
 import { installProgram } from './install-program.ts';
@@ -11,25 +12,44 @@ import { withShell } from './with-shell.ts';
 /** Shell code for the address of the node that the README starts. In a test the system chooses its port. */
 const address = `$(node -p 'require(process.env.HOME + "/.local/share/chasqui/node.json").address')`;
 
+/** Without a terminal, commands print JSON. Then only their exit codes count, and the output of background jobs. */
+const terminal = missingPackage('bsdutils') === undefined;
+
+/** The state in which the README leaves its reader: a running node with the queue `orders`. */
+export const afterReadme: readonly ShellCommand[] = [
+  { command: 'chasqui up &', expected: ['…', 'stop …', '…'] },
+  { command: 'chasqui queue create orders', expected: [] },
+].map((step) => ({ ...step, section: 'before the page', line: 0 }));
+
 /**
- * Runs the examples of these pages in a copy of the repository, with an empty home. A page may depend on the examples
- * of earlier ones. JavaScript runs on the Node that started npm, as a reader's would.
+ * Runs the samples of each page in a terminal, in a copy of the repository. Each page has an empty home, and begins with
+ * the commands `before`. JavaScript runs on the Node that started npm, as a reader's would.
  */
-export function runPages(pages: readonly string[]): Promise<void> {
-  return withRepositoryCopy((folder) =>
-    withTemporaryFolder((home) => {
-      const bin = join(home, 'bin');
-      installProgram(bin, folder);
+export function runPages(pages: readonly string[], before: readonly ShellCommand[] = []): Promise<void> {
+  return withRepositoryCopy(async (folder) => {
+    const tools = dirname(folder);
+    installProgram(join(tools, 'bin'), folder);
+    const shared = {
       // The same Node for everything, ahead of the system's, as npm's scripts have it.
-      const path = [bin, dirname(process.execPath), process.env.PATH].join(':');
-      const env = { PATH: path, HOME: home, LANG: 'C.UTF-8', CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' };
-      return withShell({ folder, env }, async (shell) => {
-        await shell.run(`SYSTEM_NODE='${process.env.npm_node_execpath ?? process.execPath}'`);
-        const here = (text: string) => text.replaceAll('http://127.0.0.1:7470', address);
-        await runCommands(shell, pages.flatMap(commandsOf), here, { deadlineMs: patienceMs });
-      });
-    }),
-  );
+      PATH: [join(tools, 'bin'), dirname(process.execPath), process.env.PATH].join(':'),
+      LANG: 'C.UTF-8',
+      XDG_CACHE_HOME: join(tools, 'cache'),
+      CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0',
+      SYSTEM_NODE: process.env.npm_node_execpath ?? process.execPath,
+    };
+    const here = (step: ShellCommand) => ({
+      ...step,
+      expected: terminal || step.command.endsWith('&') ? step.expected : [],
+      command: step.command.replaceAll('http://127.0.0.1:7470', address),
+    });
+    for (const page of pages) {
+      await withTemporaryFolder((HOME) =>
+        withShell({ folder, env: { ...shared, HOME }, terminal }, (shell) =>
+          runCommands(shell, [...before, ...commandsOf(page).map(here)], undefined, { deadlineMs: patienceMs }),
+        ),
+      );
+    }
+  });
 }
 
 export function commandsOf(page: string): ShellCommand[] {

@@ -7,7 +7,7 @@ import type { Limit, Shell } from './with-shell.ts';
 
 /**
  * Runs a document's commands in order, and fails at the first error or unexpected output. `here` adapts commands and
- * expected output to the test environment.
+ * expected output to the test environment. A command may use a message id or a lease that the document showed earlier.
  */
 export async function runCommands(
   shell: Shell,
@@ -16,6 +16,7 @@ export async function runCommands(
   limit: Limit = slowly,
 ): Promise<void> {
   assert.ok(commands.length > 0, 'the document shows commands');
+  const learned = new Map<string, string>();
   for (const { section, line, command, expected } of commands) {
     const where = `"${section}", line ${line}: ${command}`;
     const wanted = expected.map(here);
@@ -24,9 +25,10 @@ export async function runCommands(
       assert.ok(fits, `${where}\nprinted:\n${output}`);
       continue;
     }
-    const { output, exitCode } = await runUntilSettled(shell, here(command), limit);
+    const typed = here(command).replace(/[\w.-]+/g, (word) => learned.get(word) ?? word);
+    const { output, exitCode } = await runUntilSettled(shell, typed, limit);
     assert.is(exitCode, 0, `${where}\nended with ${exitCode}:\n${output}`);
-    assert.ok(wanted.length === 0 || outputFits(wanted, output), `${where}\nprinted:\n${output}`);
+    assert.ok(wanted.length === 0 || outputFits(wanted, output, learned), `${where}\nprinted:\n${output}`);
   }
 }
 

@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { runnerVariables } from '../runner/leftover-processes.ts';
+import { openTerminal, type Terminal, visibleText } from './open-terminal.ts';
 import { outputFits } from './output-fits.ts';
 
 export interface Shell {
-  /** Runs a shell command to completion with empty stdin. Variables and the working directory carry over. */
+  /** Runs a shell command to completion. Without a terminal, its stdin is empty. Variables and the working directory carry over. */
   run(command: string, limit?: Limit): Promise<{ readonly output: string; readonly exitCode: number }>;
   /** Starts a background command (ending in `&`) and waits for its expected output. */
   start(
@@ -25,6 +26,8 @@ interface ShellOptions {
   readonly env: NodeJS.ProcessEnv;
   /** A cleanup command that runs when the shell exits, even after a failure. */
   readonly atEnd?: string;
+  /** Runs commands in a pseudo-terminal, where they print what a person sees. Background jobs write to a file. */
+  readonly terminal?: boolean;
 }
 
 /** Separates a command's output from its exit code. No program prints this character. */
@@ -42,7 +45,9 @@ export function withShell<T>(options: ShellOptions, body: (shell: Shell) => Prom
     const exit = once(bash, 'exit');
     bash.stdin.write(`exec 2>&1\ntrap '{ ${atEnd}; kill $(jobs -p); wait; } >/dev/null 2>&1' EXIT\n`);
     try {
-      return await body(shellOver(bash, logs));
+      using terminal = options.terminal ? await openTerminal(bash.pid!) : undefined;
+      if (terminal) bash.stdin.write(`exec >${terminal.path} 2>&1\n`);
+      return await body(shellOver(bash, logs, terminal));
     } finally {
       bash.stdin.end();
       await exit;
@@ -50,22 +55,22 @@ export function withShell<T>(options: ShellOptions, body: (shell: Shell) => Prom
   });
 }
 
-function shellOver(bash: ChildProcess, logs: string): Shell {
+function shellOver(bash: ChildProcess, logs: string, terminal?: Terminal): Shell {
   let received = '';
   let jobs = 0;
-  bash.stdout!.setEncoding('utf8').on('data', (chunk: string) => {
+  (terminal?.output ?? bash.stdout!).setEncoding('utf8').on('data', (chunk: string) => {
     received += chunk;
   });
   const type = (command: string, redirection: string) => {
     received = '';
-    bash.stdin!.write(`{ ${command}\n} </dev/null ${redirection}\nprintf '\\n${mark}%s\\n' $?\n`);
+    bash.stdin!.write(`{ ${command}\n} ${redirection}\nprintf '\\n${mark}%s\\n' $?\n`);
   };
   const ended = (command: string, limit?: Limit) =>
     waitUntil(
       `this command ended: ${command}`,
       () => {
         const [output, exitCode] = received.split(mark);
-        return exitCode?.endsWith('\n') ? { output: output!, exitCode: Number(exitCode) } : undefined;
+        return exitCode?.endsWith('\n') ? { output: visibleText(output!), exitCode: Number(exitCode) } : undefined;
       },
       limit,
     ).catch(({ message }: Error) => {
@@ -74,13 +79,13 @@ function shellOver(bash: ChildProcess, logs: string): Shell {
     });
   return {
     async run(command, limit) {
-      type(command, '');
+      type(command, `<${terminal?.path ?? '/dev/null'}`);
       return await ended(command, limit);
     },
     async start(command, expected, limit) {
       jobs += 1;
       const log = join(logs, String(jobs));
-      type(command, `>'${log}' 2>&1`);
+      type(command, `</dev/null >'${log}' 2>&1`);
       await ended(command);
       const output = () => (existsSync(log) ? readFileSync(log, 'utf8') : '');
       const fits = await waitUntil(

@@ -105,9 +105,7 @@ test('a partition that lost all its copies is revived alone, and a store that ha
     const named = planned.flatMap(({ holds }: { holds: { name: string }[] }) => holds.map(({ name }) => name));
     assert.equal(named.sort(), queues.filter(isLost).sort());
     assert.is((await operator.recover('--accept-loss', 'another')).exitCode, 2);
-    await operator.follow('troubleshooting', 'A partition has no copy left', 'n1', (step) =>
-      step.replace('CODE', code),
-    );
+    await operator.follow('troubleshooting', 'A partition has no copy left', 'n1');
 
     for (const queue of queues.filter(isLost)) operator.confirmed.set(queue, []);
     await operator.inSync();

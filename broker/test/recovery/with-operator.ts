@@ -223,9 +223,7 @@ export class Operator {
     const env = { PATH: `${this.folder}/bin:${process.env.PATH}`, HOME: this.folder };
     const here = (text: string) =>
       text.replaceAll('/etc/chasqui', join(this.folder, 'etc')).replace('/var/lib/chasqui', this.data(node));
-    // The pages show JSON alone, as a pipe gets it.
-    const quiet = commands.map((one) => ({ ...one, command: `${one.command} --quiet` }));
-    await withShell({ folder: this.folder, env }, (shell) => runCommands(shell, quiet, here));
+    await withShell({ folder: this.folder, env, terminal: true }, (shell) => runCommands(shell, commands, here));
   }
 }
 

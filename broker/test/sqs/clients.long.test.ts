@@ -90,7 +90,7 @@ test('the commands of the page work, with the AWS CLI', () =>
     const { address, token, data } = node.node;
     installProgram(join(data, 'bin'), process.cwd());
     const env = { ...environmentOf(node), CHASQUI_URL: address, CHASQUI_TOKEN: token };
-    return withShell({ folder: data, env }, (shell) =>
+    return withShell({ folder: data, env, terminal: true }, (shell) =>
       runCommands(shell, commandsOf(page), (text) => here(node, text), slowly),
     );
   }));

@@ -40,6 +40,13 @@ export const systemPackages: readonly SystemPackage[] = [
     neededBy: /^(?:tui\/test|broker\/test\/release)\/|keep-cluster/,
     why: 'the terminal tests type into it',
   },
+  {
+    package: 'bsdutils',
+    // The `script` of macOS takes other options. Only util-linux has `scriptreplay`.
+    brings: { command: 'scriptreplay' },
+    neededBy: /integration\/guides\./,
+    why: "the manual's samples run in its pseudo-terminal",
+  },
   ...['zsh', 'fish'].map((shell) => ({
     package: shell,
     brings: { command: shell },

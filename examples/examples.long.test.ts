@@ -6,6 +6,7 @@ import * as assert from 'uvu/assert';
 import { startNode } from '../broker/main.ts';
 import { withTemporaryFolder } from '../broker/test/rig/temporary-folder.ts';
 import { adminToken } from '../broker/test/rig/test-users.ts';
+import { longPatienceMs } from '../broker/test/rig/wait-until.ts';
 import { connect } from '../tui/client/connect.ts';
 import { testExamples } from './test/example-scenarios.ts';
 
@@ -15,7 +16,10 @@ testExamples('examples', fileOf);
 
 /** Runs the device until it fails, and returns its complaint. The tutorial's test covers a device that works. */
 function complaintOfDevice(url: string, token: string): Promise<string> {
-  return promisify(execFile)(process.execPath, [fileOf('device'), url], { env: { DEVICE_TOKEN: token } }).then(
+  return promisify(execFile)(process.execPath, [fileOf('device'), url], {
+    env: { DEVICE_TOKEN: token },
+    timeout: longPatienceMs,
+  }).then(
     () => 'it did not fail',
     ({ stderr }: { stderr: string }) => stderr,
   );
@@ -34,7 +38,7 @@ test('the device says what is wrong with its address or its token', () =>
       assert.match(await complaintOfDevice(mqtt, ''), 'Set DEVICE_TOKEN');
       assert.match(await complaintOfDevice(rest, token), 'is not an address like mqtt://');
       assert.match(await complaintOfDevice(mqtt, 'mistyped'), 'refused the login');
-      assert.match(await complaintOfDevice(mqtt, token), 'the token may not publish to shop/freezer');
+      assert.match(await complaintOfDevice(mqtt, token), 'May the token publish to shop/freezer?');
     } finally {
       await node.close();
     }

@@ -7,6 +7,7 @@
  * Environment: DEVICE_TOKEN, from `chasqui token create freezer --for shop --publish --raw`.
  */
 import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const [url = 'mqtt://127.0.0.1:1883'] = process.argv.slice(2);
 const address = 'shop/freezer';
@@ -19,23 +20,25 @@ socket.on('error', ({ message }) => fail(`${message}. Does a node listen on ${ur
 socket.on('close', () =>
   fail(`The connection ended. The node has stopped, or the token may not publish to ${address}.`),
 );
-process.once('SIGINT', () => process.exit());
 
-// CONNECT of MQTT 3.1.1, with a clean session and no keep-alive. Then the client id, any user name, and the password.
-send(0x10, [...text('MQTT'), 4, 0xc2, 0, 0, ...text('freezer'), ...text('device'), ...text(token)]);
-socket.once('data', (connack: Buffer) => {
-  if (connack[3] !== 0) fail(`The node refused the login. Check DEVICE_TOKEN, and that ${url} is its MQTT address.`);
-  setInterval(() => {
-    const reading = JSON.stringify({ celsius: -17 - Math.floor(3 * Math.random()) });
-    send(0x30, [...text(address), ...Buffer.from(reading)]); // PUBLISH with QoS 0
-    console.log(address, reading);
-  }, 1_000);
-});
+// CONNECT of MQTT 5: a clean start, no keep-alive, no properties. Then the client id, any user name, and the password.
+const connack = await ask(0x10, [...text('MQTT'), 5, 0xc2, 0, 0, 0, ...['freezer', 'device', token].flatMap(text)]);
+if (connack[3] !== 0) fail(`The node refused the login. Check DEVICE_TOKEN, and that ${url} is its MQTT address.`);
 
-/** Sends a packet: its type, its length in groups of seven bits, and its body. */
-function send(type: number, body: readonly number[]): void {
+for (;;) {
+  const reading = JSON.stringify({ celsius: -17 - Math.floor(3 * Math.random()) });
+  // PUBLISH with QoS 1: the address, packet id 1, no properties, and the payload. A reason from 0x80 on is a refusal.
+  const puback = await ask(0x32, [...text(address), 0, 1, 0, ...Buffer.from(reading)]);
+  if (puback[0] !== 0x40 || (puback[4] ?? 0) >= 0x80) fail(`The node refused it. May the token publish to ${address}?`);
+  console.log(address, reading);
+  await sleep(1_000);
+}
+
+/** Sends a packet, and returns the node's answer. A packet is its type, its length in groups of 7 bits, and its body. */
+function ask(type: number, body: readonly number[]): Promise<Buffer> {
   const length = (n: number): number[] => (n < 128 ? [n] : [128 + (n % 128), ...length(n >> 7)]);
   socket.write(Buffer.from([type, ...length(body.length), ...body]));
+  return new Promise((resolve) => socket.once('data', resolve));
 }
 
 /** Encodes a string of MQTT: two bytes of length, then UTF-8. */

@@ -6,7 +6,6 @@
 // - With UPDATE_FRAMES=1, each picture is taken again.
 import { readdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import * as assert from 'uvu/assert';
 import { readShellBlocks, type ShellCommand } from '../../broker/test/readme/read-shell-blocks.ts';
 import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
@@ -57,12 +56,13 @@ const prompt = /exit \d+>\s*$/;
 
 /**
  * Reduces text to its words, without borders and without the values that vary: ids, ages and temperatures.
- * On a busy machine a third copy may lag, so two copies count as three.
+ * In a busy cluster a third copy may lag, and a send may be confirmed only by its retry. Both count as a normal send.
  */
 const essence = (text: string): string =>
   text
     .replace(/^.*; trying again.*$/gm, '')
-    .replace(/\b\d+-\d+\b|\b\d+[sm]\b|(?<="celsius":)-\d+|[23](?= copies)/g, 'N')
+    .replace(/, [23] copies| before; nothing was added/g, ', N copies')
+    .replace(/\b\d+-\d+\b|\b\d[\d.ms]*[ms]\b|(?<="celsius":)-\d+/g, 'N')
     .replace(/[\s│┃]+/g, ' ')
     .trim();
 
@@ -115,11 +115,14 @@ class Reader {
   async #run({ command, expected }: ShellCommand): Promise<void> {
     const terminal = this.#terminal;
     const typed = this.#addresses.reduce((all, real, at) => all.replace(defaultAddresses[at]!, real), command);
+    // A busy machine may need more than the default time limit of a call.
+    const more = /^chasqui (?:queue|topic|sub) /.test(command) ? ` --timeout ${longPatienceMs}ms` : anyPorts[command];
     await terminal.until(prompt);
     const start = `command ${++this.#commands}`; // Tells this output from the one before.
-    await terminal.type(`clear; echo ${start}; ${typed}${anyPorts[command] ?? ''}\r`);
+    await terminal.type(`clear; echo ${start}; ${typed}${more ?? ''}\r`);
     if (command in anyPorts) return await this.#awaitScreen(command);
-    if (command.startsWith('node ')) return await see(terminal, `${start} ${expected.join('\n')}`);
+    // The worker and the device go on running.
+    if (command.startsWith('node ')) return await see(terminal, expected.join('\n'));
     const shown = await terminal.until(new RegExp(`^${start}\n.*${prompt.source}`, 's'), longPatienceMs);
     assert.is(essence(shown), essence([start, ...expected, 'exit 0>'].join('\n')), command);
   }
@@ -135,7 +138,9 @@ class Reader {
   /** Saves the screen as a picture, with the addresses that a reader's node has. */
   async #takePicture(file: string, title: string): Promise<void> {
     if (process.env.UPDATE_FRAMES !== '1') return;
-    await pause(file.includes('device') ? 20_000 : 3_000); // The charts fill.
+    const frames = new Set<string>();
+    const isFilled = async () => frames.add(await this.#screen.screen()).size > (file.includes('device') ? 20 : 3);
+    await waitUntil('the charts have moved on', isFilled, { ...slowly, everyMs: 1_000 });
     const styled = await this.#screen.styled();
     const frame = this.#addresses.reduce((all, real, at) => all.replaceAll(real, defaultAddresses[at]!), styled);
     writeFileSync(join('docs', file), drawSvg([readCells(frame)], { title }));

@@ -23,6 +23,7 @@ const copiedFiles = [
   'LICENSE',
   '*.md',
   'docs/*.md',
+  'docs/pictures/*.svg',
   'deploy/*.{md,service,env,sh,cfg,json,yaml}',
 ];
 const sourceFiles = '{broker,migrations,proto,storage-adapters,tui}/**/*.{ts,tsx}';

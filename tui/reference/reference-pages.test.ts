@@ -15,7 +15,9 @@ for (const [file, make] of Object.entries(referencePages)) {
 const documents = [
   'README.md',
   'deploy/README.md',
-  ...readdirSync(referenceFolder).map((file) => join(referenceFolder, file)),
+  ...readdirSync(referenceFolder)
+    .filter((file) => file.endsWith('.md'))
+    .map((file) => join(referenceFolder, file)),
 ];
 
 for (const document of documents) {

@@ -42,7 +42,7 @@ const cases = [
   ['a quiet table', views.table!, { quiet: true }, 'a\nb␛[2J\n'],
   ['text on a terminal', views.text!, {}, 'made a\nmade b␛[2J\n'],
   ['text in a pipe', views.text!, { terminal: false }, ndjson],
-  ['plain on a terminal', views.plain!, {}, 'ab␛[2J'],
+  ['plain on a terminal, whose last line is ended', views.plain!, {}, 'ab␛[2J\n'],
   ['plain in a pipe, untouched', views.plain!, { terminal: false }, 'ab\u001b[2J'],
   ['plain with --json', views.plain!, { json: true, terminal: false }, ndjson],
 ] as const;
@@ -66,7 +66,7 @@ test('a long table is written before its end, with every row once', async () => 
 test('plain bytes reach a pipe as they are', async () => {
   const bytes = plain<Row>(() => Uint8Array.of(0x00, 0xff, 0x1b));
   assert.is(await printed(bytes, [{ name: '' }], { terminal: false }), '\u0000ÿ\u001b');
-  assert.is(await printed(bytes, [{ name: '' }], {}), '␀�␛');
+  assert.is(await printed(bytes, [{ name: '' }], {}), '␀�␛\n');
 });
 
 test('a write that fails stops the printing', async () => {

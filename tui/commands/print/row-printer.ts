@@ -40,14 +40,17 @@ function textPrinter<Row>(view: TextView<Row>, target: PrintTarget): RowPrinter<
 }
 
 function plainPrinter<Row>(view: PlainView<Row>, target: PrintTarget): RowPrinter<Row> {
+  let isInLine = false;
   return {
     write(row) {
       const shown = view.show(row);
       if (!target.terminal) return target.writeOut(shown);
       const text = typeof shown === 'string' ? shown : new TextDecoder().decode(shown);
+      if (text !== '') isInLine = !text.endsWith('\n');
       return target.writeOut(safeLines(text));
     },
-    end: nothing,
+    // On a terminal, the shell's prompt gets a line of its own.
+    end: () => (isInLine ? target.writeOut('\n') : nothing()),
   };
 }
 

@@ -61,7 +61,7 @@ const prompt = /exit \d+>\s*$/;
 const essence = (text: string): string =>
   text
     .replace(/^.*; trying again.*$/gm, '')
-    .replace(/, [23] copies| before; nothing was added/g, ', N copies')
+    .replace(/, [23] copies|, stored once although it arrived twice/g, ', N copies')
     .replace(/\b\d+-\d+\b|\b\d[\d.ms]*[ms]\b|(?<="celsius":)-\d+/g, 'N')
     .replace(/[\s│┃]+/g, ' ')
     .trim();

@@ -22,7 +22,7 @@ type SendVerb = 'Sent' | 'Published';
 /** Formats the confirmation of a sent message. Only the terminal UI passes the destination (`to`) and the delay. */
 export function receiptText(verb: SendVerb, { id, copies, duplicate }: Receipt, to?: string, delayMs?: number): string {
   const sent = `${verb} ${id}${to ? ` to ${to}` : ''}`;
-  if (duplicate === true) return `${sent} before; nothing was added.`;
+  if (duplicate === true) return `${sent}, stored once although it arrived twice.`;
   return `${sent}, ${copies} ${copies === 1 ? 'copy' : 'copies'}${delayMs ? `, due in ${durationText(delayMs)}` : ''}.`;
 }
 

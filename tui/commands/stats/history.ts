@@ -3,6 +3,7 @@ import type { History } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { type Argument, choice } from '../option.ts';
 import { safeText } from '../print/safe-text.ts';
+import { durationText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 import type { ResourceKind } from '../resource-commands.ts';
 
@@ -36,7 +37,7 @@ function historyText({ from, stepSeconds, marks, errors, ...counts }: History): 
   );
   const events = marks.map(({ at, kind, name, what }) => [at, `  ${kind} ${name} ${what}`] as const);
   return [
-    `EACH ${stepSeconds} S FROM`.padEnd(20) + columns(measures).toUpperCase(),
+    `TIME (${durationText(stepSeconds * 1000)} steps)`.padEnd(20) + columns(measures).toUpperCase(),
     ...[...rows, ...events].sort(([a], [b]) => a.localeCompare(b)).map(([at, row]) => `${at.slice(0, 19)}Z${row}`),
     ...errors.map(
       ({ count, error, firstAt, lastAt }) => `${count} failed from ${firstAt} to ${lastAt}: ${safeText(error)}`,

@@ -30,6 +30,8 @@ export interface Frame {
   spoken(): string;
   /** Changes when a screen reader should speak again. Numbers that change by themselves do not change it. */
   readonly moment: string;
+  /** Whether the focused pane waits for the node. */
+  readonly isLoading: boolean;
 }
 
 interface InputState {
@@ -49,16 +51,10 @@ export function drawFrame(screen: Screen, { waiting, inputCount, press }: InputS
   const hasPrompt = panes.some(({ area }) => area.top === size.height - 2);
   const footer = [...(hasPrompt ? [] : statusLines(screen, waiting)), footerLine(screen, press)];
   const { answer, notice } = screen.activity;
-  const moment = [
-    inputCount,
-    pages.length,
-    focused?.isLoading?.(),
-    answer?.text,
-    notice?.text,
-    !screen.connection.totals().error,
-  ];
+  const isLoading = focused?.isLoading?.();
+  const moment = [inputCount, pages.length, isLoading, answer?.text, notice?.text, !screen.connection.totals().error];
   const picture = { size, header: [topLine(screen), tabsLine(screen)], panes, footer };
-  return frameOf(picture, moment.join(), () => spokenText(picture));
+  return frameOf(picture, moment.join(), () => spokenText(picture), isLoading);
 }
 
 function drawPanes(screen: Screen): DrawnPane[] {
@@ -78,12 +74,13 @@ function dimmed({ title, foot = [], lines }: Box): Box {
   return { title: dim(title), foot: dim(foot), lines: lines.map(dim) };
 }
 
-function frameOf(picture: Picture, moment: string, spoken: () => string): Frame {
+function frameOf(picture: Picture, moment: string, spoken: () => string, isLoading = false): Frame {
   let rows: Line[] | undefined;
   return {
     picture,
     moment,
     spoken,
+    isLoading,
     get rows() {
       rows ??= rowsOf(picture);
       return rows;

@@ -57,7 +57,7 @@ export class Loader {
     this.frozenAt = isFrozen ? this.#fetchedAt : undefined;
     const version = isFrozen ? '' : request.version;
     const reading = this.#screen.read(key, (call) => this.#fetch({ ...request, key, wanted }, call), {
-      delayMs: search === '' ? 25 : 100,
+      delayMs: search === '' ? 60 : 100,
       ...(version !== undefined && {
         version: `${version} ${wanted}`,
         everyMs: wanted === loadedMax && total > 500 ? 3_000 : 250,

@@ -1,7 +1,7 @@
 import { toAscii } from './ascii.ts';
 import type { Look } from './look.ts';
 import { graphemes, rowText, textWidth, truncateText, wrapWords } from './text.ts';
-import { type Styled, styleChange, styleOf, type Token } from './theme.ts';
+import { type Styled, showsOnBlanks, styleChange, styleOf, type Token } from './theme.ts';
 
 /** A piece of one row. */
 export interface Span extends Styled {
@@ -81,14 +81,21 @@ function sliceText(text: string, from: number, to: number): string {
 
 /** Converts a line to terminal output. All text passes through here, and no control character gets past. */
 export function paintLine(line: Line, look: Look): string {
-  let painted = '';
+  let [painted, blanks] = ['', ''];
   let last: readonly string[] = [];
   for (const each of line.filter(({ text }) => text !== '')) {
     const style = styleOf(each, look);
+    // Ink is slow with escape sequences, so plain blanks keep the style around them if that cannot be seen.
+    if (/^ +$/.test(each.text) && !showsOnBlanks(style)) {
+      blanks += each.text;
+      continue;
+    }
+    const between = showsOnBlanks(style) ? [] : style;
+    if (blanks !== '') [painted, last, blanks] = [painted + styleChange(last, between) + blanks, between, ''];
     painted += styleChange(last, style) + (look.isAscii ? toAscii(rowText(each.text)) : rowText(each.text));
     last = style;
   }
-  return painted + styleChange(last, []);
+  return painted + styleChange(last, []) + blanks;
 }
 
 export const lineText = (line: Line): string => line.map(({ text }) => text).join('');

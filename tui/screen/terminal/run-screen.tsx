@@ -72,16 +72,22 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
   }
 }
 
-/** Shows the latest frame after a moment. The requests that a key has started leave first, so the node works meanwhile. */
+/**
+ * Shows the latest frame after a moment, because Ink takes long for each one. The result of a key waits only until its
+ * requests have left. A frame waits longer if an answer is about to replace it, or if no key has caused it.
+ */
 function soon(show: (frame: Frame) => void): (frame: Frame) => void {
-  let latest: Frame | undefined;
-  const flush = (): void => {
-    show(latest!);
-    latest = undefined;
-  };
+  let [shownMoment, dueAt] = ['', Infinity];
+  let timer: NodeJS.Timeout | undefined;
   return (frame) => {
-    if (latest === undefined) setTimeout(flush, 2);
-    latest = frame;
+    const now = performance.now();
+    dueAt = Math.min(dueAt, now + (frame.isLoading || frame.moment === shownMoment ? 35 : 2));
+    const flush = (): void => {
+      [shownMoment, dueAt] = [frame.moment, Infinity];
+      show(frame);
+    };
+    clearTimeout(timer);
+    timer = setTimeout(flush, Math.max(0, dueAt - now));
   };
 }
 

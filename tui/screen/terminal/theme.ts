@@ -66,6 +66,9 @@ export function styleOf({ token = 'plain', isMatch, isSelected }: Styled, { colo
   return isLight || own.some((each) => endOf(each) === '39') ? [tint, ...own] : [tint, '97', ...own];
 }
 
+/** Whether a style has a background, an underline or inverse colours. */
+export const showsOnBlanks = (style: readonly string[]): boolean => style.some((each) => '47'.includes(each[0]!));
+
 /** The parameter that ends a style. */
 const endOf = (style: string): string =>
   style.length > 1 ? (style[0] === '4' ? '49' : '39') : isWeight(style) ? '22' : `2${style}`;
@@ -73,6 +76,7 @@ const isWeight = (style: string): boolean => style === '1' || style === '2';
 
 /** The sequences that lead from one style to the next. Ink would write the same ones, which saves it a second parse. */
 export function styleChange(from: readonly string[], to: readonly string[]): string {
+  if (from.join() === to.join()) return '';
   const isReplaced = (style: string) => !isWeight(style) && to.some((next) => endOf(next) === endOf(style));
   const ends = new Set(
     from

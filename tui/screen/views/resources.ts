@@ -98,7 +98,7 @@ export function namesFor(screen: Screen, noun: Noun, typed: string): readonly st
         : undefined;
     return [...items, ...(exact ? [exact] : [])].map(({ name }) => name);
   };
-  return screen.read(`palette ${noun} ${search}`, find, { delayMs: 15, version: '' }).value ?? [];
+  return screen.read(`palette ${noun} ${search}`, find, { version: '' }).value ?? [];
 }
 
 /** The entries of `:` that create a resource or go to one. */

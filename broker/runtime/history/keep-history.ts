@@ -4,9 +4,12 @@ import { deserialize, serialize } from 'node:v8';
 import type { NodeRuntime } from '../node-runtime.ts';
 import type { Answers } from '../queries/partition-query.ts';
 import { type Clock, pause, withinTime } from '../time/clock.ts';
-import { decodeHistory, encodeHistory, RecordingFold } from './partition-history.ts';
+import { decodeHistory, encodeHistory, type PartitionHistory, RecordingFold } from './partition-history.ts';
+import { bytesOf, halve } from './series.ts';
 
-const trimMs = 600_000;
+const trimMs = 10_000;
+/** The most memory for the history of all replicas on a node. */
+const bytesMax = 48_000_000;
 /** A replica asks its leader for the history so often, with pauses and timeouts of so many ms. */
 const asking = { times: 120, pauseMs: 250, timeoutMs: 5_000 };
 
@@ -22,10 +25,12 @@ export async function keepHistory(runtime: NodeRuntime, clock: Clock, data: stri
   // A node of a cluster may load a replica before its catalog.
   const clusterId = () => (runtime.membership.clusterIdentity ?? runtime.cluster)?.id;
   const folds = new Map<string, RecordingFold>();
-  const stopTrimming = clock.every(trimMs, () => {
-    for (const fold of folds.values()) fold.trimHistory(clock.now());
-  });
   const closed = new AbortController();
+  const histories = () => Array.from(folds.values(), ({ history }) => history);
+  const stopTrimming = clock.every(trimMs, async () => {
+    for (const fold of folds.values()) fold.trimHistory(clock.now());
+    while (!closed.signal.aborted && shortenLargest(histories())) await pause(runtime.after, 1, closed.signal);
+  });
   let removed: Promise<void> | undefined;
 
   const partitionLoaded = (partition: number): void => {
@@ -57,6 +62,15 @@ export async function keepHistory(runtime: NodeRuntime, clock: Clock, data: stri
       .catch(() => rm(`${file}.new`, { force: true }).catch(() => {}));
   };
   return { close };
+}
+
+/** Halves the period of the largest history, unless all of them fit in `room` bytes. The dropped time is a gap. */
+export function shortenLargest(histories: readonly PartitionHistory[], room = bytesMax): boolean {
+  const sizes = histories.map(({ byId }) => [...byId.values()].reduce((sum, series) => sum + bytesOf(series), 0));
+  if (sizes.reduce((sum, size) => sum + size, 0) <= room) return false;
+  const largest = histories[sizes.indexOf(Math.max(...sizes))]!;
+  largest.since = halve(largest.total, largest.byId, largest.since);
+  return true;
 }
 
 async function fetchHistory(runtime: NodeRuntime, partition: number, fold: RecordingFold, signal: AbortSignal) {

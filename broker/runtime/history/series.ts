@@ -2,11 +2,12 @@
 // are merged into longer steps. A series is plain data, because it is saved and sent to other nodes.
 import { crc32 } from 'node:zlib';
 import { historySpans } from '../../../proto/history-spans.ts';
+import { VarintReader } from '../../core/group/varint.ts';
 
 /** The counts of one step. `second` is its start since 1970, and `growth` the change of the backlog. */
 export type Row = Record<'second' | 'in' | 'done' | 'failed' | 'growth', number>;
 
-/** The failed tries with one cause. `error` is the newest example. */
+/** The failed attempts with one cause. `error` is the newest example. */
 export interface Cause {
   readonly key: number;
   error: string;
@@ -97,6 +98,26 @@ export function addSeries(series: Series, other: Series, withIn: boolean): void 
   repack(series, rows.at(-1)!.second, (visit) => rows.forEach(visit));
 }
 
+/** The memory of a series, as measured: its objects, its rows, its marks and its causes. */
+export const bytesOf = ({ packed, marks, causes }: Series): number =>
+  440 + packed.length + 80 * marks.length + 280 * causes.length;
+
+/** Drops the older half of a partition's time since `since`, in ms. Returns the new start. */
+export function halve(total: Series, byId: Map<number, Series>, since: number): number {
+  const kept = Math.ceil(Math.min(keptSeconds, total.second - Math.floor(since / 1000)) / 2) - 1;
+  // No merged row may reach across the cut, because a user's sums are the total without the series hidden from them.
+  const { stepSeconds } = tiers.find((tier) => kept < tier.keptSeconds)!;
+  const from = Math.ceil((total.second - kept) / stepSeconds) * stepSeconds;
+  for (const [id, { second }] of byId) if (second < from) byId.delete(id);
+  for (const series of [advance(total, Math.max(from, total.second)), ...byId.values()]) {
+    if (series.length > 0 && new VarintReader(series.packed).read() < from)
+      repack(series, series.second, (visit) => eachRow(series, visit, from));
+    if (series.marks.length > 0) series.marks = series.marks.filter(({ at }) => at >= from * 1000);
+    if (series.causes.length > 0) series.causes = series.causes.filter(({ lastAt }) => lastAt >= from * 1000);
+  }
+  return from * 1000;
+}
+
 /** Packs the newest row, and begins an empty one. */
 function pack(series: Series, next: number): void {
   const { second, packedUntil, failed, growth } = series;
@@ -157,7 +178,7 @@ export function firstLine(text: string): string {
   return line.length > errorLengthMax ? `${line.slice(0, errorLengthMax).toWellFormed()}…` : line;
 }
 
-/** Counts a failed try. Errors that differ only in numbers and ids have one cause, but HTTP statuses stay apart. */
+/** Counts a failed attempt. Errors that differ only in numbers and ids have one cause, but HTTP statuses stay apart. */
 export function addFailure(series: Series, text: string, at: number): void {
   let cause = series.causes.find(({ error }) => error === text);
   // The copy lets go of the whole text, which may be a long stack trace.

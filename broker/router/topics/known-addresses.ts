@@ -13,7 +13,7 @@ const heapBytes = { address: 240, offset: 12 };
 const gapsMax = 100;
 
 /** Writes an address so that it sorts directly before the addresses below it. No address has a control character. */
-export const keyOf = (address: string): string => address.replaceAll('/', '\0');
+export const keyOf = (address: string): string => address.split('/').join('\0'); // Sorts faster than `replaceAll`'s.
 export const addressOf = (key: string): string => key.replaceAll('\0', '/');
 
 /** An address and the places of its latest messages. Payloads stay in the log. */

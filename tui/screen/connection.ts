@@ -16,6 +16,8 @@ export interface Broker {
   readonly logInAsOwner?: (() => Promise<void>) | undefined;
   /** The nodes of a local cluster that was started with the screen. */
   readonly nodesHere?: NodesHere | undefined;
+  /** The `mqtt://` address of a node on this machine, for the demo's devices. */
+  readonly mqttAddress?: string | undefined;
   /** Closes the client, if the screen opened it. */
   readonly close?: () => Promise<void>;
 }

@@ -1,39 +1,31 @@
 import type { CallOptions, Chasqui } from '../../client/client.ts';
 import { hasCode } from '../command-error.ts';
 
-/** The calls that look up, create and remove one queue, topic, subscription or schedule of the demo. */
-interface DemoResource {
-  readonly info: (client: Chasqui, call: CallOptions) => Promise<unknown>;
-  readonly make: (client: Chasqui, call: CallOptions) => Promise<unknown>;
-  readonly remove: (client: Chasqui, call: CallOptions) => Promise<void>;
+/** One queue, topic, subscription or schedule of the demo, with the call that creates it. */
+type DemoResource = readonly [
+  kind: 'queues' | 'topics' | 'subscriptions' | 'schedules',
+  name: string,
+  make: (client: Chasqui, call: CallOptions) => Promise<unknown>,
+];
+
+function queue(name: string, options: Omit<Parameters<Chasqui['queues']['create']>[0], 'name'>): DemoResource {
+  return ['queues', name, ({ queues }, call) => queues.create({ name, ...options }, call)];
 }
 
-const queue = (name: string, options: Omit<Parameters<Chasqui['queues']['create']>[0], 'name'>): DemoResource => ({
-  info: ({ queues }, call) => queues.info(name, call),
-  make: ({ queues }, call) => queues.create({ name, ...options }, call),
-  remove: ({ queues }, call) => queues.remove(name, call),
-});
-
-const topic = (name: string, partitions: number): DemoResource => ({
-  info: ({ topics }, call) => topics.info(name, call),
-  make: ({ topics }, call) => topics.create({ name, partitions, retentionMs: 3_600_000 }, call),
-  remove: ({ topics }, call) => topics.remove(name, call),
-});
+function topic(name: string, partitions: number): DemoResource {
+  return ['topics', name, ({ topics }, call) => topics.create({ name, partitions, retentionMs: 3_600_000 }, call)];
+}
 
 /** A demo subscription. Its messages expire, because the demo may run for long and some have no consumer. */
-const subscription = (name: string, filter: string): DemoResource => ({
-  info: ({ subscriptions }, call) => subscriptions.info(name, call),
-  make: ({ subscriptions }, call) => subscriptions.put(name, { filter, ttlMs: 300_000 }, call),
-  remove: ({ subscriptions }, call) => subscriptions.remove(name, call),
-});
+function subscription(name: string, filter: string): DemoResource {
+  return ['subscriptions', name, (client, call) => client.subscriptions.put(name, { filter, ttlMs: 300_000 }, call)];
+}
 
 /** A demo schedule. Its messages expire, because --keep leaves it running without a consumer. */
-const schedule = (name: string, queue: string, everyMs: number): DemoResource => ({
-  info: ({ schedules }, call) => schedules.get(name, call),
-  make: ({ schedules }, call) =>
-    schedules.create(name, { queue, everyMs, message: { payload: { report: 'sales' }, ttlMs: 300_000 } }, call),
-  remove: ({ schedules }, call) => schedules.remove(name, call),
-});
+function schedule(name: string, queue: string, everyMs: number): DemoResource {
+  const message = { payload: { report: 'sales' }, ttlMs: 300_000 };
+  return ['schedules', name, ({ schedules }, call) => schedules.create(name, { queue, everyMs, message }, call)];
+}
 
 const resources: readonly DemoResource[] = [
   queue('demo.orders', { maxAttempts: 3, description: 'Some cards are declined' }),
@@ -53,10 +45,12 @@ const resources: readonly DemoResource[] = [
 export async function createDemoResources(client: Chasqui, call: CallOptions): Promise<readonly DemoResource[]> {
   const made: DemoResource[] = [];
   for (const resource of resources) {
+    const [kind, name, make] = resource;
+    const found = kind === 'schedules' ? client.schedules.get(name, call) : client[kind].info(name, call);
     try {
-      await resource.info(client, call).catch(async (error: unknown) => {
+      await found.catch(async (error: unknown) => {
         if (!isMissing(error)) throw error;
-        await resource.make(client, call);
+        await make(client, call);
         made.push(resource);
       });
     } catch (error) {
@@ -72,13 +66,8 @@ export async function removeDemoResources(
   made: readonly DemoResource[],
   call: CallOptions,
 ): Promise<void> {
-  for (const resource of made.toReversed()) {
-    try {
-      await resource.remove(client, call);
-    } catch (error) {
-      if (!isMissing(error)) throw error;
-    }
-  }
+  for (const [kind, name] of made.toReversed())
+    await client[kind].remove(name, call).catch((error: unknown) => isMissing(error) || Promise.reject(error));
 }
 
 export function isMissing(error: unknown): boolean {

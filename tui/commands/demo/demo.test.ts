@@ -1,10 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { ana, withMqttNode } from '../../../broker/test/mqtt/mqtt-node.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, ChasquiError, connect } from '../../client/client.ts';
 import { withNodeAndClient } from '../../client/test/with-node.ts';
 import { type CommandRig, startCommandLine, withCommands } from '../test/with-commands.ts';
 import { createDemoResources } from './demo-resources.ts';
+import { runTraffic } from './traffic.ts';
 
 const namesOf = (items: readonly { readonly name: string }[]) => items.map(({ name }) => name);
 
@@ -88,6 +90,21 @@ test('the demo continues when one of its resources is deleted', () =>
     demo.shell.interrupt();
     assert.is((await demo.ended).exitCode, 130);
     assert.equal(await everything(chasqui), []);
+  }));
+
+test('with an MQTT address the devices are MQTT clients, and their token is revoked at the end', () =>
+  withMqttNode({ store: 'memory:' }, async (node) => {
+    const { accessToken } = await node.call('POST', '/sessions', { ...ana, password: String(ana.password) });
+    await using chasqui = await connect({ nodes: node.url('http'), token: accessToken });
+    await createDemoResources(chasqui, {});
+    const stop = new AbortController();
+    const traffic = runTraffic(chasqui, stop.signal, node.url());
+    await waitUntil('the dashboard gets the report of a device', async () => {
+      const { clients } = await chasqui.clients.list();
+      return clients.length === 8 && clients.some(({ received }) => received) && clients.some(({ sent }) => sent);
+    }).finally(() => stop.abort());
+    await traffic;
+    assert.equal(await chasqui.tokens.list(), []);
   }));
 
 test.run();

@@ -1,6 +1,7 @@
 import { after } from '../../client/transport/timers.ts';
 import { defineCommand } from '../command.ts';
-import { duration, flag } from '../option.ts';
+import { usageError } from '../command-error.ts';
+import { duration, flag, text as textOption } from '../option.ts';
 import { text } from '../print/view.ts';
 import { createDemoResources, removeDemoResources } from './demo-resources.ts';
 import { runTraffic } from './traffic.ts';
@@ -16,20 +17,23 @@ export const demo = defineCommand({
   arguments: {},
   options: {
     for: duration('Stop after this time; otherwise at Ctrl-C'),
+    mqtt: textOption('url', "The broker's mqtt:// address; the devices then connect to it as MQTT clients"),
     keep: flag('Keep everything that the demo created'),
   },
   examples: ['chasqui demo', 'chasqui demo --for 5m --keep'],
   client: true,
   stopsCleanly: ({ for: ms }) => ms === undefined,
   view: () => text(() => ''),
-  async run({ options: { for: ms, keep }, context }) {
+  async run({ options: { for: ms, keep, mqtt }, context }) {
+    if (mqtt !== undefined && URL.parse(mqtt)?.protocol !== 'mqtt:')
+      throw usageError('--mqtt takes an address such as mqtt://127.0.0.1:1883.');
     const client = await context.client();
     const ended = new AbortController();
     const made = await createDemoResources(client, context.call);
     const cancel = ms === undefined ? undefined : after(ms, () => ended.abort());
     try {
       context.note('Sending and receiving; chasqui ui shows it.');
-      await runTraffic(client, AbortSignal.any([ended.signal, context.signal]));
+      await runTraffic(client, AbortSignal.any([ended.signal, context.signal]), mqtt);
     } finally {
       cancel?.();
       if (!keep) await removeDemoResources(client, made, { signal: context.forced });

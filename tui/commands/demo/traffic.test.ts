@@ -12,7 +12,7 @@ class CountingQueue {
   waiting = 0;
   mostWaiting = 0;
   #freeWorkers = 0;
-  /** The times of failed tries, in seconds since the start, and their keys. */
+  /** The times of failed attempts, in seconds since the start, and their keys. */
   readonly failures: { second: number; key: string | undefined }[] = [];
   readonly #startedAt = Date.now();
   readonly #keys: (string | undefined)[] = [];

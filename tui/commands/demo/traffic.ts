@@ -3,6 +3,7 @@ import type { Chasqui } from '../../client/client.ts';
 import { Reject } from '../../client/receive/worker.ts';
 import { sleep } from '../../client/transport/timers.ts';
 import { isMissing } from './demo-resources.ts';
+import { connectDevices } from './mqtt-clients.ts';
 
 const customers = ['Ada Lovelace', 'Grace Hopper', 'Mary Jackson', 'Radia Perlman'] as const;
 const steps = ['created', 'paid', 'shipped'] as const;
@@ -33,7 +34,7 @@ const isIncident = (ms: number): boolean => ms % 90_000 >= 15_000 && ms % 90_000
 
 interface Source {
   readonly perSecond: number;
-  readonly send: (client: Chasqui, n: number) => Promise<unknown>;
+  readonly send: (client: Chasqui, n: number, mqtt?: Awaited<ReturnType<typeof connectDevices>>) => Promise<unknown>;
 }
 
 const sources: readonly Source[] = [
@@ -61,9 +62,10 @@ const sources: readonly Source[] = [
   },
   {
     perSecond: 5,
-    send: (client, n) => {
+    send: async (client, n, mqtt) => {
       const [path, report] = devices[n % devices.length]!;
-      return client.topic('demo.sensors').publish(path, { payload: report(n), retain: true });
+      if (!mqtt?.publish(path, report(n)))
+        await client.topic('demo.sensors').publish(path, { payload: report(n), retain: true });
     },
   },
 ];
@@ -91,14 +93,19 @@ const sinks: readonly Sink[] = [
 
 /**
  * Sends and receives demo messages until the signal aborts. Survives outages and deleted resources. Any other failure
- * ends it.
+ * ends it. The devices use REST if they have no MQTT address, or cannot connect to it.
  */
-export async function runTraffic(client: Chasqui, signal: AbortSignal): Promise<void> {
+export async function runTraffic(client: Chasqui, signal: AbortSignal, mqttAddress?: string): Promise<void> {
   const startedAt = Date.now();
+  await using mqtt = await connectDevices(client, mqttAddress, 'demo.sensors').catch(() => undefined);
   const failed = new AbortController();
   const over = AbortSignal.any([signal, failed.signal]);
   const flows = [
-    ...sources.map((source) => () => produce(client, source, over)),
+    ...sources.map(
+      ({ perSecond, send }) =>
+        () =>
+          produce((n) => send(client, n, mqtt), perSecond, over),
+    ),
     ...sinks.map((sink) => () => consume(client, sink, startedAt, over)),
   ].map((flow) =>
     throughOutages(flow, over).catch((error: unknown) => {
@@ -131,9 +138,9 @@ async function throughOutages(flow: () => Promise<void>, signal: AbortSignal): P
 const workers = 2;
 
 /** Sends at a rate that rises and falls like real traffic. The average is a quarter above `perSecond`. */
-async function produce(client: Chasqui, { perSecond, send }: Source, signal: AbortSignal): Promise<void> {
+async function produce(send: (n: number) => Promise<unknown>, perSecond: number, signal: AbortSignal): Promise<void> {
   for (let n = 0; !signal.aborted; n += 1) {
-    await send(client, n);
+    await send(n);
     await pause((1_000 / perSecond) * (1 + 0.6 * Math.sin(performance.now() / 4_000 + perSecond)), signal);
   }
 }

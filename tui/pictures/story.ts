@@ -40,6 +40,7 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   const film = async (seconds: number, caption: string): Promise<void> => {
     for (let ms = 0; ms < 1_000 * seconds; ms += frameMs) {
       await pause(frameMs - ((Date.now() + 150) % frameMs));
+      await terminal.until(/^(?!.*Loading …)/s);
       frames.push(`${await terminal.styled()}\u001b[0;1;7;36m${` ${caption}`.padEnd(size.columns)}\n`);
     }
   };
@@ -72,12 +73,14 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await film(1.5, 'The queue has recovered');
   await show('cluster');
   await terminal.type('jzj');
+  await terminal.until(/Kill it/);
   await film(1.5, 'Kill one of three nodes');
   await terminal.press('Enter');
   await until('the death of n2', async () => (await chasqui.cluster()).nodes.some(({ live }) => !live));
   await film(3, 'The other two take over');
   await pause(8_000);
   await show('home');
+  await terminal.until(/Needs attention/);
   await film(3.5, 'Messages go on flowing');
   return frames;
 }

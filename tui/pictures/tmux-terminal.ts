@@ -50,20 +50,8 @@ export async function withTmuxTerminal<T>(
   const { columns, rows } = options.size;
   const env = Object.entries(options.env ?? {}).flatMap(([name, value]) => ['-e', `${name}=${value}`]);
   const size = ['-x', String(columns), '-y', String(rows)];
-  await tmux(
-    'new-session',
-    '-d',
-    '-s',
-    'main',
-    ...size,
-    ...env,
-    options.command,
-    ';',
-    'set',
-    '-g',
-    'set-clipboard',
-    'on',
-  );
+  const session = ['new-session', '-d', '-s', 'main', ...size, ...env, options.command];
+  await tmux(...session, ';', 'set', '-g', 'set-clipboard', 'on');
   try {
     return await body(terminalOn(tmux));
   } finally {

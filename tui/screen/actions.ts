@@ -9,6 +9,7 @@ import type { Screen } from './screen.ts';
 import { isTooSmall } from './terminal/box.ts';
 import { counted } from './terminal/numbers.ts';
 import { suspend } from './terminal/programs.ts';
+import { spanAction } from './views/queues/history.ts';
 
 /** All actions of a page, the most specific first. A key runs the first one that is not refused. */
 export function actionsHere(screen: Screen, page: Page = screen.page): Action[] {
@@ -61,6 +62,7 @@ function globalActions(screen: Screen, page: Page): Action[] {
     ...views.map(({ name }, key) => ({ key, label: name, run: () => screen.show(name) })),
     { key: 'palette', label: 'go to', inFooter: true, run: () => openPalette(screen, here) },
     { key: 'log', label: 'your commands', name: 'log', run: () => openLog(screen) },
+    spanAction(screen),
     { key: 'demo', label: 'demo traffic', name: 'demo', changes: true, run: screen.keep(demoSwitch) },
     { key: 'refresh', label: 'refresh', run: () => connection.polls.refresh() },
     { key: 'help', label: 'all keys', name: 'help', inFooter: true, run: () => openHelp(screen, here) },
@@ -110,7 +112,7 @@ function demoSwitch({ activity, client, connection }: Screen): () => Promise<voi
     if (running !== undefined) return await stop();
     const created = await createDemoResources(client, {});
     const controller = new AbortController();
-    const ended = runTraffic(client, controller.signal)
+    const ended = runTraffic(client, controller.signal, connection.broker.mqttAddress)
       .finally(() => removeDemoResources(client, created, {}))
       .then(
         () => activity.tell('ok', `Demo stopped.${created.length > 0 ? ' Its queues and topics are deleted.' : ''}`),

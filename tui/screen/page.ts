@@ -59,9 +59,17 @@ export interface Page {
 /** A page that consists of one pane. */
 export const pageOf = (pane: Pane): Page => ({ layout: (area) => [[pane, area]] });
 
-/** A page of one list, whose rows can be selected by name. */
-export function listPage(list: Pane & { select(name: string): void }): Page {
-  return { ...pageOf(list), select: (name) => list.select(name) };
+/** Puts each pane into the area with the same index. */
+export const place = (panes: readonly Pane[], areas: readonly Area[]): Placed[] =>
+  panes.map((pane, index) => [pane, areas[index]!]);
+
+/** Cuts panes that lie side by side to the `needed` rows, if that leaves enough rows for another pane below them. */
+export function withSpare(panes: readonly Placed[], needed: number, spare: Pane | undefined, rowsMin = 10): Placed[] {
+  const { left, top, height } = panes[0]![1];
+  if (spare === undefined || height - needed < rowsMin) return [...panes];
+  const width = panes.reduce((sum, [, area]) => sum + area.width, 0);
+  const cut = panes.map(([pane, area]): Placed => [pane, { ...area, height: needed }]);
+  return [...cut, [spare, { left, top: top + needed, width, height: height - needed }]];
 }
 
 /** The actions that move a cursor or scroll. The first and the last row are an infinite distance away. */

@@ -30,7 +30,7 @@ test('the user sees that a queue fails, reads the error, and retries two message
       await payments.send(orders(40));
       await terminal.until(/Failing.*\[retrying 40\].*last error.*database is down.*R retry now/s);
       await terminal.type('\t\r');
-      await terminal.until(/try 1 failed.*database.*"order": 1000/s);
+      await terminal.until(/attempt 1 failed.*database.*"order": 1000/s);
       await terminal.press('Escape');
       await terminal.until(/\[retrying 40\]/);
       isDown = false;

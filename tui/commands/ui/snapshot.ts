@@ -33,10 +33,6 @@ export async function snapshot(wanted: SnapshotWanted, context: CommandContext):
   const contextName = client.context ?? client.nodes[0]!;
   const { size = { columns: 120, rows: 40 }, view = 'queues', color, readOnly: isReadOnly } = wanted;
   const mark = await markOfContext(contextName);
-  return await takeSnapshot(
-    { client, contextName, mark, view, isReadOnly },
-    { width: size.columns, height: size.rows },
-    color,
-    context.signal,
-  );
+  const options = { client, contextName, mark, view, isReadOnly };
+  return await takeSnapshot(options, { width: size.columns, height: size.rows }, color, context.signal);
 }

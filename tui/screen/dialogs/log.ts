@@ -1,7 +1,7 @@
 import { type LogEntry, toneSigns } from '../activity.ts';
 import { List } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
-import type { Page } from '../page.ts';
+import { type Page, place } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { splitRows } from '../terminal/box.ts';
 import { paragraph, span } from '../terminal/line.ts';
@@ -40,13 +40,5 @@ function logPage(screen: Screen): Page {
     ];
     return { title: [span('Result', 'title')], lines };
   });
-  return {
-    layout: (area) => {
-      const [upper, lower] = splitRows(area, area.height - 7);
-      return [
-        [list, upper],
-        [result, lower],
-      ];
-    },
-  };
+  return { layout: (area) => place([list, result], splitRows(area, area.height - 7)) };
 }

@@ -1,4 +1,4 @@
-import type { Action, Page } from '../page.ts';
+import { type Action, type Page, type Pane, place, withSpare } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { splitColumns, splitRows } from '../terminal/box.ts';
 import { type Facts, factLines } from '../terminal/facts.ts';
@@ -14,6 +14,8 @@ interface Parts<Row> {
   readonly list: ListSpec<Row>;
   details(screen: Screen, row: Row): { title: Line; facts: Facts };
   actions(screen: Screen, row: Row | undefined): Action[];
+  /** The pane for the rows that the list and the details do not need. */
+  spare?(screen: Screen, row: Row): Pane;
 }
 
 /** A page with a list and the details of its selected row. */
@@ -31,15 +33,14 @@ export function detailsPage<Row>(screen: Screen, parts: Parts<Row>): Page {
   });
   return {
     layout: (area) => {
-      if (list.selected === undefined) return [[list, area]];
-      const [first, second] =
-        area.width >= sideBySideWidth
-          ? splitColumns(area, area.width - 76)
-          : splitRows(area, clamp(list.rows.length + 3, 6, Math.floor(area.height / 2)));
-      return [
-        [list, first],
-        [details, second],
-      ];
+      const row = list.selected;
+      if (row === undefined) return [[list, area]];
+      const [listRows, spare] = [list.rows.length + 3, parts.spare?.(screen, row)];
+      const factRows = factLines(parts.details(screen, row).facts, Math.min(74, area.width - 2)).length + 2;
+      const beside = place([list, details], splitColumns(area, area.width - 76));
+      if (area.width >= sideBySideWidth) return withSpare(beside, Math.max(listRows, factRows), spare);
+      const [upper, lower] = splitRows(area, clamp(listRows, 6, Math.floor(area.height / 2)));
+      return [[list, upper], ...withSpare([[details, lower]], factRows, spare)];
     },
     actions: () => parts.actions(screen, list.selected),
     select: (name) => list.select(name),

@@ -29,7 +29,7 @@ class DeadLetters implements Page {
     this.#screen = screen;
     this.#group = group;
     this.#loader = new Loader(screen);
-    const { age, tries, cause } = messageColumns(screen);
+    const { age, attempts, cause } = messageColumns(screen);
     this.#list = new MessageList(screen, {
       title: () => [span(this.#cause ?? 'All causes', 'title')],
       noun: 'dead letter',
@@ -37,7 +37,7 @@ class DeadLetters implements Page {
       loader: this.#loader,
       rows: ({ search }) => this.#read(search),
       total: () => this.#listedCount,
-      columns: () => [age, tries, ...(this.#cause === undefined && this.#byCause.size > 2 ? [cause] : [])],
+      columns: () => [age, attempts, ...(this.#cause === undefined && this.#byCause.size > 2 ? [cause] : [])],
       empty: () => [`${group.name} has no dead letters.`, 'Esc  go back'],
       actions: (letters, onDone) => {
         const alternatives = letters.length < this.#listedCount ? [this.#deleteAll()] : [];

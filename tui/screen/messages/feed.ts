@@ -1,6 +1,6 @@
 import { errorText } from '../connection.ts';
 import type { Column } from '../lists/columns.ts';
-import type { Action, Page, Placed } from '../page.ts';
+import { type Action, type Page, type Pane, type Placed, place } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
 import { rateLine } from '../terminal/charts.ts';
@@ -81,11 +81,8 @@ class Feed implements Page {
   }
 
   layout(area: Area): Placed[] {
-    const [above, below] = splitRows(area, 1);
-    return [
-      [{ draw: ({ width }) => ({ title: [], lines: [this.#statusLine(width)] }) }, above],
-      [this.#list, below],
-    ];
+    const status: Pane = { draw: ({ width }) => ({ title: [], lines: [this.#statusLine(width)] }) };
+    return place([status, this.#list], splitRows(area, 1));
   }
 
   actions(): Action[] {

@@ -17,7 +17,7 @@ test('a message is sent, received, extended, released, nacked, rejected, redrive
     assert.match(await ui.press('e330m<enter>'), /5h +you/);
     assert.match(await ui.press('b'), '[ready 1]');
     assert.match(await ui.press('rx<tab>no stock<enter>rXunknown<enter>h'), /\[dead 1\].*unknown +2 /s);
-    assert.match(await ui.press('<tab><enter>'), /try 1 failed.*no stock.*dead letter after 2 tries.*unknown/s);
+    assert.match(await ui.press('<tab><enter>'), /attempt 1 failed.*no stock.*dead letter after 2 attempts.*unknown/s);
     await ui.press('m<escape>ra');
     assert.is((await client.queues.info('orders')).counts.acked, 1);
   }));
@@ -52,7 +52,7 @@ test('keys that are typed right after a filter act on the messages of the queue 
     assert.equal(ui.copied, ['2']);
   }));
 
-test('quitting releases the received messages without counting a try', () =>
+test('quitting releases the received messages without counting an attempt', () =>
   withQueue(orders(2), async (ui, client) => {
     await ui.press('rr');
     await ui.session.stop();

@@ -41,14 +41,14 @@ export class GroupBrowser {
     this.#leases = new Leases(screen);
     this.#loader = new Loader(screen);
     this.#passing = new Passing(screen);
-    const { age, left, consumer, due, cause, error, tries, address } = messageColumns(screen);
+    const { age, left, consumer, due, cause, error, attempts, address } = messageColumns(screen);
     const columns = {
       live: [{ title: 'time', text: ({ publishedAt }: Message) => preciseTime(publishedAt) }],
-      ready: [age, tries],
-      leased: [left, consumer, tries],
-      retrying: [{ ...due, title: 'next in' }, { ...tries, drop: undefined }, error],
-      scheduled: [due, tries],
-      dead: [age, cause, tries],
+      ready: [age, attempts],
+      leased: [left, consumer, attempts],
+      retrying: [{ ...due, title: 'next in' }, { ...attempts, drop: undefined }, error],
+      scheduled: [due, attempts],
+      dead: [age, cause, attempts],
     };
     this.pane = new MessageList(screen, {
       title: (width) => this.#tabs().title(width),
@@ -209,7 +209,7 @@ export class GroupBrowser {
       wanted,
       total: this.#counts[state] ?? 0,
       page: (query, call) => groupClient(this.#screen, group).browse({ ...query, state }, call),
-      // Extending a lease, or a try that fails again, changes no count. So these tabs have no version.
+      // Extending a lease, or an attempt that fails again, changes no count. So these tabs have no version.
       ...(state === 'leased' && { arrange }),
       ...(state !== 'leased' && state !== 'retrying' && { version: Object.values(counts).join() }),
     });
@@ -231,7 +231,7 @@ function emptyTexts(group: Queue | Subscription | undefined, tab: Tab): string[]
   const { counts, options } = group;
   const texts = {
     live: ['Messages appear here as they pass through. Watching does not take them.'],
-    retrying: ['No message waits for a retry.', 'A message that failed waits here until its next try.'],
+    retrying: ['No message waits for a retry.', 'A message that failed waits here until its next attempt.'],
     ready: [
       'No message is ready.',
       'filter' in group ? `Messages that are published to ${group.filter} arrive here.` : 'p  send one',

@@ -16,7 +16,7 @@ async function readyOrders(client: Chasqui): Promise<number[]> {
 test('a failing queue opens on its errors, and R retries the marked, the matching, the open or all messages', () =>
   withRetrying(12, async (ui, client) => {
     await client.queue('orders').send({ payload: { order: 1 }, delayMs: 3_600_000 });
-    await ui.until(/\[retrying 12\].*last error.* 1 +database is down +customer-0.*try 1 failed.*"order": 1000/s);
+    await ui.until(/\[retrying 12\].*last error.* 1 +database is down +customer-0.*attempt 1 failed.*"order": 1000/s);
     assert.not.match(ui.text, 'database.js');
     assert.match(await ui.press('<tab> j R'), '2 messages ready now');
     assert.equal(await readyOrders(client), [1000, 1002]);
@@ -59,8 +59,8 @@ test('marks give a user no right to retry or delete', () =>
 test('a wide screen shows the life of the selected message in a third pane', () =>
   withRetrying(12, async (ui) => {
     await ui.resize(200, 60);
-    assert.match(await ui.press('<tab>j'), /╭ Message \d+-\d+ .*try 1 failed.*Key +customer-1.*"order": 1001/s);
-    assert.match(await ui.press('+'), /│ ── \d+-\d+ ─.*try 1 failed.*"order": 1001/s);
+    assert.match(await ui.press('<tab>j'), /╭ Message \d+-\d+ .*attempt 1 failed.*Key +customer-1.*"order": 1001/s);
+    assert.match(await ui.press('+'), /│ ── \d+-\d+ ─.*attempt 1 failed.*"order": 1001/s);
   }));
 
 /** Runs a test with a worker that acks every order. `send` resolves when the worker has done so. */

@@ -5,7 +5,7 @@ import { bytesText } from '../../commands/print/units.ts';
 import { exportActions } from '../dialogs/export.ts';
 import type { List } from '../lists/list.ts';
 import { type LazyLines, TextPane } from '../lists/text-pane.ts';
-import type { Action, Pane } from '../page.ts';
+import { type Action, type Pane, place } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { factLines } from '../terminal/facts.ts';
@@ -53,11 +53,7 @@ export function openInspector(
   screen.open({
     layout: (area) => {
       if (area.width < 160) return [[inspector, area]];
-      const [left, right] = splitColumns(area, Math.floor(0.4 * area.width));
-      return [
-        [{ draw: drawList }, left],
-        [inspector, right],
-      ];
+      return place([{ draw: drawList }, inspector], splitColumns(area, Math.floor(0.4 * area.width)));
     },
   });
 }

@@ -8,7 +8,7 @@ import type { Screen } from '../screen.ts';
 import { hanging } from '../terminal/facts.ts';
 import { type Line, span } from '../terminal/line.ts';
 import { formatAge, formatLeft, formatTime } from '../terminal/numbers.ts';
-import { type Message, triesOf } from './message.ts';
+import { attemptsOf, type Message } from './message.ts';
 
 /** A message's state and history in one queue or subscription. */
 type Delivery = MessageStatus['groups'][number];
@@ -127,13 +127,13 @@ function readLife(screen: Screen, id: string) {
 function stateText(delivery: Delivery, now: number): string {
   const { kind, name, state, consumer, leaseUntil, dueAt, expiresAt, events, reason } = delivery;
   const left = (instant: string): string => formatLeft(Date.parse(instant) - now);
-  const tries = triesOf(delivery);
+  const attempts = attemptsOf(delivery);
   const facts = [
     consumer === undefined ? state : `${state} by ${consumer}`,
     leaseUntil && `${left(leaseUntil)} left`,
     state === 'scheduled' && dueAt && `due in ${left(dueAt)} (${dayOf(dueAt)} ${formatTime(Date.parse(dueAt))})`,
-    tries > 0
-      ? `${tries} ${tries === 1 ? 'try' : 'tries'}`
+    attempts > 0
+      ? `${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}`
       : state === 'ready' && !events?.length && 'not delivered yet',
     expiresAt && `expires in ${left(expiresAt)}`,
     !events?.length && reasonText(reason),

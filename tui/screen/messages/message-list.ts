@@ -3,7 +3,7 @@ import { bytesText } from '../../commands/print/units.ts';
 import { type Column, countText } from '../lists/columns.ts';
 import { List, type ListSpec } from '../lists/list.ts';
 import { underlined } from '../lists/search.ts';
-import type { Action, Pane, Placed } from '../page.ts';
+import { type Action, type Pane, type Placed, place } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { clickable, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
@@ -12,7 +12,7 @@ import type { Token } from '../terminal/theme.ts';
 import { headLines, type MessageActions, openInspector, payloadActions } from './inspector.ts';
 import { lifeLines } from './life.ts';
 import type { Loader } from './loader.ts';
-import { errorOf, keyOrderText, type Message, triesOf } from './message.ts';
+import { attemptsOf, errorOf, keyOrderText, type Message } from './message.ts';
 import { previewLines, summaryOf } from './payload.ts';
 
 /** The list of queues, subscriptions or topics whose selected row has the messages. */
@@ -82,11 +82,7 @@ export class MessageList extends List<Message> {
   /** Places the list. A wide screen gets a further pane for the selected message. */
   place(area: Area): Placed[] {
     if (this.#screen.size.width < 190) return [[this, area]];
-    const [left, right] = splitColumns(area, area.width - Math.max(50, Math.floor(0.35 * area.width)));
-    return [
-      [this, left],
-      [this.#sidePane, right],
-    ];
+    return place([this, this.#sidePane], splitColumns(area, area.width - Math.max(50, Math.floor(0.35 * area.width))));
   }
 
   override draw({ width, height }: Size, isFocused: boolean): Box {
@@ -212,7 +208,7 @@ export function messageColumns({ connection }: Screen) {
       token: ({ lease, leaseUntil }) => (lease && until(leaseUntil) < 10_000 ? 'danger' : undefined),
     },
     consumer: { title: 'consumer', cut: 'end', text: ({ consumer = '', lease }) => (lease ? 'you' : consumer) },
-    tries: { title: 'tries', align: 'right', drop: 3, text: (message) => countText(triesOf(message)) },
+    attempts: { title: 'attempts', align: 'right', drop: 3, text: (message) => countText(attemptsOf(message)) },
     error: { title: 'last error', cut: 'end', minWidth: 18, text: errorOf, token: () => 'warn' },
     cause: {
       title: 'cause',

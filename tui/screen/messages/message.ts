@@ -35,7 +35,7 @@ export const isLeaderless = ({ why }: Queue | Subscription): boolean => why?.[0]
 /** The last error of a message's consumer, without the stack that follows its first line. */
 export const errorOf = ({ error = '' }: Message): string => error.trimStart().split('\n', 1)[0]!;
 
-/** The cause of a dead letter, with the error of its last consumer: `no tries left: card declined`. */
+/** The cause of a dead letter, with the error of its last consumer: `no attempts left: card declined`. */
 export const causeOf = (message: Message): string =>
   [reasonText(message.reason), errorOf(message)].filter(Boolean).join(': ');
 
@@ -46,7 +46,7 @@ export function keyOrderText({ blocks, blockedBy }: Message): string {
 }
 
 /** The number of deliveries. The node counts a running one only when it ends. */
-export const triesOf = ({ attempts = 0, state }: { readonly attempts?: number; readonly state?: string }): number =>
+export const attemptsOf = ({ attempts = 0, state }: { readonly attempts?: number; readonly state?: string }): number =>
   attempts + Number(state === 'leased');
 
 /** Compiles a search by the node's rules, for a feed or retained messages. Throws if the search is invalid. */

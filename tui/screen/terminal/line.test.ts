@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { lineWidth, overlayLine, span } from './line.ts';
+import { lineWidth, overlayLine, paintLine, span } from './line.ts';
 
 const textOf = (line: ReturnType<typeof overlayLine>): string => line.map(({ text }) => text).join('');
 
@@ -25,6 +25,14 @@ test('a character that is cut through leaves blanks on both sides', () => {
     [0, 1, 2, 3, 4, 5].map((left) => textOf(overlayLine(line, left, [span('--')]))),
     ['--界क्ष!', ' -- क्ष!', '世--क्ष!', '世 -- !', '世界--!', '世界 --'],
   );
+});
+
+test('blanks take no escape sequences, unless their style can be seen', () => {
+  const painted = (...line: ReturnType<typeof span>[]) => paintLine(line, { colors: 256 }).replaceAll('\u001b', '');
+  const [zero, gap] = [span('·', 'muted'), span('  ')];
+  assert.is(painted(zero, gap, zero, gap), '[2m·  ·[22m  ');
+  assert.is(painted(span('a', 'cursor'), gap, span('b', 'cursor')), '[7ma[27m  [7mb[27m');
+  assert.is(painted(zero, span(' ', 'cursor')), '[2m·[22m[7m [27m');
 });
 
 test.run();

@@ -78,12 +78,8 @@ const isWeight = (style: string): boolean => style === '1' || style === '2';
 export function styleChange(from: readonly string[], to: readonly string[]): string {
   if (from.join() === to.join()) return '';
   const isReplaced = (style: string) => !isWeight(style) && to.some((next) => endOf(next) === endOf(style));
-  const ends = new Set(
-    from
-      .filter((style) => !to.includes(style) && !isReplaced(style))
-      .map(endOf)
-      .reverse(),
-  );
+  const ended = from.filter((style) => !to.includes(style) && !isReplaced(style));
+  const ends = new Set(ended.map(endOf).reverse());
   const starts = to.filter((style) => !from.includes(style) || (isWeight(style) && ends.has('22')));
   return [...ends, ...starts].map((parameter) => `\u001b[${parameter}m`).join('');
 }

@@ -17,7 +17,6 @@ import { type Area, splitColumns, splitRows } from '../terminal/box.ts';
 import { minuteSparkline } from '../terminal/charts.ts';
 import { clamp } from '../terminal/numbers.ts';
 import { type Details, detailsBox } from './queues/details.ts';
-import { spanAction } from './queues/history.ts';
 
 export type { Details };
 
@@ -40,12 +39,8 @@ export async function fetchWindow<N extends Noun>(
   if (problem) throw new Error(problem);
   const sort = (query.sort ?? (noun === 'topic' ? 'name' : 'trouble')) as ListSort;
   const seconds = screen.size.width > 160 || screen.zoomed ? trafficSecondsMax : 60;
-  return await listWindow(
-    screen.client,
-    noun,
-    { ...query, sort, order: sort === 'name' ? 'asc' : 'desc', seconds },
-    call,
-  );
+  const order = sort === 'name' ? 'asc' : 'desc';
+  return await listWindow(screen.client, noun, { ...query, sort, order, seconds }, call);
 }
 
 /** Lowers the bars of a sparkline, so that it does not melt into the one in the row above. */
@@ -147,10 +142,6 @@ export function resourcePage<Row extends Resource>(
   return {
     layout,
     select: (name) => list.select(name),
-    actions: () => [
-      ...(list.selected && screen.focused(screen.pages[0]) === list ? [open] : []),
-      ...parts.actions(),
-      spanAction(screen),
-    ],
+    actions: () => [...(list.selected && screen.focused(screen.pages[0]) === list ? [open] : []), ...parts.actions()],
   };
 }

@@ -1,4 +1,5 @@
 import { limits } from '../../../../proto/limits.ts';
+import { topicOfName } from '../../../../proto/mqtt-names.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../client/client.ts';
 import { hasCode } from '../../../commands/command-error.ts';
 import { incompleteText, paceText } from '../../../commands/topic/tree.ts';
@@ -8,7 +9,7 @@ import { TextPane } from '../../lists/text-pane.ts';
 import { feedAction } from '../../messages/feed.ts';
 import { lifeLines } from '../../messages/life.ts';
 import { summaryOf } from '../../messages/payload.ts';
-import type { Action, Page, Placed } from '../../page.ts';
+import { type Action, type Page, type Placed, withSpare } from '../../page.ts';
 import type { CallOptions } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
@@ -16,6 +17,7 @@ import { type Area, type Box, type Size, splitColumns, splitRows } from '../../t
 import { type Line, span } from '../../terminal/line.ts';
 import { formatAge, formatCount } from '../../terminal/numbers.ts';
 import { truncateName } from '../../terminal/text.ts';
+import { historyPane } from '../queues/history.ts';
 import { explainAction } from '../topics/explain.ts';
 import { valueLines, valuesOf } from './values.ts';
 
@@ -119,10 +121,11 @@ export class AddressesPage implements Page {
       area.width >= 110
         ? splitColumns(area, Math.floor(area.width * 0.52))
         : splitRows(area, Math.min(Math.max(5, this.answer!.total + 3), Math.ceil(area.height * 0.55)));
-    return [
-      [this.list, first],
-      [this.#details, second],
-    ];
+    // The details of a branch are a short tree. Those of an address fill the pane with plots and changes.
+    const { address, addresses, values } = this.list.selected;
+    const chart = historyPane(this.#screen, { kind: 'topic', name: topicOfName(address) });
+    const needed = values.length === 0 ? 2 * addresses + 3 : Infinity;
+    return [[this.list, first], ...withSpare([[this.#details, second]], needed, chart)];
   }
 
   actions(): Action[] {

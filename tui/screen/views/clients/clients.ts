@@ -3,10 +3,9 @@ import { clientFacts, downText, filtersText, stateOf } from '../../../commands/c
 import { type Column, countText } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
-import type { Action, Page } from '../../page.ts';
+import { type Action, type Page, type Pane, withSpare } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
-import { splitRows } from '../../terminal/box.ts';
 import { clickable, type Line, span } from '../../terminal/line.ts';
 import { formatCount, formatRelative } from '../../terminal/numbers.ts';
 import { AddressesPage } from '../addresses/addresses.ts';
@@ -41,9 +40,9 @@ function mqttPage(screen: Screen): Page {
     layout: (area) => {
       if (tab === 'clients') return clients.layout(area);
       const [first, ...others] = tree.layout(area);
-      const [upper, lower] = splitRows(first![1], Math.max(10, (tree.answer?.total ?? 0) + 3));
-      if (lower.height < 6) return [first!, ...others];
-      return [[tree.list, upper], ...others, [{ draw: (size) => glance.draw(size, false) }, lower]];
+      const needed = Math.max(10, (tree.answer?.total ?? 0) + 3);
+      const pane: Pane = { draw: (size) => glance.draw(size, false) };
+      return [...withSpare([first!], needed, pane, 6), ...others];
     },
     actions: () => {
       const other = tab === 'clients' ? 'addresses' : 'clients';

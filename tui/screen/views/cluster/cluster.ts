@@ -5,13 +5,14 @@ import { ask } from '../../dialogs/question.ts';
 import { type Column, countColumn, nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
-import { type Action, type Page, pageOf } from '../../page.ts';
+import { type Action, type Page, pageOf, withSpare } from '../../page.ts';
 import { runVerb, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
 import { type Facts, factLines } from '../../terminal/facts.ts';
 import { span } from '../../terminal/line.ts';
 import { clamp } from '../../terminal/numbers.ts';
+import { overviewPane } from '../home/home.ts';
 import { longName, nodeFacts, nodeLetters, nodeState, partitionFacts, uptime } from './facts.ts';
 import { type ClusterNode, isStandalone, type Partition, possibleLeaders } from './health.ts';
 import { leaderChanges, PartitionMap } from './partition-map.ts';
@@ -51,10 +52,7 @@ function clusterPage(screen: Screen): Page {
     layout: (area) => {
       const count = connection.cluster().value?.nodes.length ?? 3;
       const [above, below] = splitRows(area, 3 + clamp(count, 1, Math.floor(area.height / 4)));
-      return [
-        [nodes, above],
-        [map, below],
-      ];
+      return [[nodes, above], ...withSpare([[map, below]], map.rowsNeeded(area.width), overviewPane(screen))];
     },
     actions: () =>
       screen.focused() === nodes

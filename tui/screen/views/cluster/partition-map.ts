@@ -55,6 +55,12 @@ export class PartitionMap implements Pane {
     return value === undefined && error === undefined;
   }
 
+  /** The rows for the whole grid, and for the notes below it. */
+  rowsNeeded(width: number): number {
+    const { partitions = [], nodes = [] } = this.#screen.connection.cluster().value ?? {};
+    return 14 + Math.ceil(partitions.length / Math.floor((width - 1) / (12 + nodes.length)));
+  }
+
   actions(): Action[] {
     const cluster = this.#screen.connection.cluster().value;
     const selected = cluster?.partitions[this.index];
@@ -157,7 +163,7 @@ export class PartitionMap implements Pane {
     const summary = (partition: Partition) => partitionSummary(cluster, partition, this.changeText(partition));
     const facts = factLines(partitionFacts(cluster, selected, this.changeText(selected)), width);
     const lines: Line[] =
-      height >= facts.length + 8
+      height >= facts.length + 4
         ? [[], [span(` ${longName(selected)}`, 'title')], ...facts, []]
         : [...(height > 2 ? [[]] : []), ...paragraph(summary(selected), width, 'title')];
     if (isStandalone(cluster)) return [...lines, ...paragraph(singleNodeHint, width, 'muted')];

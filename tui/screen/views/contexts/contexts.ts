@@ -8,14 +8,21 @@ import { asOwner, isLoggedOut } from '../../connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
 import { nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { type Action, listPage, type Page } from '../../page.ts';
+import { type Action, type Page, withSpare } from '../../page.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
+import { overviewPane } from '../home/home.ts';
 
 export const contextsView: View = {
   name: 'contexts',
   narrowTab: 'ctx',
-  open: (screen) => listPage(contextList(screen)),
+  open: (screen) => {
+    const list = contextList(screen);
+    return {
+      layout: (area) => withSpare([[list, area]], Math.max(8, list.rows.length + 3), overviewPane(screen)),
+      select: (name) => list.select(name),
+    };
+  },
   watch: (screen) => screen.keep(loginWatcher)(),
   commands: (screen, typed) => [
     addAction(screen),

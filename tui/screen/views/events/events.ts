@@ -1,13 +1,14 @@
 import { eventHelp } from '../../../../proto/event-table.ts';
 import type { ClusterEvents } from '../../../client/client.ts';
 import { List } from '../../lists/list.ts';
-import type { Page, Pane } from '../../page.ts';
+import { type Page, type Pane, withSpare } from '../../page.ts';
 import type { Fetch } from '../../polls.ts';
 import type { Screen, View } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
 import { paragraph, span } from '../../terminal/line.ts';
-import { formatAge, formatTime } from '../../terminal/numbers.ts';
+import { clamp, formatAge, formatTime } from '../../terminal/numbers.ts';
 import type { Token } from '../../terminal/theme.ts';
+import { overviewPane } from '../home/home.ts';
 
 type Event = ClusterEvents['events'][number];
 
@@ -65,13 +66,9 @@ function eventsPage(screen: Screen): Page {
   };
   return {
     layout: (area) => {
-      const [upper, lower] = splitRows(area, area.height - 5);
-      return list.selected === undefined
-        ? [[list, area]]
-        : [
-            [list, upper],
-            [details, lower],
-          ];
+      if (list.selected === undefined) return withSpare([[list, area]], 8, overviewPane(screen));
+      const [upper, lower] = splitRows(area, clamp(list.rows.length + 3, 7, area.height - 5));
+      return [[list, upper], ...withSpare([[details, lower]], 5, overviewPane(screen))];
     },
   };
 }

@@ -4,7 +4,7 @@ import { bytesText } from '../../../commands/print/units.ts';
 import { nameColumn } from '../../lists/columns.ts';
 import { List, type WindowQuery } from '../../lists/list.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';
-import type { Action, Page, Pane } from '../../page.ts';
+import { type Action, type Page, type Pane, place } from '../../page.ts';
 import type { CallOptions } from '../../polls.ts';
 import type { Screen, View } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
@@ -13,7 +13,7 @@ import { joinFacts, span } from '../../terminal/line.ts';
 import { clamp, counted, formatRate } from '../../terminal/numbers.ts';
 import type { Token } from '../../terminal/theme.ts';
 import { clusterProblems } from '../cluster/problems.ts';
-import { readHistory, spanAction, spanTabs } from '../queues/history.ts';
+import { readHistory, spanTabs } from '../queues/history.ts';
 import { type Group, groupActions, groupColumns, nounOf, searchHint } from '../queues/queues.ts';
 import { lookOf, reasonText, troublesIn } from '../queues/verdict.ts';
 import { fetchWindow, showResource } from '../resources.ts';
@@ -66,7 +66,6 @@ function homePage(screen: Screen): Page {
     onShow: () => {
       hadProblems = false;
     },
-    actions: () => [spanAction(screen)],
     layout: (area) => {
       const { length } = attention.rows;
       // The chart takes the rows that the lists do not need.
@@ -75,17 +74,14 @@ function homePage(screen: Screen): Page {
       const [upper, rest] = splitRows(area, area.height < 20 ? 3 : chartRows);
       hadProblems ||= length > 0 && !attention.isLoading();
       const isWell = !hadProblems && attention.search === '' && !attention.isLoading();
-      const [middle, lower] = splitRows(rest, clamp(length + 3, 3, Math.ceil(rest.height / 2)));
-      return [
-        [overview, upper],
-        [isWell ? allWell : attention, middle],
-        [top, lower],
-      ];
+      const lists = splitRows(rest, clamp(length + 3, 3, Math.ceil(rest.height / 2)));
+      return place([overview, isWell ? allWell : attention, top], [upper, ...lists]);
     },
   };
 }
 
-function overviewPane(screen: Screen): Pane {
+/** The totals and the chart of the whole broker. */
+export function overviewPane(screen: Screen): Pane {
   const { connection } = screen;
   return {
     draw: ({ width, height }) => {

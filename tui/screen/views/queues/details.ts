@@ -3,6 +3,7 @@ import type { Screen } from '../../screen.ts';
 import type { Box, Size } from '../../terminal/box.ts';
 import { chartLines, sparkLine } from '../../terminal/charts.ts';
 import { joinFacts, type Line, span, wrapFacts } from '../../terminal/line.ts';
+import { clamp } from '../../terminal/numbers.ts';
 import { truncateName } from '../../terminal/text.ts';
 import { errorLines, readHistory, spanTabs } from './history.ts';
 
@@ -39,7 +40,7 @@ export function detailsBox(screen: Screen, row: Listed[keyof Listed], details: D
   const upper = [...verdict, ...errorLines(screen, chart.errors.slice(0, height < 30 ? 3 : 5), width)];
   const lower = [...gap, ...numbers, ...wrapFacts(factLines, width), ...gap];
   const others = table();
-  const left = height - upper.length - lower.length - Math.min(6, Math.max(2, others.length));
+  const left = height - upper.length - lower.length - clamp(others.length, 2, Math.max(6, Math.floor(0.35 * height)));
   const lines = chartLines(chart, { width, height: Math.max(left, chart.series.length + 1) });
   return { title, lines: [...upper, ...lines, ...lower, ...others], foot: spanTabs(screen) };
 }

@@ -2,10 +2,10 @@
 import { type HistorySpan, measures, spanNames } from '../../../../proto/history-spans.ts';
 import type { History, Traffic } from '../../../client/client.ts';
 import { hasCode } from '../../../commands/command-error.ts';
-import type { Action } from '../../page.ts';
+import type { Action, Pane } from '../../page.ts';
 import type { CallOptions } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
-import type { Chart } from '../../terminal/charts.ts';
+import { type Chart, chartLines } from '../../terminal/charts.ts';
 import { type Line, lineWidth, paragraph, span, spread } from '../../terminal/line.ts';
 import { formatShort, formatTime } from '../../terminal/numbers.ts';
 
@@ -78,6 +78,15 @@ export function readHistory(
   };
 }
 
+/** A pane with the chart of a queue or topic, for a view that is about something else. */
+export const historyPane = (screen: Screen, of: Subject): Pane => ({
+  draw: (size) => ({
+    title: [span(`${of.kind === 'queue' ? 'Queue' : 'Topic'} `, 'title'), span(of.name, 'accent')],
+    lines: chartLines(readHistory(screen, undefined, of), size),
+    foot: spanTabs(screen),
+  }),
+});
+
 function fromTraffic({ connection }: Screen, traffic: Traffic | undefined): History {
   const until = traffic?.until ?? new Date(connection.now()).toISOString();
   const from = new Date(Date.parse(until) - 120_000).toISOString();
@@ -96,7 +105,7 @@ function withEarlier(next: History, earlier: History | null | undefined): Histor
   return next;
 }
 
-/** The failed tries by cause, each with its first time. A cause that has ended also has its last time. */
+/** The failed attempts by cause, each with its first time. A cause that has ended also has its last time. */
 export function errorLines({ connection }: Screen, errors: History['errors'], width: number): Line[] {
   return errors.flatMap(({ error, count, firstAt, lastAt }) => {
     const [first, last] = [Date.parse(firstAt), Date.parse(lastAt)];

@@ -108,15 +108,10 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
     drop: 3,
     text: (group) => ('filter' in group ? group.filter : ''),
   };
-  const ready = (group: Group): string => {
-    const {
-      counts,
-      options: { maxLength },
-    } = group;
-    return isFull(group) && maxLength > 0
-      ? `${formatShort(waitingIn(group))} of ${formatShort(maxLength)}`
-      : countText(counts.ready);
-  };
+  const ready = (group: Group): string =>
+    isFull(group) && group.options.maxLength > 0
+      ? `${formatShort(waitingIn(group))} of ${formatShort(group.options.maxLength)}`
+      : countText(group.counts.ready);
   const columns: Column<Group>[] = [
     {
       title: '',

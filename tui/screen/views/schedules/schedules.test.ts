@@ -29,4 +29,17 @@ test('the view creates a schedule, runs, pauses, edits and deletes it', () =>
     await ui.until(/▸ poll/);
   }));
 
+test('the details list the next three runs, and a run that has just become due is "now"', () =>
+  withScreen({ view: 'schedules' }, async (ui, client) => {
+    await client.queues.create({ name: 'jobs' });
+    const { nextAt } = await client.schedules.create('daily', {
+      queue: 'jobs',
+      everyMs: 86_400_000,
+      message: { payload: 1 },
+    });
+    ui.screen.connection.now = () => Date.parse(nextAt!) + 300;
+    await ui.press('<ctrl-r>');
+    await ui.until(/every \w+ +now .*next +[-\d :]+, now .*, in 23h .*, in 47h .*Queue jobs/s);
+  }));
+
 test.run();

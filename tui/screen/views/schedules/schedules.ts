@@ -1,4 +1,4 @@
-import type { Schedule } from '../../../client/client.ts';
+import type { CallOptions, Schedule } from '../../../client/client.ts';
 import { lastRunText, nextText, scheduleFacts, timingText } from '../../../commands/schedule/schedule-text.ts';
 import { countText, nameColumn } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
@@ -8,6 +8,7 @@ import { verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
 import { formatRelative } from '../../terminal/numbers.ts';
+import { historyPane } from '../queues/history.ts';
 
 export const schedulesView: View = {
   name: 'schedules',
@@ -16,11 +17,22 @@ export const schedulesView: View = {
     const timeText = (instant: string) => formatRelative(instant, screen.connection.now());
     return detailsPage(screen, {
       list: scheduleList(screen, timeText),
-      details: (_, schedule) => ({ title: [span(schedule.name, 'title')], facts: scheduleFacts(schedule, timeText) }),
+      details: (_, schedule) => ({ title: [span(schedule.name, 'title')], facts: factsOf(screen, schedule, timeText) }),
+      spare: (_, { queue }) => historyPane(screen, { kind: 'queue', name: queue }),
       actions: scheduleActions,
     });
   },
 };
+
+/** A next run may have become due since the node's last answer. */
+const notPast = (text: string): string => (text.endsWith(' ago') ? 'now' : text);
+
+function factsOf(screen: Screen, row: Schedule, timeText: (instant: string) => string) {
+  const fetch = (call: CallOptions) => screen.client.schedules.get(row.name, call);
+  const { nextTimes = [] } = screen.read(`schedule ${row.name}`, fetch, { delayMs: 60 }).value ?? {};
+  const runs = nextTimes.map((at) => `${new Date(at).toLocaleString('sv')}, ${notPast(timeText(at))}`);
+  return { ...scheduleFacts(row, timeText), next: row.nextAt && runs[0] ? runs : notPast(nextText(row, timeText)) };
+}
 
 const scheduleList = (screen: Screen, timeText: (instant: string) => string): ListSpec<Schedule> => ({
   title: 'Schedules',
@@ -30,7 +42,7 @@ const scheduleList = (screen: Screen, timeText: (instant: string) => string): Li
     nameColumn(({ name }) => name),
     { title: 'queue', cut: 'middle', minWidth: 8, text: ({ queue }) => queue },
     { title: 'when', cut: 'end', minWidth: 10, drop: 1, text: timingText },
-    { title: 'next', text: (row) => nextText(row, timeText), token: ({ paused }) => (paused ? 'warn' : undefined) },
+    { title: 'next', text: (row) => notPast(nextText(row, timeText)), token: (row) => (row.paused ? 'warn' : 'plain') },
     {
       title: 'last run',
       cut: 'end',

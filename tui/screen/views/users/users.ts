@@ -3,20 +3,23 @@ import { quotaNames, quotaOptions } from '../../../../proto/quotas.ts';
 import { isFull, useText } from '../../../commands/user/quota-text.ts';
 import type { VerbName } from '../../../commands/verbs.ts';
 import { allPages } from '../../lists/all-pages.ts';
-import { type Column, nameColumn } from '../../lists/columns.ts';
+import { type Column, nameColumn, plainTable } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import type { ListSpec } from '../../lists/list.ts';
-import type { Action } from '../../page.ts';
-import type { Fetch } from '../../polls.ts';
+import type { Action, Pane } from '../../page.ts';
+import type { CallOptions, Fetch } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
-import { formatAge } from '../../terminal/numbers.ts';
+import { counted, formatAge } from '../../terminal/numbers.ts';
+import { groupColumns } from '../queues/queues.ts';
+import { fetchWindow } from '../resources.ts';
 import { createToken, openGrants, openTokens, readGrants } from './access.ts';
 
 export const usersView: View = {
   name: 'users',
-  open: (screen) => detailsPage(screen, { list: userList(screen), details: userDetails, actions: () => [] }),
+  open: (screen) =>
+    detailsPage(screen, { list: userList(screen), details: userDetails, actions: () => [], spare: ownedQueues }),
   commands: (screen) => [
     { name: 'tokens', label: 'List your tokens for programs', run: () => openTokens(screen) },
     {
@@ -91,6 +94,16 @@ function userDetails(screen: Screen, user: User) {
   const facts = { role: roleOf(user), grants: grants?.length === 0 ? 'none' : grants, ...quotas };
   return { title: [span(user.username, 'accent')], facts };
 }
+
+const ownedQueues = (screen: Screen, { username: owner }: User): Pane => ({
+  draw: ({ width, height }) => {
+    const query = { owner, search: '', sort: 'depth', at: 'first', limit: height - 1 } as const;
+    const fetch = (call: CallOptions) => fetchWindow(screen, 'queue', query, call);
+    const { items = [], total = 0 } = screen.read(`queues of ${owner} ${height}`, fetch, { delayMs: 60 }).value ?? {};
+    const lines = items.length === 0 ? [] : plainTable(groupColumns(screen, false), items, width);
+    return { title: [span(`Queues of ${owner}`, 'title')], foot: [span(counted(total, 'queue'), 'muted')], lines };
+  },
+});
 
 function userActions(screen: Screen, { username, admin, disabled }: User, me: User): Action[] {
   const notAdmin = !me.admin && 'Only admins can do this.';

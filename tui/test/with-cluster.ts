@@ -40,7 +40,8 @@ export async function withCluster(body: (cluster: TestCluster) => Promise<void>)
           ...slowly,
           everyMs: 200,
         });
-        await using client = await connect({ nodes: names.map(address), token });
+        const nodes = await waitUntil('all nodes serve', () => names.map(address), { ...slowly, everyMs: 200 });
+        await using client = await connect({ nodes, token });
         await waitUntil('all copies are in sync', () => isSound(client), { everyMs: 200 });
         await body({ address, token, folder, client, kill, start });
       } catch (error) {

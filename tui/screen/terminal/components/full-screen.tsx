@@ -9,10 +9,13 @@ import { memoByContent, Row } from './row.tsx';
 /** The whole screen. If nothing in it has changed, Ink does no work. */
 export const FullScreen = memoByContent(function FullScreen({ size, header, panes, footer }: Picture) {
   const isHidden = (area: Area, index: number) => panes.slice(index + 1).some((over) => covers(over.area, area));
+  const shown = panes.filter(({ area }, index) => !isHidden(area, index));
   return (
     <Box {...size} flexShrink={0} flexDirection="column" justifyContent="space-between">
       <Bar lines={header} width={size.width} />
-      {panes.map((pane, index) => !isHidden(pane.area, index) && <Pane key={index} {...pane} />)}
+      {shown.map((pane, index) => (
+        <Pane key={panes.indexOf(pane)} {...pane} isDialog={pane.isDialog && index > 0} />
+      ))}
       <Bar lines={footer} width={size.width} />
     </Box>
   );

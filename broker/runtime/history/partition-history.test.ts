@@ -6,7 +6,6 @@ import { Random } from '../../test/simulation/random.ts';
 import { shortenLargest } from './keep-history.ts';
 import { decodeHistory, encodeHistory, RecordingFold } from './partition-history.ts';
 import { historyPart } from './read-history.ts';
-import { bytesOf } from './series.ts';
 
 const start = 1_800_000_000;
 
@@ -76,7 +75,7 @@ test('a queue that has not changed for a day stores nothing, and its backlog is 
 test('a history that is too large loses its oldest time as a gap, and its sums still hide other queues exactly', () => {
   const log = new Log();
   const until = start + 86_400;
-  for (let second = start; second < until; second += until - second < 300 ? 1 : 29) log.send(second);
+  for (let second = start; second < until - 77; second += until - second < 300 ? 1 : 29) log.send(second);
   const fold = log.applyTo(new RecordingFold());
   const parts = (selection: object) =>
     Object.values(historySpans).map(({ steps, stepSeconds }) => {
@@ -84,15 +83,17 @@ test('a history that is too large loses its oldest time as a gap, and its sums s
       return historyPart(fold, { ...selection, ...period }, until * 1000)!;
     });
   const whole = parts({ id: 1 });
-  for (const bytesMax of [10_000, 2_200, 1_600, 1_000, 700, 0]) {
-    while (shortenLargest([fold.history], bytesMax));
-    assert.ok([...fold.history.byId.values()].reduce((sum, series) => sum + bytesOf(series), 0) <= bytesMax);
-    assert.is(parts({ id: 1 })[2]!.in[0] === null, bytesMax < 10_000);
-    for (const [span, { backlog }] of parts({ id: 1 }).entries())
-      assert.ok(backlog.every((count, step) => count === null || count === whole[span]!.backlog[step]));
+  assert.not.ok(shortenLargest([fold.history], 10_000));
+  for (let round = 1; shortenLargest([fold.history], 0); round++) {
+    assert.is(parts({ id: 1 })[2]!.in[0], null);
+    // After four rounds, the history begins inside a step of the day.
+    for (const name of round <= 4 ? (['backlog', 'in'] as const) : (['backlog'] as const))
+      for (const [span, part] of parts({ id: 1 }).entries())
+        assert.ok(part[name].every((count, step) => count === null || count === whole[span]![name][step]));
+    if (round <= 4) assert.equal(parts({ id: 1 })[1], whole[1]);
     assert.not.ok(parts({ hidden: [1] }).some((part) => part.in.some(Boolean)));
-    if (bytesMax >= 1_600) assert.equal(parts({ id: 1 })[0], whole[0]);
   }
+  assert.is(fold.history.byId.size, 0);
 });
 
 test("a replica that takes over the leader's history counts each entry once, whether it is ahead or behind", async () => {

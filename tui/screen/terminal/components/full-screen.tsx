@@ -8,8 +8,7 @@ import { memoByContent, Row } from './row.tsx';
 
 /** The whole screen. If nothing in it has changed, Ink does no work. */
 export const FullScreen = memoByContent(function FullScreen({ size, header, panes, footer }: Picture) {
-  const isHidden = (area: Area, index: number) => panes.slice(index + 1).some((over) => covers(over.area, area));
-  const shown = panes.filter(({ area }, index) => !isHidden(area, index));
+  const shown = panes.filter(({ area }, index) => !panes.slice(index + 1).some((over) => covers(over.area, area)));
   return (
     <Box {...size} flexShrink={0} flexDirection="column" justifyContent="space-between">
       <Bar lines={header} width={size.width} />

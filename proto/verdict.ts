@@ -84,7 +84,7 @@ const sendingMs = 5_000;
 const recentDeadMs = 3_600_000;
 /** A smaller backlog is normal: so many messages, or so many seconds of work. */
 const backlogMin = { messages: 10, seconds: 5 };
-/** Fewer failures are normal: so many retrying messages, or this share of the recent tries. */
+/** Fewer failures are normal: so many retrying messages, or this share of the recent attempts. */
 const failingMin = { messages: 10, percent: 10 };
 
 export const hasConsumers = ({ consumers, symptoms: { lastAck }, now }: Health): boolean =>
@@ -93,7 +93,7 @@ export const hasConsumers = ({ consumers, symptoms: { lastAck }, now }: Health):
 const hasBacklog = ({ counts: { ready }, rates }: Health): boolean =>
   ready >= backlogMin.messages && ready > backlogMin.seconds * rates.outPerSecond;
 
-/** The share of the recent tries that failed, in percent. NaN if the leaders have seen no try. */
+/** The share of the recent attempts that failed, in percent. NaN if the leaders have seen no attempt. */
 function failedPercent({ tries = [] }: Symptoms): number {
   const sum = (name: 'failed' | 'acked') => tries.reduce((total, one) => total + one[name], 0);
   return Math.round((100 * sum('failed')) / (sum('failed') + sum('acked')));
@@ -232,7 +232,7 @@ const rules = [
       const errors = symptoms.tries?.flatMap((one) => one.errors) ?? [];
       const times = (error: string) => errors.filter((other) => other === error).length;
       const [error] = [...new Set(errors)].filter(Boolean).sort((a, b) => times(b) - times(a));
-      const share = percent >= 0 && `${percent}% of recent tries failed`;
+      const share = percent >= 0 && `${percent}% of recent attempts failed`;
       const amount = [percent > 0 && share, retrying && `${count(retrying)} waiting for a retry`]
         .filter(Boolean)
         .join(', ');
@@ -319,7 +319,7 @@ export function troubleScore(health: Health, backlog: number): number {
 }
 
 const reasonWords = new Map([
-  ['attempts_exhausted', 'no tries left'],
+  ['attempts_exhausted', 'no attempts left'],
   ['lease_expired', 'the lease ran out'],
   ['nacked', 'nacked without an error'],
   ['rejected', 'rejected without a reason'],

@@ -61,8 +61,11 @@ test('a person sees tables and sentences, a quiet one only the rows', () =>
     assert.match((await run('queue ls -q', { terminal })).out, /^q +ana +0 /);
     assert.match((await run('queue info q', { terminal })).out, /^name +q\nowner +ana\n/);
     assert.is((await run('queue send q hello', { terminal })).out.replace(/\d+-\d+/, 'ID'), 'Sent ID, 1 copy.\n');
-    assert.match((await run('queue browse q', { terminal })).out, /^ID +AGE +TRIES .*PAYLOAD\n\d+-\d+ .* hello\n$/);
-    assert.match((await run('queue receive q --ack', { terminal })).out, /^message .*try 1\n[\s\S]*payload +hello\n/);
+    assert.match((await run('queue browse q', { terminal })).out, /^ID +AGE +ATTEMPTS .*PAYLOAD\n\d+-\d+ .* hello\n$/);
+    assert.match(
+      (await run('queue receive q --ack', { terminal })).out,
+      /^message .*attempt 1\n[\s\S]*payload +hello\n/,
+    );
     assert.match((await run('stats', { terminal })).out, /1 queues, 0 messages/);
     assert.match(
       (await run('cluster status', { terminal })).out,

@@ -268,7 +268,7 @@ test('a person sees tables and sentences', () =>
     assert.match(await said('sub ls'), /^NAME +OWNER +FILTER +READY.*\neu +ana +orders\/eu\/# +1 /);
     assert.match(await said('topic info orders'), /^name +orders\nowner +ana\n[\s\S]*\nretention +7d\n/);
     assert.match(await said('topic read orders'), /^ID +AGE .*PAYLOAD\n\d+-\d+ .* orders\/eu\/x .*hello\n$/);
-    assert.match(await said('sub receive eu --ack'), /^message .*try 1\n[\s\S]*address +orders\/eu\/x\n/);
+    assert.match(await said('sub receive eu --ack'), /^message .*attempt 1\n[\s\S]*address +orders\/eu\/x\n/);
     const no = startCommandLine('topic rm orders', { terminal, answers: ['n'] });
     assert.is((await no.ended).exitCode, 2);
     assert.match(no.shell.questions[0]!, /^Delete topic orders with \d+ B of messages\? /);

@@ -98,8 +98,8 @@ scenario('a lease that runs out at the last try is told in words', async ({ rout
   clock.tick(2_000);
   // The send is answered after the expiry is committed.
   await send(1);
-  assert.is((await router.overview.why(ann, 'queue', 'q')).at(-1)!.sentence, '1 dead letter: no tries left.');
-  assert.is((await router.overview.history(ann, {}, q)).errors[0]!.error, 'no tries left');
+  assert.is((await router.overview.why(ann, 'queue', 'q')).at(-1)!.sentence, '1 dead letter: no attempts left.');
+  assert.is((await router.overview.history(ann, {}, q)).errors[0]!.error, 'no attempts left');
 });
 
 scenario('the sums leave out private things, also after their deletion, and partly granted topics', async (rig) => {

@@ -36,7 +36,7 @@ export const browse = (kind: GroupKind) =>
       table<BrowsedMessage>(`No message of this ${kind.word} is ${state}.`, [
         { title: 'ID', cell: ({ id }) => id },
         { title: 'AGE', align: 'right', cell: ({ publishedAt }) => ageText(publishedAt) },
-        { title: 'TRIES', align: 'right', cell: (one) => String(one.attempts + Number(one.state === 'leased')) },
+        { title: 'ATTEMPTS', align: 'right', cell: (one) => String(one.attempts + Number(one.state === 'leased')) },
         ...stateColumns[state],
         { title: 'PRIORITY', align: 'right', isOptional: true, cell: ({ priority }) => String(priority ?? '') },
         { title: 'KEY', cell: ({ key = '' }) => key },

@@ -41,7 +41,7 @@ const settleCommand =
       view: settledView,
       sentence(rows) {
         const dead = verb === 'nack' ? rows.filter(({ outcome }) => outcome === 'dead').length : 0;
-        const last = dead === 0 ? '' : ` No tries left: ${countText(dead, 'new dead letter')}.`;
+        const last = dead === 0 ? '' : ` No attempts left: ${countText(dead, 'new dead letter')}.`;
         return `${done} ${countText(rows.length, 'message')}.${last}`;
       },
       run: ({ args: { name, lease: leases }, options, context }) =>

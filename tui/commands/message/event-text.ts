@@ -2,7 +2,7 @@ import type { MessageEvent } from '../../../proto/http/messages.ts';
 
 type Event = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error'>;
 
-/** Describes an event in a message's history: `try 2 failed, given back by ana: no stock`. */
+/** Describes an event in a message's history: `attempt 2 failed, given back by ana: no stock`. */
 export function eventText(event: Event): string {
   const { error } = event;
   return `${happened(event)}${error === undefined ? '' : `: ${error}`}`;
@@ -13,8 +13,8 @@ function happened({ attempts = 0, by, reason, type }: Event): string {
   const whose = by === undefined ? '' : ` by ${by}`;
   switch (type) {
     case 'returned':
-      if (reason === 'resumed') return `try ${attempts + 1} resumed late${whose}`;
-      return `try ${attempts} failed, ${reason === 'lease_expired' ? 'its lease ran out' : `given back${whose}`}`;
+      if (reason === 'resumed') return `attempt ${attempts + 1} resumed late${whose}`;
+      return `attempt ${attempts} failed, ${reason === 'lease_expired' ? 'its lease ran out' : `given back${whose}`}`;
     case 'due':
       return by === undefined ? 'due, ready again' : `made ready early${whose}`;
     case 'again':
@@ -22,7 +22,7 @@ function happened({ attempts = 0, by, reason, type }: Event): string {
     case 'dead': {
       // The last consumer only nacked the message, so the text must not say that they rejected it.
       const how = reason === 'attempts_exhausted' && by !== undefined ? `, given back${whose}` : `${why}${whose}`;
-      return `dead letter after ${attempts} ${attempts === 1 ? 'try' : 'tries'}${how}`;
+      return `dead letter after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}${how}`;
     }
     case 'dropped':
       return `dropped${whose}${why}`;
@@ -35,5 +35,5 @@ function happened({ attempts = 0, by, reason, type }: Event): string {
 
 /** Describes why a message became a dead letter. A consumer's own reason is shown unchanged. */
 export function reasonText(reason: string | undefined): string {
-  return reason === 'attempts_exhausted' ? 'no tries left' : (reason ?? '');
+  return reason === 'attempts_exhausted' ? 'no attempts left' : (reason ?? '');
 }

@@ -16,7 +16,7 @@ function placeDetails(place: MessageStatus['groups'][number]): (readonly [label:
   return [
     [
       `${kind} ${name}`,
-      `${state}${holder}${blocked}${blocking}, ${attempts} failed ${attempts === 1 ? 'try' : 'tries'}${end}${why}`,
+      `${state}${holder}${blocked}${blocking}, ${attempts} failed ${attempts === 1 ? 'attempt' : 'attempts'}${end}${why}`,
     ],
     ...(eventsMissing ? [['', 'earlier events are no longer in the log, or too far back'] as const] : []),
     ...events.map((event) => ['', `${event.at} ${eventText(event)}`] as const),

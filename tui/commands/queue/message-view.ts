@@ -45,7 +45,7 @@ export function feedLine(message: FeedMessageJson): string {
 export function deliveryText(delivery: Delivery, isLeased: boolean): string {
   const { id, attempt, leaseUntil, lease } = delivery;
   return `${details([
-    ['message', `${id}, try ${attempt}`],
+    ['message', `${id}, attempt ${attempt}`],
     ...messageDetails(delivery),
     ['leased', isLeased ? `until ${leaseUntil}` : undefined],
     ['lease', isLeased ? lease : undefined],

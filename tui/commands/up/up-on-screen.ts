@@ -28,7 +28,8 @@ export async function upOnScreen(plan: NodePlan, context: CommandContext, shown:
     const where = node.addresses?.join(', ') ?? node.address;
     const nodeNote = `${node.child ? 'node started at' : 'attached to'} ${where}${await shellsNote(contextName)}`;
     const startedHere = node.child && ('node' as const);
-    const screen = { client, contextName, logInAsOwner, nodeNote, startedHere, note, ...shown };
+    const mqttAddress = node.addresses?.find((address) => address.startsWith('mqtt://'));
+    const screen = { client, contextName, logInAsOwner, mqttAddress, nodeNote, startedHere, note, ...shown };
     ({ isKept } = await openScreen(screen));
   } finally {
     if (node.child !== undefined) await (isKept ? keepChild : stopChild)(node.child, data, context);

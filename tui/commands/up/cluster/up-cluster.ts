@@ -118,6 +118,7 @@ async function showScreen(
     client,
     contextName: row.context!,
     logInAsOwner: async () => void (await saveContext(row, context)),
+    mqttAddress: row.nodes[0]?.mqtt,
     note,
     ...shown,
     nodeNote: shown.nodeNote + (await shellsNote(row.context!)),

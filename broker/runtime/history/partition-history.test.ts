@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert';
 import { historySpans } from '../../../proto/history-spans.ts';
 import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
+import { shortenLargest } from './keep-history.ts';
 import { decodeHistory, encodeHistory, RecordingFold } from './partition-history.ts';
 import { historyPart } from './read-history.ts';
 
@@ -69,6 +70,30 @@ test('a queue that has not changed for a day stores nothing, and its backlog is 
   fold.trimHistory(until * 1000);
   assert.is(fold.history.byId.size, 0);
   assert.equal(historyPart(fold, { id: 1, from: until - 2, until, stepSeconds: 1 }, until * 1000)!.backlog, [1, 1]);
+});
+
+test('a history that is too large loses its oldest time as a gap, and its sums still hide other queues exactly', () => {
+  const log = new Log();
+  const until = start + 86_400;
+  for (let second = start; second < until - 77; second += until - second < 300 ? 1 : 29) log.send(second);
+  const fold = log.applyTo(new RecordingFold());
+  const parts = (selection: object) =>
+    Object.values(historySpans).map(({ steps, stepSeconds }) => {
+      const period = { from: until - steps * stepSeconds, until, stepSeconds };
+      return historyPart(fold, { ...selection, ...period }, until * 1000)!;
+    });
+  const whole = parts({ id: 1 });
+  assert.not.ok(shortenLargest([fold.history], 10_000));
+  for (let round = 1; shortenLargest([fold.history], 0); round++) {
+    assert.is(parts({ id: 1 })[2]!.in[0], null);
+    // After four rounds, the history begins inside a step of the day.
+    for (const name of round <= 4 ? (['backlog', 'in'] as const) : (['backlog'] as const))
+      for (const [span, part] of parts({ id: 1 }).entries())
+        assert.ok(part[name].every((count, step) => count === null || count === whole[span]![name][step]));
+    if (round <= 4) assert.equal(parts({ id: 1 })[1], whole[1]);
+    assert.not.ok(parts({ hidden: [1] }).some((part) => part.in.some(Boolean)));
+  }
+  assert.is(fold.history.byId.size, 0);
 });
 
 test("a replica that takes over the leader's history counts each entry once, whether it is ahead or behind", async () => {

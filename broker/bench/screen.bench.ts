@@ -97,10 +97,12 @@ async function keyFindings(screen: Screen, pids: readonly number[], rounds: numb
     }
   }
   const p95 = (values: number[]) => values.sort((a, b) => a - b)[Math.ceil(0.95 * values.length) - 1]!;
-  return [...Map.groupBy(samples, ({ name }) => name)].flatMap(([name, own]): Finding[] => [
-    { what: `${name}: p95`, value: p95(own.map(({ ms }) => ms)), unit: 'ms', atMost: 60 },
-    { what: `${name}: p95 of the CPU of screen and node`, value: p95(own.map(({ cpuMs }) => cpuMs)), unit: 'ms' },
-  ]);
+  return [['all keys', samples] as const, ...Map.groupBy(samples, ({ name }) => name)].flatMap(
+    ([name, own]): Finding[] => [
+      { what: `${name}: p95`, value: p95(own.map(({ ms }) => ms)), unit: 'ms', atMost: 60 },
+      { what: `${name}: p95 of the CPU of screen and node`, value: p95(own.map(({ cpuMs }) => cpuMs)), unit: 'ms' },
+    ],
+  );
 }
 
 /** Sends and acks 1,000 messages a second. */
@@ -159,6 +161,7 @@ async function answer(scale: Scale): Promise<Answer> {
     Array.from({ length: count }, (_, n) => `q-${String(n).padStart(6, '0')}`),
   );
   await node.client.messages.send(Array.from({ length: 500 }, () => ({ queue: 'q-000077', payload: 1 })));
+  await pause(4_000 * scale.seconds); // The node is still busy with the checkpoints of the new queues.
   using screen = await openScreen(node);
   await screen.press('', /▸[^\n]*q-000077/);
   scale.note('measuring');

@@ -62,7 +62,7 @@ function plotLines(values: readonly Value[], { width, height }: Size): Line[] {
     const known = numbers.filter(Number.isFinite);
     const [low, high] = [Math.min(...known), Math.max(...known)];
     return Number.isFinite(numbers.at(-1))
-      ? [{ name, text, numbers, low, high, range: low < high ? `${low}–${high}` : '' }]
+      ? [{ name, text, numbers, low, high, range: low < high ? `${low}${low < 0 ? ' to ' : '–'}${high}` : '' }]
       : [];
   });
   const [nameWidth = 0, textWide = 0, rangeWidth = 0] = (['name', 'text', 'range'] as const).map((field) =>

@@ -150,7 +150,7 @@ class Reader {
 /** Runs `body` with three shells in the clone. Their `node` is the one that started npm, as a reader's is. */
 function withTerminals(clone: string, home: string, body: (all: TmuxTerminal[]) => Promise<void>): Promise<void> {
   const path = `${dirname(process.env.npm_node_execpath ?? process.execPath)}:${process.env.PATH}`;
-  const env = `HOME='${home}' PATH='${path}' LANG=C.UTF-8 TERM="$TERM" PS1='exit $?> ' npm_config_update_notifier=false`;
+  const env = `HOME='${home}' PATH='${path}' LANG=C.UTF-8 TERM=xterm-256color PS1='exit $?> ' npm_config_update_notifier=false`;
   const options = { size: { columns: 100, rows: 28 }, command: `cd '${clone}' && exec env -i ${env} bash --norc` };
   const open = (all: TmuxTerminal[]): Promise<void> =>
     all.length === 3 ? body(all) : withTmuxTerminal(options, (terminal) => open([...all, terminal]));

@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
 import { TestClock, withRuntime } from '../test/with-runtime.ts';
-import { keepHistory } from './keep-history.ts';
+import { historyFetcher, keepHistory } from './keep-history.ts';
 
 const ann = { user: 'ann', admin: false };
 const blank = { payload: Buffer.from('x'), contentType: 'text/plain', headers: [], dueAt: 0, sequence: undefined };
@@ -54,5 +54,26 @@ test('a node starts with a damaged file, or with the file of another store', () 
     }
     assert.equal(await run(folder, { ...newNode(), clock: node.clock }, 3), [null, 1, 1]);
   }));
+
+test('the replicas of a node ask their leaders for the history one at a time, until each has an answer', async () => {
+  const [asked, open] = [[] as number[], { now: 0, most: 0 }];
+  const fold = { adopt: (_end: number, fetch: () => Promise<unknown>) => fetch() };
+  const askLeader = async (partition: number) => {
+    const isFirst = asked.push(partition) === 1;
+    open.most = Math.max(open.most, ++open.now);
+    await new Promise(setImmediate);
+    open.now -= 1;
+    if (isFirst) throw new Error('no leader yet');
+    return {};
+  };
+  const after = (ms: number, callback: () => void) => {
+    if (ms < 1_000) setImmediate(callback); // Pauses end at once, and timeouts never.
+    return () => {};
+  };
+  const runtime = { runner: () => ({ log: { fold } }), membership: { calls: { askLeader } }, after };
+  const fetchHistory = historyFetcher(runtime as never, new AbortController().signal);
+  await Promise.all([1, 2, 3].map((partition) => fetchHistory(partition, fold as never)));
+  assert.equal([asked, open.most], [[1, 2, 3, 1], 1]);
+});
 
 test.run();

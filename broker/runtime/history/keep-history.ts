@@ -31,6 +31,7 @@ export async function keepHistory(runtime: NodeRuntime, clock: Clock, data: stri
     for (const fold of folds.values()) fold.trimHistory(clock.now());
     while (!closed.signal.aborted && shortenLargest(histories())) await pause(runtime.after, 1, closed.signal);
   });
+  const fetchHistory = historyFetcher(runtime, closed.signal);
   let removed: Promise<void> | undefined;
 
   const partitionLoaded = (partition: number): void => {
@@ -44,7 +45,7 @@ export async function keepHistory(runtime: NodeRuntime, clock: Clock, data: stri
     removed ??= rm(file, { force: true }).catch(() => {});
     saved.delete(key);
     folds.set(key, log.fold);
-    if (!runtime.membership.isAlone) void fetchHistory(runtime, partition, log.fold, closed.signal);
+    if (!runtime.membership.isAlone) void fetchHistory(partition, log.fold);
   };
   runtime.addHooks({ partitionLoaded });
 
@@ -73,17 +74,27 @@ export function shortenLargest(histories: readonly PartitionHistory[], room = by
   return true;
 }
 
-async function fetchHistory(runtime: NodeRuntime, partition: number, fold: RecordingFold, signal: AbortSignal) {
-  const runner = runtime.runner(partition)!;
-  const call = { type: 'query', partition, query: { type: 'totals', copy: true } } as const;
-  let answer: Answers['totals'] | undefined;
-  for (let times = 0; times < asking.times && answer === undefined; times++) {
-    if (signal.aborted || runner.isServing || runner.log.fold !== fold) return;
+/** Returns a function that fetches a replica's history from its leader. Replicas take turns, or they would slow a start. */
+export function historyFetcher(runtime: NodeRuntime, signal: AbortSignal) {
+  let lastTurn: Promise<unknown> = Promise.resolve();
+  /** Asks once. Resolves with whether the replica needs no further turn. */
+  const ask = async (partition: number, fold: RecordingFold): Promise<boolean> => {
+    const runner = runtime.runner(partition);
+    if (signal.aborted || runner?.isServing || runner?.log.fold !== fold) return true;
+    const call = { type: 'query', partition, query: { type: 'totals', copy: true } } as const;
+    let answer: Answers['totals'] | undefined;
     await fold.adopt(runner.log.highWatermark, async () => {
       const asked = runtime.membership.calls.askLeader(partition, call) as Promise<Answers['totals']>;
       answer = await withinTime(runtime.after, asking.timeoutMs, asked, signal).catch(() => undefined);
       return answer?.copy;
     });
-    await pause(runtime.after, asking.pauseMs, signal);
-  }
+    return answer !== undefined;
+  };
+  return async (partition: number, fold: RecordingFold): Promise<void> => {
+    for (let times = 0; times < asking.times; times++) {
+      lastTurn = lastTurn.then(() => ask(partition, fold));
+      if (await lastTurn) return;
+      await pause(runtime.after, asking.pauseMs, signal);
+    }
+  };
 }

@@ -13,7 +13,10 @@ export interface TokenSource {
 
 export function fixedToken(token: string | undefined): TokenSource {
   let trimmed: string | undefined;
-  const current = async () => (token === undefined ? undefined : (trimmed ??= trimmedToken(token)));
+  const current = async () => {
+    if (token !== undefined) trimmed ??= trimmedToken(token);
+    return trimmed;
+  };
   return { hasToken: token !== undefined, current, renew: async () => undefined };
 }
 

@@ -55,7 +55,7 @@ test('a node starts with a damaged file, or with the file of another store', () 
     assert.equal(await run(folder, { ...newNode(), clock: node.clock }, 3), [null, 1, 1]);
   }));
 
-test('the replicas of a node ask their leaders for the history one at a time, until each has an answer', async () => {
+test('the replicas of a lane ask their leaders for the history one at a time, until each has an answer', async () => {
   const [asked, open] = [[] as number[], { now: 0, most: 0 }];
   const fold = { adopt: (_end: number, fetch: () => Promise<unknown>) => fetch() };
   const askLeader = async (partition: number) => {
@@ -71,7 +71,7 @@ test('the replicas of a node ask their leaders for the history one at a time, un
     return () => {};
   };
   const runtime = { runner: () => ({ log: { fold } }), membership: { calls: { askLeader } }, after };
-  const fetchHistory = historyFetcher(runtime as never, new AbortController().signal);
+  const fetchHistory = historyFetcher(runtime as never, new AbortController().signal, 1);
   await Promise.all([1, 2, 3].map((partition) => fetchHistory(partition, fold as never)));
   assert.equal([asked, open.most], [[1, 2, 3, 1], 1]);
 });

@@ -74,9 +74,12 @@ export function shortenLargest(histories: readonly PartitionHistory[], room = by
   return true;
 }
 
-/** Returns a function that fetches a replica's history from its leader. Replicas take turns, or they would slow a start. */
-export function historyFetcher(runtime: NodeRuntime, signal: AbortSignal) {
-  let lastTurn: Promise<unknown> = Promise.resolve();
+/**
+ * Returns a function that fetches a replica's history from its leader. Hundreds of replicas take turns in lanes, or they
+ * would slow a start. The default number need not wait, because a replica that leads before its turn keeps a gap.
+ */
+export function historyFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes = 40) {
+  const lastTurns = new Map<number, Promise<unknown>>();
   /** Asks once. Resolves with whether the replica needs no further turn. */
   const ask = async (partition: number, fold: RecordingFold): Promise<boolean> => {
     const runner = runtime.runner(partition);
@@ -92,8 +95,10 @@ export function historyFetcher(runtime: NodeRuntime, signal: AbortSignal) {
   };
   return async (partition: number, fold: RecordingFold): Promise<void> => {
     for (let times = 0; times < asking.times; times++) {
-      lastTurn = lastTurn.then(() => ask(partition, fold));
-      if (await lastTurn) return;
+      const earlier = lastTurns.get(partition % lanes);
+      const turn = earlier?.then(() => ask(partition, fold)) ?? ask(partition, fold);
+      lastTurns.set(partition % lanes, turn);
+      if (await turn) return;
       await pause(runtime.after, asking.pauseMs, signal);
     }
   };

@@ -8,7 +8,7 @@ import { hasFreePeriod } from './typed-rate.ts';
  * a level is written before the cluster is at that level: an older node would stop at a new kind, or drop a new field.
  * Raise this number when a release adds a kind or a field, and describe the level in `docs/upgrading.md`.
  */
-export const supportedFeatureLevel = 5;
+export const supportedFeatureLevel = 6;
 
 /** The feature level that MQTT needs. It adds retained messages, automatic topics and client sessions. */
 export const mqttFeatureLevel = 3;

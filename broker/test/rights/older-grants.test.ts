@@ -32,7 +32,7 @@ test("at feature level 5 an older grant keeps what it was given for, and loses a
     // The second start reads the result from a checkpoint.
     for (let start = 0; start < 2; start++) {
       await withNodeOn(data, {}, async (node) => {
-        await waitUntil('the level has risen', async () => (await node.call('GET', '/cluster')).featureLevel === 5);
+        await waitUntil('the level has risen', async () => (await node.call('GET', '/cluster')).featureLevel >= 5);
         const leo = await new Person(node, 'leo').logIn();
         const purge = async (path: string) => (await leo.call('POST', `${path}/purge`)).status;
         const paths = ['/topics/orders', '/queues/orders', '/queues/later'];

@@ -42,3 +42,13 @@ export function isUpToDate(applied: readonly { readonly name: string }[], known 
     `the store was written by a newer version of Chasqui (it has the migration "${unknown.name}"); start that version`,
   );
 }
+
+/** Throws unless the store at `place` has exactly this version's tables. For commands that may not migrate it. */
+export function requireUpToDate(applied: readonly { readonly name: string }[], place: string): void {
+  if (applied.length === 0) throw new StorageError('invalid', `There is no store in ${place}.`);
+  if (isUpToDate(applied)) return;
+  throw new StorageError(
+    'invalid',
+    `${place} has the tables of an older version. Start a node on it once, or on a copy.`,
+  );
+}

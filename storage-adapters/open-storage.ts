@@ -2,6 +2,7 @@ import type { DatabaseServer } from './dialects/database-server.ts';
 import type { StorageOptions } from './dialects/dialect.ts';
 import { MysqlServer } from './dialects/mysql-server.ts';
 import { PostgresServer } from './dialects/postgres-server.ts';
+import { ReadOnlySqlite } from './dialects/read-only-sqlite.ts';
 import { parseServerAddress, type ServerAddress } from './dialects/server-address.ts';
 import { ServerDialect } from './dialects/server-dialect.ts';
 import { SqliteDialect } from './dialects/sqlite.ts';
@@ -49,13 +50,13 @@ function openMemory(rest: string): StorageAdapter {
   return new MemoryStorageAdapter();
 }
 
-function openSqlite(path: string, { mustExist = false }: StorageOptions): StorageAdapter {
+function openSqlite(path: string, { mustExist, readOnly }: StorageOptions): StorageAdapter {
   if (path === '' || path.endsWith('/') || path.includes('\0')) {
     throw invalid(`"sqlite:" needs the path of a file after it, not "${path}"`);
   }
   if (path === ':memory:') throw invalid('for a store in memory say "memory:"');
   if (mustExist) requireDatabase(path);
-  return new KnexStorageAdapter(new SqliteDialect(path));
+  return new KnexStorageAdapter(readOnly ? new ReadOnlySqlite(path) : new SqliteDialect(path));
 }
 
 function inServer(scheme: string, port: number, Server: new (address: ServerAddress) => DatabaseServer): Create {

@@ -11,13 +11,15 @@ import { withExistingStore } from './stopped-store.ts';
 /** A copy of a member's store is marked as a backup: no cluster relies on it, and it may start alone. */
 const edit = { from: firstNotePartition, run: (draft: string) => withExistingStore(`sqlite:${draft}`, markAsBackup) };
 
+const inDatabase = (advice: string) => invalid(`The store is in a database server: ${advice}. See docs/databases.md.`);
+
 /**
  * Backs up a store, which may be in use, to an SQLite file and returns its size in bytes. Rejects with `invalid` if the
  * store is missing or is in a database server, which has its own backup tools.
  */
 export async function backUpStore(store: string, to: string, options: BackupOptions): Promise<number> {
   const [, file] = /^sqlite:(.*)$/.exec(store) ?? [];
-  if (file === undefined) throw invalid('The store is in a database server: back it up with pg_dump or mariadb-dump.');
+  if (file === undefined) throw inDatabase('back it up with pg_dump, mysqldump or mariadb-dump');
   await backUpSqlite(file, to, { ...options, edit });
   return statSync(to).size;
 }
@@ -45,7 +47,7 @@ export async function restoreStore(
   { data, now, ...options }: RestoreOptions,
 ): Promise<RestoredStore> {
   if (!store.startsWith('sqlite:')) {
-    throw invalid('The store is in a database server: copy the backup there with chasqui storage copy.');
+    throw inDatabase('copy the backup there with chasqui storage copy, or load a dump; then run chasqui storage renew');
   }
   const path = resolve(store.slice('sqlite:'.length));
   await prepareDataFolder(dirname(path));
@@ -53,7 +55,7 @@ export async function restoreStore(
   try {
     const draft = `${path}.restored`;
     rmSync(draft, { force: true }); // A killed restore may have left one.
-    await backUpSqlite(backup, draft, { ...options, edit });
+    await backUpSqlite(backup, draft, { ...options, edit, isSourceStopped: true });
     giveToOwner(dirname(path), [draft, `${path}.lock`]);
     const before = setAside(path, 'before', now);
     renameSync(draft, path);
@@ -75,9 +77,7 @@ export async function setStoreAside(
   { data, now, label }: Pick<RestoreOptions, 'data' | 'now'> & { readonly label: string },
 ): Promise<string | undefined> {
   if (!store.startsWith('sqlite:')) {
-    throw invalid(
-      'The store is in a database server: keep that database, and give the node an empty one with --store.',
-    );
+    throw inDatabase('keep that database, and give the node an empty one with --store');
   }
   const path = resolve(store.slice('sqlite:'.length));
   if (!existsSync(path)) return undefined;

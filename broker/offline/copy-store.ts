@@ -11,7 +11,7 @@ import { toBatches } from '../core/log/row-batch.ts';
 import { groupsAt, storedBlocks } from '../runtime/store/snapshot.ts';
 import { replicasOf } from '../runtime/store/store-notes.ts';
 import { storedRows } from '../runtime/store/stored-rows.ts';
-import { withExistingStore } from './stopped-store.ts';
+import { readStoppedStore } from './stopped-store.ts';
 
 export interface CopiedStore {
   readonly partitions: number;
@@ -34,7 +34,7 @@ export interface CopyOptions {
  */
 export function copyStore(from: string, to: string, options: CopyOptions): Promise<CopiedStore> {
   const { signal, onProgress } = options;
-  return withExistingStore(from, async (source, { partitions }) => {
+  return readStoppedStore(from, async (source, { partitions }) => {
     const target = openStorage(to, options);
     const { partitions: there } = await target.open();
     try {

@@ -3,15 +3,14 @@ import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/sto
 import { storedCluster } from '../runtime/membership/stored-cluster.ts';
 import { replicasOf } from '../runtime/store/store-notes.ts';
 
+type StoreUse<T> = (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>;
+
 /**
  * Opens the existing store of a stopped node while `body` runs. Weak durability is accepted: only a node refuses that.
  * Rejects with `StorageError`, for example `in_use` while a node runs.
  */
-export async function withExistingStore<T>(
-  url: string,
-  body: (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>,
-): Promise<T> {
-  const storage = openStorage(url, { mustExist: true, acceptWeakDurability: true });
+export async function withExistingStore<T>(url: string, body: StoreUse<T>, { readOnly = false } = {}): Promise<T> {
+  const storage = openStorage(url, { mustExist: true, acceptWeakDurability: true, readOnly });
   const identity = await storage.open();
   try {
     return await body(storage, identity);
@@ -20,11 +19,16 @@ export async function withExistingStore<T>(
   }
 }
 
+/** Like `withExistingStore`, but the store stays unchanged. It may be a backup in a read-only folder. */
+export function readStoppedStore<T>(url: string, body: StoreUse<T>): Promise<T> {
+  return withExistingStore(url, body, { readOnly: true });
+}
+
 export type StoreDescription = Awaited<ReturnType<typeof describeStore>>;
 
 /** Describes the store of a stopped node. Rejects with `StorageError`. */
 export function describeStore(url: string) {
-  return withExistingStore(url, async (storage, identity) => {
+  return readStoppedStore(url, async (storage, identity) => {
     const cluster = await storedCluster(storage, identity);
     return {
       storageId: identity.storageId,

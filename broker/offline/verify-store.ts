@@ -1,20 +1,27 @@
 import { catalogPartition } from '../../proto/partition-hash.ts';
 import { addRows, noRows } from '../../storage-adapters/retained-checksum.ts';
-import { type PartitionState, type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';
+import {
+  type Checkpoint,
+  type PartitionState,
+  type StorageAdapter,
+  StorageError,
+} from '../../storage-adapters/storage-adapter.ts';
+import { fail } from '../core/assert.ts';
 import { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { GroupFold } from '../core/group/group-fold.ts';
 import type { Fold } from '../core/log/fold.ts';
 import { PartitionLog } from '../core/log/partition-log.ts';
+import { storedBlocks } from '../runtime/store/snapshot.ts';
 import { noteOf } from '../runtime/store/store-guard.ts';
 import { replicasOf } from '../runtime/store/store-notes.ts';
 import { storedLog, storedRows } from '../runtime/store/stored-rows.ts';
-import { withExistingStore } from './stopped-store.ts';
+import { readStoppedStore } from './stopped-store.ts';
 
 export interface VerifiedPartition {
   readonly partition: number;
   readonly rows: number;
   readonly bytes: number;
-  /** The number of entries replayed to check the newest checkpoint. Undefined if no older state is left. */
+  /** The number of entries that were replayed. Undefined if the partition is damaged. */
   readonly replayed: number | undefined;
   /** One sentence about the damage. Undefined if the partition is intact. */
   readonly damage: string | undefined;
@@ -22,15 +29,14 @@ export interface VerifiedPartition {
 
 /**
  * Verifies the checksum of every row in a stopped node's store. Also replays each log from the previous checkpoint, or
- * from its start, and compares the result with the newest checkpoint. Rejects with `StorageError` if the store cannot
- * be read at all.
+ * from its start, to its end. Changes nothing. Rejects with `StorageError` if the store cannot be read at all.
  */
 export function verifyStore(
   url: string,
   onPartition: (verified: VerifiedPartition, of: number) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  return withExistingStore(url, async (storage, identity) => {
+  return readStoppedStore(url, async (storage, identity) => {
     const partitions = replicasOf(identity);
     for (const state of partitions) onPartition(await verify(storage, state, signal), partitions.length);
   });
@@ -52,35 +58,53 @@ async function verify(storage: StorageAdapter, state: PartitionState, signal: Ab
       signal.throwIfAborted();
       sum = addRows(sum, rows);
     }
-    replayed = await replay(storage, state);
+    replayed = await replay(storage, state, signal);
   } catch (error) {
-    if (!(error instanceof StorageError) || error.code !== 'corrupt') throw error;
-    damage = error.message;
+    signal.throwIfAborted();
+    if (error instanceof StorageError && error.code !== 'corrupt') throw error;
+    const { message } = error as Error;
+    damage =
+      error instanceof StorageError ? message : `The log of partition ${partition} cannot be replayed: ${message}`;
   }
   return { partition, rows: sum.rows, bytes: sum.bytes, replayed, damage };
 }
 
-/** Replays the log up to the newest checkpoint and returns the entry count. Rejects with `corrupt` on a mismatch. */
-async function replay(storage: StorageAdapter, state: PartitionState): Promise<number | undefined> {
-  const { partition, floor } = state;
-  const newest = await storage.loadCheckpoint(partition, 'newest');
-  const previous = await storage.loadCheckpoint(partition, 'previous');
-  const from = previous?.offset ?? 0;
-  if (newest === undefined || from < floor) return undefined;
-  const restored = emptyLog(partition);
-  restored.restoreCheckpoint(newest.offset, newest.header, newest.parts);
-  const log = emptyLog(partition);
-  if (previous !== undefined) log.restoreCheckpoint(previous.offset, previous.header, previous.parts);
-  for await (const rows of storedLog(storage, partition, from, newest.offset)) {
-    for (const { offset, bytes } of rows) log.replay(offset, bytes);
+/**
+ * Loads a partition as a starting node does, and returns the number of replayed entries. If the entries before the
+ * newest checkpoint are still there, they must give the state of that checkpoint.
+ */
+async function replay(storage: StorageAdapter, state: PartitionState, signal: AbortSignal): Promise<number> {
+  const { partition, floor, end } = state;
+  const replayUntil = async (log: PartitionLog<Fold>, until: number) => {
+    const from = log.highWatermark;
+    for await (const rows of storedLog(storage, partition, from, until)) {
+      signal.throwIfAborted();
+      for (const { offset, bytes } of rows) log.replay(offset, bytes);
+    }
+    if (log.highWatermark < until) fail(`the entry at ${log.highWatermark} is missing`);
+    return until - from;
+  };
+  const newest = logAt(partition, await storage.loadCheckpoint(partition, 'newest'));
+  const previous = logAt(partition, await storage.loadCheckpoint(partition, 'previous'));
+  const { fold, highWatermark: offset } = newest;
+  let replayed = 0;
+  if (previous.highWatermark >= floor) {
+    replayed = await replayUntil(previous, offset);
+    if (previous.fold.hash() !== fold.hash()) {
+      throw new StorageError(
+        'corrupt',
+        `The checkpoint of partition ${partition} at ${offset} does not match its log.`,
+      );
+    }
   }
-  if (log.fold.hash() === restored.fold.hash()) return newest.offset - from;
-  throw new StorageError(
-    'corrupt',
-    `The checkpoint of partition ${partition} at ${newest.offset} does not match its log.`,
-  );
+  // Reading an index block verifies its checksum.
+  if (fold instanceof GroupFold)
+    for await (const _ of storedBlocks(storage, partition, fold, offset)) signal.throwIfAborted();
+  return replayed + (await replayUntil(newest, end));
 }
 
-function emptyLog(partition: number): PartitionLog<Fold> {
-  return new PartitionLog<Fold>(partition === catalogPartition ? new CatalogFold() : new GroupFold());
+function logAt(partition: number, checkpoint: Checkpoint | undefined): PartitionLog<Fold> {
+  const log = new PartitionLog<Fold>(partition === catalogPartition ? new CatalogFold() : new GroupFold());
+  if (checkpoint !== undefined) log.restoreCheckpoint(checkpoint.offset, checkpoint.header, checkpoint.parts);
+  return log;
 }

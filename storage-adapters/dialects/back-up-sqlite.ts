@@ -8,8 +8,10 @@ import { StorageError } from '../storage-adapter.ts';
 import {
   lastStartSignal,
   openReader,
+  openUnchanged,
   pageSize,
   requireDatabase,
+  shareLock,
   sqliteError,
   syncFolder,
 } from './sqlite-connection.ts';
@@ -20,6 +22,8 @@ export interface BackupOptions {
   readonly signal: AbortSignal;
   /** Reports the pages written so far and the total. */
   readonly onProgress: (done: number, of: number) => void;
+  /** The source is a backup or the store of a stopped node. It stays unchanged, and its folder may be read-only. */
+  readonly isSourceStopped?: boolean;
   /** A change to the copy before it gets its name. It is made only if the copy has a partition of `from` or above. */
   readonly edit?: { readonly from: number; run(draft: string): Promise<void> };
 }
@@ -35,6 +39,7 @@ export async function backUpSqlite(path: string, to: string, options: BackupOpti
     throw new StorageError('invalid', `There is no folder ${folder} to write to: make it first.`);
   requireDatabase(path);
   options.signal.throwIfAborted();
+  using _lock = options.isSourceStopped ? shareLock(path) : undefined;
   const draft = `${to}.unfinished`;
   try {
     beginDraft(draft);
@@ -75,11 +80,13 @@ function beginDraft(path: string): void {
   }
 }
 
-async function writeDraft(path: string, draft: string, { signal, onProgress }: BackupOptions): Promise<void> {
-  const pages = usedPages(path);
+async function writeDraft(path: string, draft: string, options: BackupOptions): Promise<void> {
+  const { signal, onProgress, isSourceStopped } = options;
+  const pages = usedPages(path, isSourceStopped ? openUnchanged : openReader);
   const startsBefore = lastStartSignal(path);
   const program = join(import.meta.dirname, `vacuum-into${extname(import.meta.filename)}`);
-  const child = fork(program, [path, draft], { execArgv: [], stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
+  const args = [path, draft, isSourceStopped ? 'stopped' : 'running'];
+  const child = fork(program, args, { execArgv: [], stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
   const ended = once(child, 'exit');
   let failure: unknown;
   child.on('message', (error) => {
@@ -105,8 +112,8 @@ async function writeDraft(path: string, draft: string, { signal, onProgress }: B
 }
 
 /** Counts the pages of the database that hold data. @throws StorageError */
-function usedPages(path: string): number {
-  const database = openReader(path);
+function usedPages(path: string, open: typeof openReader): number {
+  const database = open(path);
   try {
     const count = (what: string) => Number(database.pragma(what, { simple: true }));
     return count('page_count') - count('freelist_count');

@@ -30,6 +30,8 @@ export interface StorageOptions {
   readonly acceptWeakDurability?: boolean;
   /** Fails with `invalid` instead of creating a new store. */
   readonly mustExist?: boolean;
+  /** Changes nothing in the store, not even its count of starts. Writes fail. Plugins' stores ignore this. */
+  readonly readOnly?: boolean;
   /** Called once at the start of each outage of the database server. */
   readonly onOutage?: (reason: string) => void;
 }

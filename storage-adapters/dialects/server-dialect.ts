@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { isUpToDate, migrateStore } from '../migrate-store.ts';
+import { isUpToDate, migrateStore, requireUpToDate } from '../migrate-store.ts';
 import { LogStore, type WriteOperation } from '../queries/log-store.ts';
-import { beginBoot, numberWrite, openedByAnother, readWriteMark } from '../queries/node-row.ts';
+import { beginBoot, numberWrite, openedByAnother, readIdentity, readWriteMark } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import type { Query } from '../queries/query.ts';
 import { performReadAhead, type ReadOperation, type ReadResult } from '../queries/read-operation.ts';
@@ -55,6 +55,7 @@ export class ServerDialect implements Dialect {
       this.#connection = connection;
       await this.#lockAtStart(connection);
       await this.#migrate(connection);
+      if (this.#options.readOnly) return await runTransaction(connection, this.#server.beginRead, readIdentity());
       const run = <T>(query: Query<T>) => runTransaction(connection, this.#server.beginWrite, query);
       const node = await run(beginBoot(randomUUID(), randomUUID()));
       this.#lastWrite = (await run(readWriteMark())).lastWrite;
@@ -82,6 +83,7 @@ export class ServerDialect implements Dialect {
   write(operation: WriteOperation): Promise<WriteOperation | undefined> {
     const fullSeen = this.#fullCount;
     return this.#inTurn(async () => {
+      if (this.#options.readOnly) throw new StorageError('invalid', 'the store is open only for reading');
       // An earlier write hit a full disk after this one was queued. This write may depend on it, so it fails too.
       if (fullSeen < this.#fullCount) throw new StorageError('full', 'an earlier write found the disk full');
       try {
@@ -205,8 +207,10 @@ export class ServerDialect implements Dialect {
       throw new StorageError('invalid', `There is no store in ${place}.`);
     }
     if (rows.length > 0) {
-      const applied = await connection.run('select name from knex_migrations', []);
-      if (isUpToDate(applied.rows as unknown as { name: string }[])) return;
+      const answer = await connection.run('select name from knex_migrations', []);
+      const applied = answer.rows as unknown as { name: string }[];
+      if (this.#options.readOnly) requireUpToDate(applied, place);
+      if (isUpToDate(applied)) return;
     }
     const { default: knex } = await import('knex'); // Loaded late: only a migration needs it.
     const database = knex({ ...migrations, pool: { min: 0, max: 1 } });

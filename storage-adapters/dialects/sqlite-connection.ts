@@ -1,6 +1,11 @@
-import { closeSync, fsyncSync, openSync, statSync, utimesSync } from 'node:fs';
+import { closeSync, existsSync, fsyncSync, openSync, realpathSync, statSync, utimesSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
+import { pathToFileURL } from 'node:url';
 import Database, { type Database as Connection } from 'better-sqlite3';
 import { StorageError } from '../storage-adapter.ts';
+
+// `openUnchanged` needs file names in the form of URIs. SQLite reads this variable once, when it opens its first file.
+process.env.SQLITE_USE_URI = '1';
 
 /** Pages of 8 KiB would save a third of the CPU for large messages, but each small commit would take 15 to 30 µs longer. */
 export const pageSize = 4096;
@@ -105,11 +110,61 @@ export function takeLock(path: string): Connection {
     return lock;
   } catch (error) {
     lock?.close();
-    if ((error as { code?: string }).code === 'SQLITE_BUSY') {
-      throw new StorageError('in_use', `${path} is in use by another process; stop that node first`);
-    }
+    throw isLocked(error) ? inUse(path) : sqliteError(error, path);
+  }
+}
+
+/**
+ * Keeps nodes from starting on a database until the lock is disposed of. Throws `in_use` if a node runs on it. A backup
+ * has no lock file, and gets none.
+ */
+export function shareLock(path: string): Disposable {
+  let lock: Connection | undefined;
+  try {
+    lock = new Database(`${realpathSync(path)}.lock`, { readonly: true, timeout: 0 });
+    lock.exec('begin; select 1 from sqlite_master');
+  } catch (error) {
+    lock?.close();
+    if (isLocked(error)) throw inUse(path);
+  }
+  return { [Symbol.dispose]: () => lock?.close() };
+}
+
+const isLocked = (error: unknown) => (error as { code?: string }).code === 'SQLITE_BUSY';
+const inUse = (path: string) =>
+  new StorageError('in_use', `${path} is in use by another process; stop that node first`);
+
+/**
+ * Opens a database for reading, without changing or creating any file. SQLite's own locks are off, because they need a
+ * file beside the database: hold `shareLock` instead.
+ */
+export function openUnchanged(path: string): Connection {
+  try {
+    const file = realpathSync(path);
+    // `immutable` ignores the write-ahead log, which has the last commits of a killed node.
+    const mode = existsSync(`${file}-wal`) ? 'vfs=unix-none' : 'immutable=1';
+    const connection = new Database(`${pathToFileURL(file)}?${mode}`, { readonly: true });
+    connection.pragma('locking_mode = EXCLUSIVE'); // Keeps the index of that log in memory.
+    return connection;
+  } catch (error) {
     throw sqliteError(error, path);
   }
+}
+
+/** The rows of `knex_migrations`, or none for an empty file. Throws if the file has the tables of another program. */
+export function appliedMigrations(connection: Connection, path: string): { name: string }[] {
+  const tables = connection.prepare("select name from sqlite_master where type = 'table'").pluck().all();
+  if (tables.length === 0) return [];
+  if (!tables.includes('knex_migrations'))
+    throw new StorageError('invalid', `${path} is a database of another program`);
+  return connection.prepare<[], { name: string }>('select name from knex_migrations').all();
+}
+
+/** The space that a database can still use: its free pages, and the free space of its disk. */
+export async function freeBytesOf(path: string, freePages: number): Promise<number> {
+  // Blocks are counted in `frsize`, which older Nodes lack. On a shared folder of Docker, `bsize` is far larger.
+  const { bavail, bsize, frsize = bsize } = await statfs(path);
+  return bavail * frsize + freePages * pageSize;
 }
 
 /**

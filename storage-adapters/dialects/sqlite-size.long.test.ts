@@ -9,7 +9,7 @@ import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
 import { SparePages } from './sqlite.ts';
 import { configureWriter, pageSize } from './sqlite-connection.ts';
-import { SqliteSession } from './sqlite-worker.ts';
+import { SqliteSession } from './sqlite-session.ts';
 
 async function withOpen(body: (adapter: StorageAdapter, path: string) => Promise<void>): Promise<void> {
   await withTemporaryFolder(async (folder) => {

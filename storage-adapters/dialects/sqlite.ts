@@ -1,5 +1,5 @@
 import { closeSync, mkdirSync, openSync, realpathSync } from 'node:fs';
-import { stat, statfs } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { dirname, extname, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
@@ -8,8 +8,9 @@ import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
 import type { Dialect } from './dialect.ts';
 import { unpackAnswer } from './packed-answer.ts';
-import { pageSize, sqliteError, syncFolder } from './sqlite-connection.ts';
-import type { Answer, Calls, ReaderCalls, WalLength, WriterCalls } from './sqlite-worker.ts';
+import { freeBytesOf, sqliteError, syncFolder } from './sqlite-connection.ts';
+import type { WalLength } from './sqlite-session.ts';
+import type { Answer, Calls, ReaderCalls, WriterCalls } from './sqlite-worker.ts';
 
 const readerCount = 2;
 /** The writer thread serves this many reads itself. A store with little work so saves the readers' 20 MB of memory. */
@@ -127,10 +128,8 @@ export class SqliteDialect implements Dialect {
   async stats(): Promise<StorageStats> {
     try {
       const [file, wal] = await Promise.all([stat(this.#path), stat(`${this.#path}-wal`)]);
-      // Blocks are counted in `frsize`, which older Nodes lack. On a shared folder of Docker, `bsize` is far larger.
-      const { bavail, bsize, frsize = bsize } = await statfs(this.#path);
       const freePages = await this.#idlestReader().call('freePages', []);
-      const freeBytes = bavail * frsize + freePages * pageSize;
+      const freeBytes = await freeBytesOf(this.#path, freePages);
       const spare = this.#sparePages.look(freePages, performance.now());
       if (spare > 0) this.#releasing ??= this.#releasePages(spare);
       return { bytes: file.size + wal.size, freeBytes, durability: this.#durability };

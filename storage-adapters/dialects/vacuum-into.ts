@@ -1,13 +1,14 @@
 /**
- * The program `vacuum-into DATABASE FILE` copies a database into an empty file, without free pages. It is a separate
- * process because SQLite does this in one call, which only killing the process can interrupt.
+ * The program `vacuum-into DATABASE FILE running|stopped` copies a database into an empty file, without free pages. It
+ * is a separate process because SQLite does this in one call, which only killing the process can interrupt.
  */
 import Database from 'better-sqlite3';
-import { canShrink } from './sqlite-connection.ts';
+import { canShrink, openUnchanged } from './sqlite-connection.ts';
 
-const [path = '', file = ''] = process.argv.slice(2);
+const [path = '', file = '', state] = process.argv.slice(2);
 try {
-  const database = new Database(path, { fileMustExist: true, timeout: 5000 });
+  const database =
+    state === 'stopped' ? openUnchanged(path) : new Database(path, { fileMustExist: true, timeout: 5000 });
   database.pragma('wal_autocheckpoint = 0');
   // If incremental vacuum is already enabled, this pragma would write to the source database.
   if (!canShrink(database)) database.pragma('auto_vacuum = INCREMENTAL');

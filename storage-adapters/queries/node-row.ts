@@ -1,21 +1,35 @@
 import { withBoot } from '../known-boots.ts';
+import { partitionStates } from '../partition-rules.ts';
 import { StorageError, type StorageIdentity } from '../storage-adapter.ts';
+import { readPartitions } from './partition-rows.ts';
 import { execute, type Query, select, selectFirst } from './query.ts';
 
 type NodeRow = Pick<StorageIdentity, 'storageId' | 'bootSequence'>;
 export type NodeIdentity = Omit<StorageIdentity, 'partitions'>;
 
-/** Records that a process opened the store, and increments the start counter. The first start sets the storage id. */
-export function* beginBoot(newStorageId: string, boot: string): Query<NodeIdentity> {
+function* readNode(): Query<NodeIdentity | undefined> {
   const found = yield* selectFirst<NodeRow>(
     'select storage_id as "storageId", boot_sequence as "bootSequence" from node where id = 1',
   );
+  const rows = yield* select<{ name: string }>('select name from boots order by boot_sequence');
+  return found && { ...found, boots: rows.map(({ name }) => name) };
+}
+
+/** Reads a store's identity without recording a start. */
+export function* readIdentity(): Query<StorageIdentity> {
+  const node = yield* readNode();
+  if (node === undefined) throw new StorageError('invalid', 'No node has started on this store yet.');
+  return { ...node, partitions: partitionStates(yield* readPartitions()) };
+}
+
+/** Records that a process opened the store, and increments the start counter. The first start sets the storage id. */
+export function* beginBoot(newStorageId: string, boot: string): Query<NodeIdentity> {
+  const found = yield* readNode();
   const storageId = found?.storageId ?? newStorageId;
   const bootSequence = (found?.bootSequence ?? 0) + 1;
   if (found) yield* execute('update node set boot_sequence = ? where id = 1', bootSequence);
   else yield* execute('insert into node (id, storage_id, boot_sequence) values (1, ?, 1)', storageId);
-  const rows = yield* select<{ name: string }>('select name from boots order by boot_sequence');
-  const before = rows.map(({ name }) => name);
+  const before = found?.boots ?? [];
   const boots = withBoot(before, boot);
   const kept = new Set(boots);
   for (const name of before) {

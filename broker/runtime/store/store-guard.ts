@@ -128,6 +128,17 @@ export async function noteOf(store: string, data: string): Promise<FoundNote | u
   return note?.place === undefined || note.place === placeOf(store, data) ? note : undefined;
 }
 
+/**
+ * The location, without user and password, of the store that the node of a data folder last used instead of `store`. An
+ * SQLite file counts only if `store` is empty, because a node may have been tried on a backup.
+ */
+export async function otherStoreOf(store: string, data: string): Promise<string | undefined> {
+  const place = (await readStoreNote(data).catch(() => undefined))?.place;
+  if (place === undefined || place === placeOf(store, data)) return undefined;
+  if (!place.startsWith('sqlite:')) return place;
+  return (await isEmpty(sqliteFile(store)!)) ? `sqlite:${resolve(data, place.slice('sqlite:'.length))}` : undefined;
+}
+
 function failureText({ failure, writtenAt }: FoundNote): string {
   const at = `${writtenAt.toISOString().slice(0, 16).replace('T', ' ')} UTC`;
   return `The store failed at ${at} (${failure}), and there is no other copy`;

@@ -189,10 +189,27 @@ function tlsOf({ tlsCert: cert, tlsKey: key, tlsCa: ca }: NodeOptions): Pick<Nod
 /** The data folder and store that a node would use with these options. */
 export const storePlace = (typed: StoreOptions, env: Env): StorePlace => placeOf(typed, env, fromHome);
 
-/** Locates a node's database from the options, as `serve` would. Loads the plugins that it or `otherStores` need. */
-export async function prepareStore(typed: ValuesOf<typeof anyStoreOptions>, shellEnv: Env, ...otherStores: string[]) {
+/**
+ * Locates the store for a `storage` command, as `serve` would.
+ * @throws CommandError `usage` if the settings name no store, and the node of the data folder uses another one
+ */
+export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<StorePlace> {
   const env = nodeVariables(typed, shellEnv);
   const place = storePlace(typed, env);
+  const { store: named = typed.store } = fromVariables(storeOptions, typed, env);
+  if (named !== undefined) return place;
+  const { otherStoreOf } = await import('../../../broker/runtime/store/store-guard.ts');
+  const other = await otherStoreOf(place.store, place.data);
+  if (other === undefined) return place;
+  throw usageError(
+    `The node of ${place.data} last used the store ${other}. Add its settings file with --config FILE, or name the store with --store URL.`,
+  );
+}
+
+/** Locates a node's database with `locateStore`. Loads the plugins that it or `otherStores` need. */
+export async function prepareStore(typed: ValuesOf<typeof anyStoreOptions>, shellEnv: Env, ...otherStores: string[]) {
+  const env = nodeVariables(typed, shellEnv);
+  const place = await locateStore(typed, shellEnv);
   const { plugin = typed.plugin } = fromVariables(anyStoreOptions, typed, env);
   const files = plugin.map((file) => fromHome(file, env));
   const { loadStorePlugins } = await import('../../../broker/plugins/load-plugins.ts');

@@ -4,7 +4,7 @@ import { one } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { bytesText } from '../print/units.ts';
 import { text } from '../print/view.ts';
-import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
+import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';
 import { withoutPassword } from './without-password.ts';
 
@@ -35,7 +35,7 @@ export const backup = defineCommand({
         `${file} has everything that ${store} had confirmed when the backup started, ${bytesText(bytes)}.`,
     ),
   async run({ args, options, context }): Promise<BackedUp> {
-    const { store } = storePlace(options, nodeVariables(options, context.shell.env));
+    const { store } = await locateStore(options, context.shell.env);
     const file = resolve(args.file);
     const { backUpStore } = await import('../../../broker/offline/backups.ts');
     using progress = new ProgressLine(context);

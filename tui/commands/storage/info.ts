@@ -11,8 +11,7 @@ type Info = StoreDescription & { readonly store: string };
 export const info = defineCommand({
   name: 'storage info',
   summary: 'Show the id, size and durability of the store of a stopped node',
-  details:
-    'It migrates a store of an older version, as a starting node does. For a running node use chasqui cluster status.',
+  details: 'It changes nothing. For a running node use chasqui cluster status.',
   arguments: {},
   options: anyStoreOptions,
   examples: ['chasqui storage info', 'chasqui storage info --store sqlite:/var/lib/chasqui/chasqui.db'],

@@ -32,4 +32,26 @@ test('the store of a node that runs is left alone; a stopped one is shown, verif
     assert.is((await runCommandLine(['storage', 'info', '--store', to])).rows[0].cluster, info.rows[0].cluster);
   }));
 
+test('a command that would work on another store than the node uses is refused, and its advice works', () =>
+  withTemporaryFolder(async (folder) => {
+    const data = join(folder, 'data');
+    const store = `sqlite:${join(folder, 'elsewhere.db')}`;
+    const storage = (...args: string[]) => runCommandLine(['storage', ...args, '--data', data]);
+    const nothing = await storage('set-aside');
+    assert.is(nothing.exitCode, 2);
+    assert.match(nothing.err, /There is no store at .*--data.*--config/);
+    await (await startNode({ ...testNodeSettings(data), store })).close();
+    const file = join(folder, 'backup.db');
+    const config = join(folder, 'node.env');
+    await writeFile(config, `CHASQUI_NODE_STORE=${store}\n`);
+    for (const args of [['info'], ['verify'], ['renew'], ['backup', file], ['restore', file], ['set-aside']]) {
+      const { exitCode, err } = await storage(...args);
+      assert.is(exitCode, 2, args[0]);
+      assert.match(err, `last used the store ${store}. Add its settings file with --config FILE`);
+      assert.is((await storage(...args, '--config', config)).exitCode, 0, args[0]);
+      // A restore makes the data folder forget its store.
+      await (await startNode({ ...testNodeSettings(data), store })).close();
+    }
+  }));
+
 test.run();

@@ -5,7 +5,7 @@ import { one } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { bytesText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
-import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
+import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';
 
 type Restored = RestoredStore & { readonly store: string; readonly file: string };
@@ -26,7 +26,7 @@ export const restore = defineCommand({
   client: false,
   view: () => text(restoredText),
   async run({ args, options, context }): Promise<Restored> {
-    const { data, store } = storePlace(options, nodeVariables(options, context.shell.env));
+    const { data, store } = await locateStore(options, context.shell.env);
     const file = resolve(args.file);
     const { restoreStore } = await import('../../../broker/offline/backups.ts');
     using progress = new ProgressLine(context);

@@ -1,6 +1,7 @@
 import { defineCommand } from '../command.ts';
+import { usageError } from '../command-error.ts';
 import { text } from '../print/view.ts';
-import { nodeVariables, storeOptions, storePlace } from '../serve/node-options.ts';
+import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';
 
 export const setAside = defineCommand({
@@ -14,13 +15,14 @@ export const setAside = defineCommand({
   options: storeOptions,
   examples: ['chasqui storage set-aside --data /var/lib/chasqui'],
   client: false,
-  view: () =>
-    text(({ file }: { readonly file: string | undefined }) =>
-      file === undefined ? 'There is no store to set aside.' : `The store is kept as ${file}. The node starts empty.`,
-    ),
+  view: () => text(({ file }: { readonly file: string }) => `The store is kept as ${file}. The node starts empty.`),
   async run({ options, context }) {
-    const { data, store } = storePlace(options, nodeVariables(options, context.shell.env));
+    const { data, store } = await locateStore(options, context.shell.env);
     const { setStoreAside } = await import('../../../broker/offline/backups.ts');
-    return { file: await unlessRefused(setStoreAside(store, { data, now: new Date(), label: 'aside' })) };
+    const file = await unlessRefused(setStoreAside(store, { data, now: new Date(), label: 'aside' }));
+    if (file !== undefined) return { file };
+    throw usageError(
+      `There is no store at ${store}. Name the node's folder with --data, or its settings with --config.`,
+    );
   },
 });

@@ -15,7 +15,7 @@ export const verify = defineCommand({
   name: 'storage verify',
   summary: 'Check every row of a stopped node or a backup, and its state against its log',
   details:
-    'Exit code 0: no damage. Exit code 3: some partitions are damaged. A node of a cluster fetches damaged copies again when it starts.',
+    'It replays each log to its end, and changes nothing: the folder may be read-only. Exit code 0: no damage. Exit code 3: some partitions are damaged. A node of a cluster fetches damaged copies again when it starts.',
   arguments: { file: optional('A backup; default the store of the node') },
   options: anyStoreOptions,
   examples: ['chasqui storage verify --data /var/lib/chasqui', 'chasqui storage verify today.db'],
@@ -28,8 +28,9 @@ export const verify = defineCommand({
       { title: 'REPLAYED', align: 'right', cell: ({ replayed }) => (replayed === undefined ? '-' : String(replayed)) },
     ]),
   async *run({ args: { file }, options, context }) {
-    const place = await prepareStore(options, context.shell.env);
-    const found = await verified(file === undefined ? place.store : `sqlite:${resolve(file)}`, context);
+    const store = file === undefined ? options.store : `sqlite:${resolve(file)}`;
+    const place = await prepareStore({ ...options, store }, context.shell.env);
+    const found = await verified(place.store, context);
     yield* found;
     if (file === undefined)
       await noteFailure(

@@ -1,0 +1,131 @@
+import type { Database, Statement as Prepared } from 'better-sqlite3';
+import type { Insertion, Query, SqlRow, SqlValue, Statement } from '../queries/query.ts';
+import { pageSize, sqliteError } from './sqlite-connection.ts';
+
+const releaseMs = 5;
+const pagesAtOnce = 4;
+/** The size of a page in the write-ahead log, with its header. */
+const frameBytes = pageSize + 24;
+
+/** The length of the write-ahead log in bytes. */
+export interface WalLength {
+  readonly bytes: number;
+  /** Bytes not yet copied into the database file. */
+  readonly uncopied: number;
+}
+
+/** Runs queries on one connection, each statement prepared once. Throws StorageErrors only. */
+export class SqliteSession {
+  readonly #connection: Database;
+  readonly #path: string;
+  readonly #prepared = new Map<string, Prepared<unknown[], SqlRow>>();
+
+  /** `path` names the file in errors. */
+  constructor(connection: Database, path = connection.name) {
+    this.#connection = connection;
+    this.#path = path;
+  }
+
+  /** Runs a query and commits it, or rolls back and throws. */
+  write<Result>(query: Query<Result>): Result {
+    return this.#transaction('begin immediate', query);
+  }
+
+  /** Runs a query on one snapshot of the database. */
+  read<Result>(query: Query<Result>): Result {
+    return this.#transaction('begin', query);
+  }
+
+  /** Copies as much of the write-ahead log into the database as is possible without blocking others. */
+  copyWal(): WalLength {
+    this.#walCheckpoint('PASSIVE');
+    return this.walLength(); // The result of PASSIVE misses commits made during the copy.
+  }
+
+  /** The number of unused pages in the file. SQLite reuses them before the file grows. */
+  freePages(): number {
+    return this.#attempt(() => Number(this.#prepare('pragma freelist_count').get()?.freelist_count));
+  }
+
+  /**
+   * Shrinks the SQLite file by about `pages` free pages, and returns how many it removed. It stops after a few
+   * milliseconds, because writes wait meanwhile.
+   */
+  releasePages(pages: number): number {
+    // A used page at the end of the file is moved first, which takes longer the more free pages there are.
+    const before = this.freePages();
+    const least = before - pages;
+    const step = this.#connection.transaction(() => {
+      const giveUpAt = performance.now() + releaseMs;
+      let free = before;
+      let last: number;
+      do {
+        last = free;
+        this.#connection.pragma(`incremental_vacuum(${pagesAtOnce})`);
+        free = this.freePages();
+      } while (free < last && free > least && performance.now() < giveUpAt);
+      return before - free;
+    });
+    return this.#attempt(() => step.immediate());
+  }
+
+  walLength(): WalLength {
+    return this.#walCheckpoint('NOOP');
+  }
+
+  #walCheckpoint(mode: 'NOOP' | 'PASSIVE'): WalLength {
+    const row = this.#attempt(() => this.#prepare(`pragma wal_checkpoint(${mode})`).get());
+    const frames = Math.max(0, Number(row?.log));
+    return { bytes: frames * frameBytes, uncopied: (frames - Math.max(0, Number(row?.checkpointed))) * frameBytes };
+  }
+
+  #transaction<Result>(begin: string, query: Query<Result>): Result {
+    return this.#attempt(() => {
+      this.#prepare(begin).run();
+      try {
+        let step = query.next([]);
+        while (!step.done) step = query.next(this.#execute(step.value));
+        this.#prepare('commit').run();
+        return step.value;
+      } catch (error) {
+        // A full disk or an I/O error has already rolled back.
+        if (this.#connection.inTransaction) this.#prepare('rollback').run();
+        throw error;
+      }
+    });
+  }
+
+  #execute(statement: Statement | Insertion): SqlRow[] {
+    if ('into' in statement) {
+      const { into, rows } = statement;
+      const prepared = this.#prepare(into, () => `insert into ${into} values (${rows[0]!.map(() => '?').join(', ')})`);
+      for (const row of rows) prepared.run(row as SqlValue[]);
+      return [];
+    }
+    const { sql, values, returnsRows, unlessChanged } = statement;
+    const prepared = this.#prepare(sql);
+    if (returnsRows) return prepared.all(values as SqlValue[]);
+    const { changes } = prepared.run(values as SqlValue[]);
+    if (changes === 0 && unlessChanged !== undefined) throw unlessChanged();
+    return [];
+  }
+
+  /** Returns a prepared statement. `key` is its SQL, unless `sqlOf` builds that. */
+  #prepare(key: string, sqlOf = () => key): Prepared<unknown[], SqlRow> {
+    let prepared = this.#prepared.get(key);
+    if (prepared === undefined) {
+      // SQLite plans a statement anew for each value of a bare parameter, which takes longer than running it.
+      prepared = this.#connection.prepare<unknown[], SqlRow>(sqlOf().replaceAll('?', '+?'));
+      this.#prepared.set(key, prepared);
+    }
+    return prepared;
+  }
+
+  #attempt<Result>(action: () => Result): Result {
+    try {
+      return action();
+    } catch (error) {
+      throw sqliteError(error, this.#path);
+    }
+  }
+}

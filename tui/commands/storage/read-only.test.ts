@@ -1,0 +1,87 @@
+import { createHash } from 'node:crypto';
+import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { startNode } from '../../../broker/main.ts';
+import { withExistingStore } from '../../../broker/offline/stopped-store.ts';
+import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
+import { Entry } from '../../../proto/log-messages.ts';
+import { runCommandLine } from '../test/with-commands.ts';
+
+const storage = (...args: string[]) => runCommandLine(['storage', ...args]);
+
+/** The hashes of a folder's files, and its time of change, which also shows a file that came and went. */
+function stateOf(folder: string) {
+  const hashOf = (name: string) =>
+    createHash('sha256')
+      .update(readFileSync(join(folder, name)))
+      .digest('hex');
+  return { changedAt: statSync(folder).mtimeMs, files: readdirSync(folder).map((name) => [name, hashOf(name)]) };
+}
+
+test('verify, info, copy and restore read a backup or a store in a read-only folder, and change nothing there', () =>
+  withTemporaryFolder(async (folder) => {
+    const data = join(folder, 'data');
+    const shelf = join(folder, 'shelf ?#%20');
+    const shelve = (name: string, part = '') => copyFileSync(join(data, `chasqui.db${part}`), join(shelf, name + part));
+    mkdirSync(shelf);
+    const node = await startNode(testNodeSettings(data));
+    try {
+      await node.router.createQueue({ user: 'ann', admin: false }, 'orders', {});
+      await storage('backup', join(shelf, 'backup'), '--data', data);
+      for (const part of ['', '-wal']) shelve('killed', part);
+    } finally {
+      await node.close();
+    }
+    shelve('stopped');
+    utimesSync(shelf, 0, 0);
+    chmodSync(shelf, 0o555);
+    const before = stateOf(shelf);
+    try {
+      for (const name of ['backup', 'killed', 'stopped']) {
+        const file = join(shelf, name);
+        const copy = `sqlite:${join(folder, `copy of ${name}`)}`;
+        const runs = [
+          await storage('verify', file),
+          await storage('info', '--store', `sqlite:${file}`),
+          await storage('copy', '--store', `sqlite:${file}`, '--to', copy),
+          await storage('restore', file, '--data', join(folder, name)),
+          await storage('verify', '--data', join(folder, name)),
+        ];
+        for (const { exitCode, err } of runs) assert.is(exitCode, 0, `${name}: ${err}`);
+        assert.ok(runs[0]!.rows.length > 1, name);
+        assert.is(runs[4]!.rows.length, runs[0]!.rows.length, name);
+        assert.equal(stateOf(shelf), before, name);
+      }
+    } finally {
+      chmodSync(shelf, 0o755);
+    }
+  }));
+
+const badEntries = {
+  'breaks a rule of the state': [{ trimmed: { below: 1 } }, { trimmed: { below: 0 } }].map((entry) =>
+    Entry.encode(entry).finish(),
+  ),
+  'cannot be decoded': [Uint8Array.of(0xff)],
+};
+
+for (const [fault, entries] of Object.entries(badEntries)) {
+  test(`verify fails if an entry after the newest checkpoint ${fault}, as the start of a node does`, () =>
+    withTemporaryFolder(async (data) => {
+      await (await startNode(testNodeSettings(data))).close();
+      await withExistingStore(`sqlite:${join(data, 'chasqui.db')}`, (store, { partitions }) => {
+        const { partition, end, currentEpoch } = partitions[1]!;
+        const rows = { entries, streams: entries.map(() => 0), crcs: entries.map((entry) => crc32(entry)) };
+        return store.append([{ partition, baseOffset: end, leaderEpoch: currentEpoch, ...rows }]);
+      });
+      const { exitCode, out } = await storage('verify', '--data', data);
+      assert.is(exitCode, 3);
+      assert.match(out, /The log of partition 1 cannot be replayed: /);
+      assert.instance(await startNode(testNodeSettings(data)).catch((error) => error), Error);
+    }));
+}
+
+test.run();

@@ -257,6 +257,7 @@ async function openCoordination(
   // Loaded late, so that a standalone node starts faster.
   const { GrpcPeerNetwork } = await import('./replication/grpc-peer-network.ts');
   const { ZooKeeperCoordinator } = await import('./cluster/zookeeper/zookeeper-coordinator.ts');
+  const { keepCopiesAside } = await import('./offline/keep-copies-aside.ts');
   const place = parseZooKeeperUrl(cluster.coordinator);
   const network = await GrpcPeerNetwork.listen({
     ...{ node, listen: peerListen, advertise: peerAdvertise, insecure, ...about, log },
@@ -273,6 +274,7 @@ async function openCoordination(
     cluster: {
       ...{ network, address: network.address, expectNodes, place: cluster.coordinator },
       ...{ forgetFailure: guard?.forgetFailure, onWaiting: waitingPages.show },
+      keepAside: (storage, partitions) => keepCopiesAside(storage, partitions, settings.data, new Date(clock.now())),
       newCluster: () => ({ id: randomUUID(), partitions: initialPartitions(settings), copies, minInSync }),
     },
   };

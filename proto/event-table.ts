@@ -32,6 +32,10 @@ export const eventTable = {
     level: 'warn',
     text: 'Partitions that were revived without an in-sync copy: {partitions}. They may lack confirmed messages.',
   },
+  copies_set_aside: {
+    level: 'warn',
+    text: 'Partitions that were revived without this node: {partitions}. Its old copies may hold messages that the cluster lacks, and are kept as {file}.',
+  },
   log_cut: { level: 'warn', text: 'This node dropped {entries} entries of partition {partition}: {reason}.' },
   node_waits: { level: 'error', text: 'This node waits and serves nothing. {reason}' },
   store_set_aside: {
@@ -123,6 +127,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'zookeeper-is-unreachable': ['coordinator_away', 'coordinator_back'],
   'zookeeper-has-lost-its-data': ['node_waits', 'cluster_recovered', 'cluster_founded', 'log_cut'],
   'a-partition-has-no-copy-left': ['partitions_revived'],
+  'a-node-returns-after-a-revival': ['copies_set_aside'],
   'a-store-is-damaged': ['store_set_aside'],
   'sends-are-refused': ['sends_refused', 'sends_accepted', 'leaders_missing', 'leaders_complete'],
   'copies-are-missing': ['node_catching_up', 'node_in_sync', 'copies_moving', 'copies_moved', 'copies_fetched'],

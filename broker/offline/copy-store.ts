@@ -61,11 +61,12 @@ async function empty(target: StorageAdapter, partitions: readonly PartitionState
   for (const { partition } of partitions) await target.removePartition(partition);
 }
 
-async function copyPartition(
+/** Copies one partition into a store that lacks it, and reads the copy back to compare. */
+export async function copyPartition(
   source: StorageAdapter,
   target: StorageAdapter,
   state: PartitionState,
-  signal: AbortSignal,
+  signal?: AbortSignal,
 ): Promise<RowSum> {
   const { partition, floor, end, currentEpoch, epochs } = state;
   const checkpoint = await source.loadCheckpoint(partition, 'newest');
@@ -73,7 +74,7 @@ async function copyPartition(
   let retained = noRows;
   if (checkpoint !== undefined) await target.beginInstall(partition);
   for await (const rows of storedRows(source, state)) {
-    signal.throwIfAborted();
+    signal?.throwIfAborted();
     sum = addRows(sum, rows);
     retained = addRows(
       retained,

@@ -25,7 +25,7 @@ export interface History {
   readonly recoveries: number;
   /** The stores that took part in the recovery that began this history. */
   readonly stores: readonly RecoveredStore[];
-  /** The partitions that were revived within this history, oldest first. */
+  /** The revivals within this history, and earlier ones that a store of the recovery had missed. Oldest first. */
   readonly revivals: readonly Revival[];
 }
 

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type CoordinatorView, type JudgedStore, judgeStore } from './judge-store.ts';
+import { type CoordinatorView, type JudgedStore, judgeStore, oldCopiesOf } from './judge-store.ts';
 import { blankNote, type MemberNote } from './member-note.ts';
 import { cluster, copyOf, everywhere, historyOf, noteOf, recordMap, recordOn, viewOf } from './test/reports.ts';
 
@@ -83,17 +83,19 @@ test('a store of another history with as many recoveries is left out', () => {
   assert.is(judgeStore(storeOf({ history: historyOf('alone', { recoveries: 0 }) }), liveView()), 'leftOut');
 });
 
-test('a store that missed a revival is left out only if it holds more than the revived copy', () => {
+test('a store that missed a revival keeps a copy aside only if it holds more than the revived copy', () => {
   const revival = { id: 'r', leaderEpoch: 1_000_000, logs: [{ partition: 1, lastEpoch: 1, end: 10 }] };
   const records = recordMap(everywhere(recordOn(nodes, { leaderEpoch: 1_000_001 }, 5)));
   const revivedBy = (...stores: string[]) =>
     liveView({ records, history: historyOf('', { recoveries: 0, revivals: [{ ...revival, stores }] }) });
   const verdictOf = (...logs: ReturnType<typeof copyOf>[]) => judgeStore(storeOf({}, logs), revivedBy('b-store'));
-  assert.is(verdictOf(copyOf(1, 11)), 'leftOut');
-  assert.is(verdictOf(copyOf(1, 8, { 1: 0, 2: 5 })), 'leftOut');
+  assert.is(verdictOf(copyOf(1, 11)), 'keepAside');
+  assert.is(verdictOf(copyOf(1, 8, { 1: 0, 2: 5 })), 'keepAside');
   assert.is(verdictOf(copyOf(1, 10), copyOf(2, 99)), 'join');
   assert.is(verdictOf(copyOf(1, 20, { 1: 0, 1000001: 10 })), 'join');
   assert.is(judgeStore(storeOf({}, [copyOf(1, 11)]), revivedBy('a-store')), 'join');
+  assert.equal(oldCopiesOf(storeOf({}, [copyOf(1, 11), copyOf(2, 99)]), revivedBy().history.revivals), [1]);
+  assert.is(judgeStore(storeOf({}, [copyOf(1, 11)]), { ...revivedBy(), request: { id: 'next' } }), 'recovering');
 });
 
 test('a recovery of the whole cluster stops every node, and a revival stops none', () => {

@@ -1,7 +1,7 @@
 import { compareLogs, type LogReport } from '../controller/elect-leader.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { RegisteredStore } from '../replica/store-identity.ts';
-import type { ClusterRecord, History } from './cluster-history.ts';
+import type { ClusterRecord, History, Revival } from './cluster-history.ts';
 import type { MemberNote } from './member-note.ts';
 
 /**
@@ -61,21 +61,28 @@ export interface JudgedStore {
 }
 
 /**
- * Decides whether a store may use the coordinator's records (docs/replication.md, rules 31 to 33 and 37). `adopt` means
- * that it took part in the last recovery, and must apply its changes first.
+ * The next step of a node with its store.
+ * - `adopt`: the store took part in the last recovery, and must apply its changes first.
+ * - `keepAside`: the store must first give up its old copies of revived partitions.
  */
-export function judgeStore(store: JudgedStore, view: CoordinatorView): 'join' | 'adopt' | WaitReason {
+export type Verdict = 'join' | 'adopt' | 'keepAside' | WaitReason;
+
+/** Decides whether a store may use the coordinator's records (docs/replication.md, rules 31 to 33, 37 and 39). */
+export function judgeStore(store: JudgedStore, view: CoordinatorView): Verdict {
   const verdict = view.cluster === undefined ? judgeWithoutCluster(store, view) : judgeRecords(store, view);
   const isStopped = view.request !== undefined && view.request.partitions === undefined;
-  return verdict === 'join' && isStopped ? 'recovering' : verdict;
+  return isStopped && isAccepted(verdict) ? 'recovering' : verdict;
 }
+
+/** Whether the coordinator's records fit the store, so that its node joins without a recovery. */
+export const isAccepted = (verdict: Verdict): boolean => verdict === 'join' || verdict === 'keepAside';
 
 function judgeWithoutCluster({ note }: JudgedStore, { announcements }: CoordinatorView): 'join' | WaitReason {
   if (note.place !== undefined) return 'missing';
   return announcements.some(({ reason }) => reason === 'missing') ? 'othersWait' : 'join';
 }
 
-function judgeRecords(store: JudgedStore, view: CoordinatorView): 'join' | 'adopt' | WaitReason {
+function judgeRecords(store: JudgedStore, view: CoordinatorView): Verdict {
   const { note, logs, clusterId } = store;
   const { cluster, history } = view;
   if (clusterId !== undefined && clusterId !== cluster?.id) return 'foreign';
@@ -85,7 +92,7 @@ function judgeRecords(store: JudgedStore, view: CoordinatorView): 'join' | 'adop
     return note.history.recoveries > history.recoveries ? 'older' : 'leftOut';
   }
   if (hasSeenNewerRecords(store, view)) return 'older';
-  return wasLeftOutOfRevival(store, history) ? 'leftOut' : 'join';
+  return oldCopiesOf(store, history.revivals).length > 0 ? 'keepAside' : 'join';
 }
 
 function hasSeenNewerRecords({ note, logs }: JudgedStore, { records, stamps }: CoordinatorView): boolean {
@@ -98,13 +105,17 @@ function hasSeenNewerRecords({ note, logs }: JudgedStore, { records, stamps }: C
   );
 }
 
-/** Whether a store holds more of a partition than the copy from which that partition was revived without it. */
-export function wasLeftOutOfRevival(store: Pick<JudgedStore, 'storageId' | 'logs'>, { revivals }: History): boolean {
-  return revivals.some(({ stores, leaderEpoch, logs }) => {
-    if (stores.includes(store.storageId)) return false;
-    return logs.some((winner) => {
-      const own = store.logs.find(({ partition }) => partition === winner.partition);
-      return own !== undefined && own.lastEpoch < leaderEpoch && compareLogs(own, winner) > 0;
-    });
-  });
+/**
+ * The partitions of which a store holds an old copy: they were revived without it, from a shorter or older log
+ * (docs/replication.md, rule 39).
+ */
+export function oldCopiesOf(store: Pick<JudgedStore, 'storageId' | 'logs'>, revivals: readonly Revival[]): number[] {
+  const missed = revivals.filter(({ stores }) => !stores.includes(store.storageId));
+  const isOld = (own: StoredLogEnd) =>
+    missed.some(
+      ({ leaderEpoch, logs }) =>
+        own.lastEpoch < leaderEpoch &&
+        logs.some((winner) => winner.partition === own.partition && compareLogs(own, winner) > 0),
+    );
+  return store.logs.filter(isOld).map(({ partition }) => partition);
 }

@@ -170,7 +170,7 @@ function newHistory(id: string, survey: Survey, choices: readonly Choice[], lead
     const { token } = store.note;
     return token === undefined ? [] : [{ token, cuts, catalog }];
   });
-  return { id, recoveries: survey.history.recoveries + 1, stores, revivals: [] };
+  return { id, recoveries: survey.history.recoveries + 1, stores, revivals: survey.unfinished };
 }
 
 function revivalOf(id: string, { stores }: Survey, choices: readonly Choice[], leaderEpoch: number) {

@@ -79,12 +79,17 @@ test('a store that has not adopted the last recovery yet takes part in the next'
   assert.equal(found.missing, [{ node: 'c', why: 'belongs to another history' }]);
 });
 
-test('a store that was left out of a revival takes no part', () => {
+test('a store that missed a revival takes part without its old copy', () => {
   const logs = [{ partition: 1, lastEpoch: 1, end: 10 }];
   const revivals = [{ id: 'r', leaderEpoch: 1_000_000, stores: ['a-store'], logs }];
   const history = historyOf('', { recoveries: 0, revivals });
   const found = survey(reportOf('c', [copyOf(1, 11)]), reportOf('b'), reportOf('a', [], { history }));
-  assert.equal(found.missing, [{ node: 'c', why: 'belongs to another history' }]);
+  assert.equal([found.missing, found.unfinished], [[], revivals]);
+  assert.equal(
+    found.stores.map(({ copies }) => copies.map(({ partition }) => partition).join()),
+    ['0,1,2', '0,1,2', '0,2'],
+  );
+  assert.equal(survey(reportOf('b'), reportOf('a', [], { history })).unfinished, []);
 });
 
 test('the operator must name the nodes of stores of an older release', () => {

@@ -1,6 +1,6 @@
 import type { VersionedRecord } from '../replica/partition-record.ts';
-import type { ClusterRecord, History } from './cluster-history.ts';
-import { type CoordinatorView, wasLeftOutOfRevival } from './judge-store.ts';
+import type { ClusterRecord, History, Revival } from './cluster-history.ts';
+import { type CoordinatorView, oldCopiesOf } from './judge-store.ts';
 import { newestRecords } from './member-note.ts';
 import type { StoreReport } from './store-report.ts';
 
@@ -28,6 +28,8 @@ export interface Survey {
   readonly history: History;
   /** The reports of that history, by node name. Restored stores are among them, although they count as missing. */
   readonly stores: readonly StoreReport[];
+  /** The revivals for which a store must still keep old copies aside. `stores` leaves these copies out. */
+  readonly unfinished: readonly Revival[];
   /** The newest known record of each partition. */
   readonly records: ReadonlyMap<number, VersionedRecord>;
   readonly missing: readonly MissingNode[];
@@ -40,10 +42,14 @@ export function surveyStores(view: CoordinatorView, reports: readonly StoreRepor
   const isOfHistory = ({ note }: StoreReport) => note.history.id === history.id;
   // A store that reported to the last recovery, but has not adopted it yet, is unchanged since.
   const isAdmitted = ({ note }: StoreReport) => history.stores.some(({ token }) => token === note.token);
-  const stores = ofCluster
+  const taking = ofCluster
     .filter((store) => isOfHistory(store) || isAdmitted(store))
-    .filter(({ storageId, copies }) => !wasLeftOutOfRevival({ storageId, logs: copies }, history))
     .sort((a, b) => (a.node < b.node ? -1 : 1));
+  const unfinished = history.revivals.filter((revival) => taking.some((store) => oldIn(store, [revival]).length > 0));
+  const stores = taking.map((store) => {
+    const old = oldIn(store, unfinished);
+    return { ...store, copies: store.copies.filter(({ partition }) => !old.includes(partition)) };
+  });
   if (stores.length === 0) {
     throw new RecoveryRefusal('No store of this cluster has reported. Start its nodes, or restore their backups.');
   }
@@ -60,8 +66,11 @@ export function surveyStores(view: CoordinatorView, reports: readonly StoreRepor
       const why = whyMissing(node, reports, stores, view);
       return why === undefined ? [] : [{ node, why }];
     });
-  return { cluster: { id, partitions, copies, minInSync }, history, stores, records, missing };
+  return { cluster: { id, partitions, copies, minInSync }, history, stores, unfinished, records, missing };
 }
+
+const oldIn = ({ storageId, copies }: StoreReport, revivals: readonly Revival[]) =>
+  oldCopiesOf({ storageId, logs: copies }, revivals);
 
 /** The names of all nodes that hold a replica, or are about to. */
 export function nodesIn(records: ReadonlyMap<number, VersionedRecord>): string[] {
@@ -104,7 +113,8 @@ function whyMissing(
 ): MissingNode['why'] | undefined {
   const report = reports.find(({ node }) => node === name);
   if (report === undefined) return 'did not answer';
-  if (!stores.includes(report)) return report.copies.length === 0 ? 'is empty' : 'belongs to another history';
+  if (!stores.some(({ node }) => node === name))
+    return report.copies.length === 0 ? 'is empty' : 'belongs to another history';
   const { storageId, note } = report;
   const known = view.stores.get(name);
   const registered = known?.storageId === storageId ? known : undefined;

@@ -1,4 +1,4 @@
-import { StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
+import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { CoordinatorEvent, RecoveryCalls, RegisteredNode, RegisteredNodes } from '../../cluster/coordinator.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import { aloneHistory, firstHistory, type History } from '../../core/recovery/cluster-history.ts';
@@ -7,6 +7,8 @@ import {
   type CoordinatorView,
   type JudgedStore,
   judgeStore,
+  oldCopiesOf,
+  type Verdict,
   type WaitReason,
 } from '../../core/recovery/judge-store.ts';
 import { type MemberNote, newestRecords } from '../../core/recovery/member-note.ts';
@@ -20,13 +22,15 @@ import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, pause, withinTime } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
 import { reportCopy } from './report-store.ts';
-import { fullText, waitText } from './wait-text.ts';
+import { fullText, notKeptText, waitText } from './wait-text.ts';
 
 /** Pause between two looks of a waiting node at the coordinator. */
 const lookMs = 500;
 /** A changed commit position is stored within this time (docs/replication.md, rule 12). */
 const commitsMs = 1_000;
 const stampMs = 1_000;
+/** Pause between two attempts to keep old copies aside. Each attempt reads them whole. */
+const keepAgainMs = 10_000;
 
 /** A running node must leave its cluster, and judge the coordinator's records again as it does at a start. */
 export class RecordsDistrusted extends Error {
@@ -43,6 +47,8 @@ export interface ClusterPlace {
   readonly place: string;
   /** Called when the node begins to wait for its cluster's records, and when the reason changes. */
   readonly onWaiting?: (sentence: string) => void;
+  /** Writes the catalog and these partitions of the store into a new file, and resolves with its path. */
+  readonly keepAside: (storage: StorageAdapter, partitions: readonly number[]) => Promise<string>;
 }
 
 export interface AdmissionTools extends ClusterPlace {
@@ -110,8 +116,7 @@ export class Admission {
         return;
       }
       const { note } = store;
-      const step = verdict === 'adopt' ? this.#adopt(view) : this.#wait(verdict, view);
-      const isDone = await step.then(() => true, ignoreFullDisk);
+      const isDone = await this.#act(verdict, view).then(() => true, ignoreFullDisk);
       if (!isDone) {
         store.note = note;
         this.#say(fullText);
@@ -249,6 +254,11 @@ export class Admission {
     await (doubtful === undefined ? saved.catch(ignoreFullDisk) : saved);
   }
 
+  #act(verdict: Exclude<Verdict, 'join'>, view: CoordinatorView): Promise<void> {
+    if (verdict === 'adopt') return this.#adopt(view);
+    return verdict === 'keepAside' ? this.#keepAside(view) : this.#wait(verdict, view);
+  }
+
   async #adopt(view: CoordinatorView): Promise<void> {
     const { history, records } = view;
     const { events } = this.#tools;
@@ -262,6 +272,22 @@ export class Admission {
     await this.#mark(view, doubtful);
     this.#report = undefined;
     events.note('cluster_recovered', { stores: history.stores.length }, history.id);
+  }
+
+  /** Moves the old copies of revived partitions into a file (rule 39). Deletes nothing unless that file is complete. */
+  async #keepAside({ history, records }: CoordinatorView): Promise<void> {
+    const { keepAside, events, after } = this.#tools;
+    const store = this.#store;
+    const partitions = oldCopiesOf(store, history.revivals);
+    // The note comes first: records from before the revival must never fit a store that lacks these copies.
+    await store.save({ history, records: Object.fromEntries(records), token: undefined });
+    this.#report = undefined;
+    const file = await keepAside(store.storage, partitions).catch((error: Error) =>
+      this.#say(notKeptText(partitions, error.message)),
+    );
+    if (file === undefined) return pause(after, keepAgainMs);
+    events.note('copies_set_aside', { partitions: partitions.join(', '), file });
+    await store.remove(partitions);
   }
 
   async #wait(reason: WaitReason, view: CoordinatorView): Promise<void> {

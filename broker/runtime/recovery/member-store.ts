@@ -94,9 +94,19 @@ export class MemberStore {
       if (!doubtful.includes(partition) && before > end) onCut(partition, before - end);
     }
     if (catalog !== undefined) await this.#extendCatalog(catalog);
-    const states = await Promise.all(this.replicas.map(({ partition }) => storage.readState(partition)));
-    this.replicas = states.filter((state) => state !== undefined);
+    await this.#readReplicas();
     return doubtful;
+  }
+
+  /** Deletes the copies of these partitions. The node must not host them yet. */
+  async remove(partitions: readonly number[]): Promise<void> {
+    for (const partition of partitions) await this.storage.removePartition(partition);
+    await this.#readReplicas();
+  }
+
+  async #readReplicas(): Promise<void> {
+    const states = await Promise.all(this.replicas.map(({ partition }) => this.storage.readState(partition)));
+    this.replicas = states.filter((state) => state !== undefined);
   }
 
   async #read(identity: StorageIdentity, hasFailed: boolean): Promise<void> {

@@ -1,6 +1,6 @@
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import type { RecoveryCalls } from '../../cluster/coordinator.ts';
-import { type CoordinatorView, judgeStore, type RecoveryRequest } from '../../core/recovery/judge-store.ts';
+import { type CoordinatorView, isAccepted, judgeStore, type RecoveryRequest } from '../../core/recovery/judge-store.ts';
 import { newestRecords } from '../../core/recovery/member-note.ts';
 import { lostPartitions, planRecovery, type RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
@@ -123,7 +123,7 @@ async function refuseLiveCluster(reports: readonly StoreReport[], options: Recov
     if (view?.cluster === undefined || view.request?.id === options.id) continue;
     const stores = reports.filter(({ note, cluster }) => note.place === place && cluster?.id === view.cluster?.id);
     const fits = ({ storageId, note, cluster, copies: logs }: StoreReport) =>
-      storageId === note.storageId && judgeStore({ storageId, note, clusterId: cluster?.id, logs }, view) === 'join';
+      storageId === note.storageId && isAccepted(judgeStore({ storageId, note, clusterId: cluster?.id, logs }, view));
     if (stores.length === 0 || (view.nodes.size === 0 && !stores.every(fits))) continue;
     const nodes = stores.map(({ node }) => node).join(', ');
     const state = view.nodes.size > 0 ? 'is running' : 'is intact';

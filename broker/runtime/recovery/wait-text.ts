@@ -6,6 +6,11 @@ const recover = 'If it is gone for good, start all nodes and run chasqui cluster
 
 export const fullText = 'The disk is full, so this store cannot take part in the recovery. Free some space.';
 
+/** The line for a store whose old copies of revived partitions cannot be written into a file. */
+export function notKeptText(partitions: readonly number[], failure: string): string {
+  return `This store has old copies of revived partitions (${partitions.join(', ')}), and cannot keep them in a file in the data folder. ${failure.replace(/\.?$/, '.')} The node tries again. ${keepAside}`;
+}
+
 /** The one line that tells the operator why a node waits at the coordinator `place`, and what to do. */
 export function waitText(reason: WaitReason, place: string, joinedAt: string | undefined): string {
   const member = `a member of one${joinedAt && joinedAt !== place ? `, which it joined at ${joinedAt}` : ''}`;

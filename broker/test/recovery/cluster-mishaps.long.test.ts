@@ -5,11 +5,12 @@ import {
   openSync,
   readdirSync,
   readFileSync,
+  statSync,
   truncateSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/partition-hash.ts';
 import { freePorts } from '../rig/free-ports.ts';
@@ -79,7 +80,7 @@ test('nodes wait at older records, go on when the newest are back, and refuse a 
     for (const code of ['cluster_founded', 'node_waits', 'cluster_recovered']) assert.ok(codes.includes(code), code);
   }));
 
-test('a partition that lost all its copies is revived alone, and a store that had more of it is refused', () =>
+test('a partition that lost all its copies is revived alone, and a node that returns keeps its old copy aside', () =>
   withOperator(async (operator) => {
     await operator.found(4, '--copies', '2');
     await operator.send(5);
@@ -107,6 +108,8 @@ test('a partition that lost all its copies is revived alone, and a store that ha
     assert.is((await operator.recover('--accept-loss', 'another')).exitCode, 2);
     await operator.follow('troubleshooting', 'A partition has no copy left', 'n1');
 
+    const lostQueue = queues.find(isLost)!;
+    const lostPayloads = operator.confirmed.get(lostQueue)!;
     for (const queue of queues.filter(isLost)) operator.confirmed.set(queue, []);
     await operator.inSync();
     await operator.send(2);
@@ -114,8 +117,27 @@ test('a partition that lost all its copies is revived alone, and a store that ha
     const survivors = operator.names.filter((name) => !lostNodes.includes(name));
     for (const name of survivors) assert.not.match(operator.node(name).output, 'node_waits');
     assert.ok((await eventCodes(operator)).includes('partitions_revived'));
-    await (await operator.launch(lostNodes[0]!)).waits(/went on without this store/);
+
+    await operator.start([lostNodes[0]!]);
+    await operator.inSync();
+    await operator.expectAll();
+    assert.equal(await readOldCopy(operator, lostNodes[0]!, lostQueue), lostPayloads.toSorted());
   }));
+
+/** Follows the manual to the payloads of a queue in the file that a node's event names. */
+async function readOldCopy(operator: Operator, node: string, queue: string): Promise<string[]> {
+  const [, file] = /are kept as (\S+\.db)\./.exec(operator.node(node).output)!;
+  assert.equal([filesOf(operator, node, /^old-copies/), statSync(file!).mode & 0o777], [[basename(file!)], 0o600]);
+  const [port] = await freePorts(1);
+  await operator.follow('troubleshooting', 'A node returns after a revival', node, (step) =>
+    step
+      .replace(/old-copies-\w+\.db/, basename(file!))
+      .replace('7480', String(port))
+      .replace('browse orders', `browse ${queue}`),
+  );
+  const lines = readFileSync(join(operator.folder, 'orders.jsonl'), 'utf8').trim().split('\n');
+  return lines.map((line) => JSON.parse(line).payload).sort();
+}
 
 test('a cluster survives a damaged file, a clone, a member without its coordinator, and a new secret', () =>
   withOperator(async (operator) => {

@@ -69,6 +69,11 @@ export class SimulatedNode {
    * the clock that it finds.
    */
   setAheadMs = 0;
+  /** Stands for the file into which the node writes its old copies of revived partitions. */
+  keepAside = async (partitions: readonly number[]): Promise<string> => {
+    this.#around.count('old copies kept aside');
+    return `the file of ${partitions}`;
+  };
   faults: StorageFaults;
   readonly #random: Random;
   readonly #around: NodeSurroundings;
@@ -252,6 +257,7 @@ export class SimulatedNode {
         ),
         address: this.name,
         place: this.path,
+        keepAside: (_storage, partitions) => this.keepAside(partitions),
         forgetFailure: this.hasFailed ? async () => void Object.assign(this, { hasFailed: false }) : undefined,
         expectNodes: profile.nodes - profile.latecomers,
         controller,

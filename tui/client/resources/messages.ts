@@ -11,7 +11,7 @@ import type { MessageEnd } from '../../../proto/http/results.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { fromMessageUuid } from '../../../proto/message-uuid.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import { encodeJson } from '../send/encode-json.ts';
+import { encodeJson, isErrorOrPattern } from '../send/encode-json.ts';
 import { EndWaiter, type WaitOptions } from '../send/end-waiter.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { RetryBudgetOptions } from '../transport/retry-budget.ts';
@@ -53,12 +53,7 @@ export class Messages extends GroupMessages {
     const body = encodeJson({ messages });
     // Payloads are checked singly too: inside an object, NaN silently becomes null and a function is left out.
     for (const [place, { payload }] of messages.entries())
-      if (
-        typeof payload === 'number' ||
-        typeof payload === 'function' ||
-        payload instanceof Error ||
-        payload instanceof RegExp
-      )
+      if (typeof payload === 'number' || typeof payload === 'function' || isErrorOrPattern(payload))
         encodeJson(payload, `/messages/${place}/payload`);
     return (await this.sendText(body, { ...rest, headers, repeatable })).results;
   }

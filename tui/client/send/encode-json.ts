@@ -4,6 +4,14 @@ import { ChasquiError } from '../chasqui-error.ts';
 const hidesContent =
   /^\[object (?:(?:Weak)?(?:Map|Set)|\w+ Iterator|Iterator Helper|(?:Async)?Generator|Promise|(?:Shared)?ArrayBuffer|DataView|Blob|File|ReadableStream|Response|Request|Headers|FormData|URLSearchParams)\]$/;
 
+const typeOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1);
+
+/** Whether a value is an Error. `instanceof` alone misses those of another realm, such as Node's own errors in Jest. */
+const isError = (value: unknown): value is Error => value instanceof Error || typeOf(value) === 'Error';
+
+/** Whether a value is an Error or a RegExp, for which `JSON.stringify` may write `{}`. */
+export const isErrorOrPattern = (value: unknown): boolean => isError(value) || typeOf(value) === 'RegExp';
+
 /**
  * Encodes a value as JSON. `path` points to its place in the request, for error messages.
  * @throws ChasquiError `invalid_request` with the path of a value that JSON cannot hold or that would arrive empty.
@@ -23,7 +31,7 @@ export function encodeJson(value: unknown, path = ''): string {
     );
   }
   if (json === undefined) throw wrongField(path, 'is not a JSON value nor bytes');
-  if (json === '{}' && (value instanceof Error || value instanceof RegExp)) throw arrivesEmpty(path, value);
+  if (json === '{}' && isErrorOrPattern(value)) throw arrivesEmpty(path, value);
   return json.includes('{}') ? encodeHiddenContent(value, path) : json;
 }
 
@@ -37,7 +45,7 @@ export function wrongField(path: string, message: string, cause?: unknown): Chas
 function encodeHiddenContent(value: unknown, path: string): string {
   return visitAll(value, path, (each, at) => {
     if (hidesContent.test(Object.prototype.toString.call(each))) throw arrivesEmpty(at, each);
-    return each instanceof Error && Object.keys(each).length === 0 ? { name: each.name, message: each.message } : each;
+    return isError(each) && Object.keys(each).length === 0 ? { name: each.name, message: each.message } : each;
   });
 }
 
@@ -65,6 +73,5 @@ function visitAll(value: unknown, path: string, visit: (each: unknown, path: str
 }
 
 function arrivesEmpty(path: string, value: unknown): ChasquiError {
-  const type = Object.prototype.toString.call(value).slice(8, -1);
-  return wrongField(path, `would arrive as {}: it is an object of the type ${type}`);
+  return wrongField(path, `would arrive as {}: it is an object of the type ${typeOf(value)}`);
 }

@@ -1,5 +1,7 @@
+import { runInNewContext } from 'node:vm';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { ChasquiError } from '../chasqui-error.ts';
 import { rejection } from '../test/rejection.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
 import { withClient } from '../test/with-client.ts';
@@ -42,6 +44,35 @@ test('closing does not wait for a node once the program gave up on every message
       { timeoutMs: 3_600_000 },
     );
   }
+});
+
+test("an aborted list rejects with the signal's reason, whatever value that is", async () => {
+  const log = new ScriptedLog();
+  await withClient(
+    (asked) => log.accept(asked),
+    async ({ client }) => {
+      const list = [{ payload: 1 }, { payload: 2 }];
+      for (const reason of ['SIGTERM', null, 0, { id: '1-1' }, runInNewContext('new Error("of another realm")')]) {
+        const options = { signal: AbortSignal.abort(reason) };
+        const sends = [client.queue('orders').send(list, options), client.topic('sales').publish('eu', list, options)];
+        for (const outcome of await Promise.allSettled(sends)) assert.equal(outcome, { status: 'rejected', reason });
+      }
+      assert.equal(log.accepted, []);
+    },
+  );
+});
+
+test('in the results of a refused list, an aborted message is an error too', async () => {
+  const log = new ScriptedLog();
+  await withClient(
+    (asked) => log.accept(asked),
+    async ({ client }) => {
+      const list = [{ payload: Number.NaN }, { payload: 2 }];
+      const { results } = await rejection(client.queue('orders').send(list, { signal: AbortSignal.abort('SIGTERM') }));
+      const [invalid, aborted] = results as ChasquiError[];
+      assert.equal([invalid!.code, aborted!.code, aborted!.cause], ['invalid_request', 'outcome_unknown', 'SIGTERM']);
+    },
+  );
 });
 
 test.run();

@@ -202,18 +202,26 @@ async function sendList(
     one.catch(() => {});
     sent.push(one);
   }
-  const results = (await Promise.allSettled(sent)).map((one) => (one.status === 'fulfilled' ? one.value : one.reason));
-  const refused = results.filter((result) => result instanceof Error);
-  if (refused.length === 0) return results;
-  const [first] = refused;
+  const outcomes = await Promise.allSettled(sent);
+  const refused = outcomes.filter((outcome) => outcome.status === 'rejected');
+  if (refused.length === 0) return Promise.all(sent);
+  const first: unknown = refused[0]!.reason;
   if (!(first instanceof ChasquiError)) throw first;
   throw new ChasquiError(first.code, {
     detail: `${refused.length} of ${messages.length} messages were not accepted; the first: ${first.message}`,
     retryAfterMs: first.retryAfterMs,
     issues: first.issues,
-    results,
+    results: outcomes.map(receiptOrError),
     cause: first,
   });
+}
+
+/** The entry of one message in `results`. An abort's reason can be any value, and must not look like a receipt. */
+function receiptOrError(outcome: PromiseSettledResult<Receipt>): Receipt | Error {
+  if (outcome.status === 'fulfilled') return outcome.value;
+  if (outcome.reason instanceof Error) return outcome.reason;
+  const detail = 'The send was aborted before it was confirmed.';
+  return new ChasquiError('outcome_unknown', { detail, cause: outcome.reason });
 }
 
 async function readBlob(message: OutgoingMessage): Promise<OutgoingMessage> {

@@ -24,6 +24,7 @@ export const up = defineCommand({
     'Without --listen, MQTT clients connect to mqtt://127.0.0.1:1883. If that port is taken, up shows the one it uses instead.',
     'The context local is saved, logged in as admin. Beside another running broker it is local-2, and so on. A cluster never takes the context of another broker.',
     '--nodes starts a local cluster with its own ZooKeeper, or with the one in --coordinator. Two nodes both store each message before it is confirmed, so sends stop while one is down. Three nodes keep working without one.',
+    'If ZooKeeper or Java is missing, up names the packages. It installs them only with CHASQUI_INSTALL=yes, as root on Debian.',
   ].join('\n'),
   arguments: {},
   options: inGroups(nodeGroups, {

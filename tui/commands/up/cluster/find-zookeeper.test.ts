@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -97,10 +97,10 @@ test("Homebrew's ZooKeeper and Java are found, and its Java wins over the one on
     assert.equal(asked, []);
   }));
 
-test('packages are installed only in CI or when the user asks for it', () => {
-  const isRoot = mayInstall({ CHASQUI_INSTALL: 'yes' });
-  assert.is(mayInstall({ CI: 'true' }), isRoot);
-  for (const env of [{}, { CHASQUI_INSTALL: 'no' }, { CI: 'true', CHASQUI_INSTALL: 'no' }]) assert.not(mayInstall(env));
+test('packages are installed only when the user asks for it, also in CI', () => {
+  const isDebianRoot = existsSync('/etc/debian_version') && process.getuid?.() === 0;
+  assert.is(mayInstall({ CHASQUI_INSTALL: 'yes' }), isDebianRoot);
+  for (const env of [{}, { CI: 'true' }, { CHASQUI_INSTALL: 'no' }]) assert.not(mayInstall(env));
 });
 
 test.run();

@@ -13,10 +13,9 @@ export interface DebianMachine {
 /** Time limit of one apt-get call, in case a mirror does not answer. */
 const installMs = 600_000;
 
-/** Whether missing packages are installed here: on Debian, as root, with `CHASQUI_INSTALL=yes` or in CI. */
-export function mayInstall({ CHASQUI_INSTALL, CI }: Readonly<Record<string, string | undefined>>): boolean {
-  const isWanted = CHASQUI_INSTALL === undefined ? CI === 'true' : CHASQUI_INSTALL === 'yes';
-  return isWanted && existsSync('/etc/debian_version') && process.getuid?.() === 0;
+/** Whether missing packages are installed here: on Debian, as root, and only with `CHASQUI_INSTALL=yes`. */
+export function mayInstall({ CHASQUI_INSTALL }: Readonly<Record<string, string | undefined>>): boolean {
+  return CHASQUI_INSTALL === 'yes' && existsSync('/etc/debian_version') && process.getuid?.() === 0;
 }
 
 /**

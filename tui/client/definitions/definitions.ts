@@ -1,5 +1,6 @@
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { ignoring } from '../resources/create-if-not-exists.ts';
+import { repeatIfLost } from '../transport/repeat-if-lost.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { checkDefinitions } from './check-definitions.ts';
 import { type Api, kindCalls } from './kind-calls.ts';
@@ -90,8 +91,7 @@ export class Definitions {
     if (change.action === 'create' || change.action === 'update') await this.#write(change, me, options);
     if (change.action !== 'delete') return change;
     const calls = kindCalls(this.#api, options)[change.kind];
-    const reason = await calls
-      .remove?.(change.name)
+    const reason = await repeatIfLost(async () => calls.remove?.(change.name))
       .catch(ignoring(`${change.kind}_not_found`))
       .catch(reasonIfInUse);
     return typeof reason === 'string' ? { ...change, action: 'keep', reason } : change;
@@ -111,7 +111,8 @@ export class Definitions {
     else if (Object.keys(values).length > 0) await calls.update(name, values);
     const from = fields.find(({ field }) => field === 'owner')?.from ?? me;
     if (owner === undefined || isSameUser(owner, from)) return;
-    await this.#api.users.handOver(String(from), { to: String(owner), pattern: name, kind: kind as 'queue' }, options);
+    const handover = { to: String(owner), pattern: name, kind: kind as 'queue' };
+    await repeatIfLost(() => this.#api.users.handOver(String(from), handover, options));
   }
 
   async #read(options: CallOptions): Promise<BrokerState> {

@@ -14,6 +14,7 @@ import type { NewSchedule, Schedules } from '../resources/schedules.ts';
 import type { Subscriptions } from '../resources/subscriptions.ts';
 import type { Topics } from '../resources/topics.ts';
 import type { Users } from '../resources/users.ts';
+import { repeatIfLost } from '../transport/repeat-if-lost.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import type { Existing } from './plan-changes.ts';
 import { canonicalMessage, outgoingMessage } from './schedule-message.ts';
@@ -145,7 +146,8 @@ function accessCalls({ users, grants }: Api, call: CallOptions): Record<'user' |
         listAll(users, call, (page) => page.users.map((user) => ({ item: { ...user, name: user.username } }))),
       async create(username, fields) {
         // Nobody learns this password. An admin sets a real one later.
-        await users.register({ username, password: crypto.randomUUID() }, call).catch(ignoring('user_exists'));
+        const password = crypto.randomUUID();
+        await repeatIfLost(() => users.register({ username, password }, call)).catch(ignoring('user_exists'));
         if (Object.keys(fields).length > 0) await users.update(username, fields, call);
       },
       update: (name, fields) => users.update(name, fields, call),

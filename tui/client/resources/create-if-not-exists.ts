@@ -1,6 +1,7 @@
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { fieldsOf, type Item, type Kind, unsetValue } from '../definitions/sections.ts';
+import { isUnknown } from '../send/send-errors.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 export interface CreateOptions extends CallOptions {
@@ -20,9 +21,15 @@ interface Creation<View> {
   readonly optionsOf: (found: View) => Item;
 }
 
+/** Returns the node's refusal if it has this code. After a lost answer, it is the cause of an `outcome_unknown`. */
+function refusalOf(error: unknown, code: string): ChasquiError | undefined {
+  const refusal = isUnknown(error) ? error.cause : error;
+  return refusal instanceof ChasquiError && refusal.code === code ? refusal : undefined;
+}
+
 /** Returns a handler for a rejection, which ignores the error `code` and throws any other. */
 export const ignoring = (code: string) => (error: unknown) =>
-  error instanceof ChasquiError && error.code === code ? undefined : Promise.reject(error);
+  refusalOf(error, code) ? undefined : Promise.reject(error);
 
 /** Creates a resource, or returns the existing one if its options match. */
 export async function createIfNotExists<View extends Item>(creation: Creation<View>): Promise<View> {
@@ -30,10 +37,11 @@ export async function createIfNotExists<View extends Item>(creation: Creation<Vi
   try {
     return await create();
   } catch (error) {
-    if (!(error instanceof ChasquiError) || error.code !== `${kind}_exists`) throw error;
+    const refusal = refusalOf(error, `${kind}_exists`);
+    if (refusal === undefined) throw error;
     const found = await find();
     const [detail] = Object.keys(wanted).flatMap((name) => differenceOf(kind, name, optionsOf(found), wanted));
-    const { code, about, status, requestId } = error;
+    const { code, about, status, requestId } = refusal;
     if (detail) throw new ChasquiError(code, { about, status, requestId, detail, cause: error });
     // Giving a schedule's queue or a webhook's URL again changes nothing but the token on which it depends.
     const { queue, webhook } = wanted;

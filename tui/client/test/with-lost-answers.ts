@@ -1,0 +1,29 @@
+import { once } from 'node:events';
+import { createServer, request as httpRequest } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+
+/**
+ * Runs `body` with a proxy that loses the first answer to each write, after the node has done the work. `lost` lists
+ * these writes by method, path and body.
+ */
+export async function withLostAnswers(node: string, body: (url: string, lost: Set<string>) => Promise<void>) {
+  const lost = new Set<string>();
+  const proxy = createServer(async (request, response) => {
+    const { method, headers, url } = request;
+    const content = await buffer(request);
+    const [answer] = await once(httpRequest(node + url, { method, headers }).end(content), 'response');
+    const answered = await buffer(answer);
+    const write = `${method} ${url} ${content}`;
+    if (method === 'GET' || lost.has(write))
+      return void response.writeHead(answer.statusCode, answer.headers).end(answered);
+    lost.add(write);
+    response.destroy();
+  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
+  try {
+    await body(`http://127.0.0.1:${(proxy.address() as AddressInfo).port}`, lost);
+  } finally {
+    proxy.close().closeAllConnections();
+  }
+}

@@ -66,6 +66,11 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
   readonly client: boolean;
   /** Whether SIGTERM gives exit code 0 with these options. Return false if stopping leaves requested work undone. */
   readonly stopsCleanly?: (options: ValuesOf<O>) => boolean;
+  /**
+   * The command stops when the reader of stdout exits, as with `| head -1`. Only for long output of a command that
+   * leaves no change undone. Any other command finishes, and drops its remaining output.
+   */
+  readonly stopsWithReader?: true;
   /** The passwords that the command prompts for. The terminal UI shows them as form fields. */
   readonly passwords?: ArgumentSet;
   /** Returns the permission that the command needs, to check it before prompting. `args` may still be incomplete. */

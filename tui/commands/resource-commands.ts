@@ -4,6 +4,7 @@ import type { Action } from '../../proto/access-table.ts';
 import { groupSorts, listSearchHelp, topicSorts } from '../../proto/list-search.ts';
 import type { OptionTable } from '../../proto/options.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
+import { repeatIfLost } from '../client/transport/repeat-if-lost.ts';
 import { defineCommand, type Need } from './command.ts';
 import { hasCode, usageError } from './command-error.ts';
 import { namesOptions } from './common-options.ts';
@@ -94,8 +95,9 @@ export const create = ({ word, Word, create: { table, examples } }: ResourceKind
     async run({ args, options, context: { client, call } }) {
       const name = args[word]!;
       const calls = (await client())[`${word}s`];
+      const create = async () => calls.create({ name, ...readFlags(table, options) }, call);
       try {
-        return { ...(await calls.create({ name, ...readFlags(table, options) }, call)), created: true };
+        return { ...(await (options.ifNotExists ? repeatIfLost(create) : create())), created: true };
       } catch (error) {
         if (!options.ifNotExists || !hasCode(error, `${word}_exists`)) throw error;
         return { ...(await calls.info(name, call)), created: false };
@@ -123,6 +125,7 @@ export const ls = (kind: ResourceKind) =>
       `chasqui ${kind.noun} ls --json | jq -r '.name'`,
     ],
     client: true,
+    stopsWithReader: true,
     view: kind.table,
     async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
       const calls = kind.calls(await client());
@@ -190,9 +193,10 @@ export const rm = (kind: ResourceKind) =>
     async run({ args, options: { yes: _, ifExists, ...more }, context }) {
       const name = nameIn(args);
       const calls = kind.calls(await context.client());
+      const remove = () => calls.remove(name, { ...context.call, ...more });
       try {
         await context.confirm();
-        await calls.remove(name, { ...context.call, ...more });
+        await (ifExists ? repeatIfLost(remove) : remove());
         return { name, deleted: true };
       } catch (error) {
         if (ifExists && hasCode(error, `${kind.word}_not_found`)) return { name, deleted: false };

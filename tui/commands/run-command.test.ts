@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert';
 import { type AnyCommand, type CommandContext, defineCommand } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
 import { text } from './print/view.ts';
+import { loadCommands } from './registry.ts';
 import { runCommand } from './run-command.ts';
 import { type MemoryShell, memoryShell } from './test/memory-shell.ts';
 
@@ -22,9 +23,11 @@ interface Given {
   readonly json?: boolean;
   readonly quiet?: boolean;
   readonly stopsCleanly?: boolean;
+  readonly stopsWithReader?: true;
 }
 
-function start(run: Run, shell: MemoryShell, { stopsCleanly = false, ...more }: Given = {}): Promise<number> {
+function start(run: Run, shell: MemoryShell, given: Given = {}): Promise<number> {
+  const { stopsCleanly = false, stopsWithReader, ...more } = given;
   const command: AnyCommand = defineCommand({
     name: 'try it',
     summary: 'Try',
@@ -33,6 +36,7 @@ function start(run: Run, shell: MemoryShell, { stopsCleanly = false, ...more }: 
     examples: [],
     client: false,
     stopsCleanly: () => stopsCleanly,
+    ...(stopsWithReader && { stopsWithReader }),
     view: () => text((row: { readonly id: string }) => `row ${row.id}`),
     run: ({ context }) => run(context) as AsyncIterable<{ readonly id: string }>,
   });
@@ -94,7 +98,7 @@ test('an error is one sentence with its code, as JSON with --json', async () => 
   });
 });
 
-test('a reader that leaves ends the command with 0, after its own clean-up', async () => {
+test('a reader that leaves ends a reading command with 0, after its own clean-up', async () => {
   const steps: string[] = [];
   async function* rows() {
     try {
@@ -107,9 +111,24 @@ test('a reader that leaves ends the command with 0, after its own clean-up', asy
     }
   }
   const shell = memoryShell({ readerLeavesAfter: 2 });
-  assert.is(await start(rows, shell), 0);
+  assert.is(await start(rows, shell, { stopsWithReader: true }), 0);
   assert.equal(steps, ['written 1', 'written 2', 'cleaned up']);
   assert.is(shell.err(), '');
+});
+
+test('any other command goes on without its reader, and still exits with 3 after a refusal', async () => {
+  const shell = memoryShell({ readerLeavesAfter: 1 });
+  const refused = { id: '1-3', error: { code: 'message_not_found', detail: 'It is gone.' } };
+  assert.is(await start(() => rowsOf({ id: '1-1' }, { id: '1-2' }, refused), shell), 3);
+  assert.match(shell.err(), '1 of 3 were refused.');
+});
+
+test('the commands that stop with their reader are those that list or follow', async () => {
+  const listsOrFollows = /^(?:stats|cluster (?:events|status)|\w+ (?:ls|browse|read|latest|tree|tail|receive))$/;
+  for (const { name, options, stopsWithReader } of await loadCommands()) {
+    if (stopsWithReader) assert.match(name, listsOrFollows, `${name} must finish its changes`);
+    else assert.not('follow' in options || / tail$/.test(name), `${name} would never end in a pipe`);
+  }
 });
 
 test('the first interrupt and the second are told to the command, the third does not wait for it', async () => {

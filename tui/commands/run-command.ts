@@ -98,7 +98,7 @@ async function printRows({ command, args, options, common }: Run, context: Comma
     ...terminal,
     ...common,
     terminal: terminal.stdout,
-    writeOut,
+    writeOut: command.stopsWithReader ? writeOut : (text) => writeOut(text).catch(ignoreClosedPipe),
   });
   let [done, refused] = [0, 0];
   let firstRefusal: Refused | undefined;
@@ -119,6 +119,10 @@ async function printRows({ command, args, options, common }: Run, context: Comma
   }
   await printer.end();
   return { done, refused, firstRefusal };
+}
+
+function ignoreClosedPipe(error: unknown): void {
+  if (!(error instanceof ClosedPipe)) throw error;
 }
 
 /**

@@ -55,6 +55,7 @@ export const ls = defineCommand({
   },
   examples: ['chasqui client ls', 'chasqui client ls --state away --search sensor'],
   client: true,
+  stopsWithReader: true,
   view: () =>
     table<MqttClient>('There are no MQTT clients.', [
       { title: 'CLIENT', cell: ({ client }) => client },

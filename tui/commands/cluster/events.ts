@@ -35,6 +35,7 @@ export const events = defineCommand({
     `chasqui cluster events --json | jq -r 'select(.level == "error").text'`,
   ],
   client: true,
+  stopsWithReader: true,
   stopsCleanly: ({ follow }) => follow,
   view: ({ follow }) => (follow ? text(line) : eventTable),
   async *run({ options: { follow }, context }) {

@@ -25,6 +25,7 @@ export const status = defineCommand({
     'chasqui cluster status --wait',
   ],
   client: true,
+  stopsWithReader: true,
   stopsCleanly: ({ watch }) => watch,
   view: ({ partitions }) => text((cluster: Cluster) => clusterText(cluster, partitions ? () => true : isWorthALine)),
   async *run({ options, context }) {

@@ -30,6 +30,7 @@ export const tailCommand = ({ noun, argument, examples, open }: Tail) =>
     },
     examples: examples.map((what) => `chasqui ${noun} tail ${what}`),
     client: true,
+    stopsWithReader: true,
     stopsCleanly: ({ count }) => count === undefined,
     view: () => text<FeedMessageJson>(feedLine),
     async *run({ args: { name }, options, context }) {

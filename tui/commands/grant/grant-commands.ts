@@ -33,6 +33,7 @@ export const ls = defineCommand({
   },
   examples: ['chasqui grant ls', 'chasqui grant ls ana', 'chasqui grant ls --name bills'],
   client: true,
+  stopsWithReader: true,
   view: () =>
     table<Grant>('Nothing is granted.', [
       { title: 'USER', cell: ({ username }) => username },

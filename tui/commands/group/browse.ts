@@ -32,6 +32,7 @@ export const browse = (kind: GroupKind) =>
       `chasqui ${kind.noun} browse ${kind.example} --search 'key:order-* "card declined" after:2h !test'`,
     ],
     client: true,
+    stopsWithReader: true,
     view: ({ state = 'ready' }) =>
       table<BrowsedMessage>(`No message of this ${kind.word} is ${state}.`, [
         { title: 'ID', cell: ({ id }) => id },

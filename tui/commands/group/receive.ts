@@ -42,6 +42,7 @@ export const receive = (kind: GroupKind) =>
       `chasqui ${kind.noun} work ${kind.example} -- ./handle-order`,
     ],
     client: true,
+    stopsWithReader: true,
     stopsCleanly: ({ follow, count }) => follow && count === undefined,
     view: ({ raw, ack, count = 1, follow }): View<Delivery> =>
       raw

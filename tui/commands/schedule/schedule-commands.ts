@@ -1,6 +1,7 @@
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { NewSchedule, Schedule } from '../../client/client.ts';
 import { payloadBytes } from '../../client/receive/payload-bytes.ts';
+import { repeatIfLost } from '../../client/transport/repeat-if-lost.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { hasCode, usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
@@ -74,8 +75,9 @@ export const create = defineCommand({
     };
     const schedule = { queue, ...readFlags(scheduleOptions, options), paused, message };
     const { schedules } = await context.client();
+    const create = () => schedules.create(name, schedule, context.call);
     try {
-      return { ...(await schedules.create(name, schedule, context.call)), created: true };
+      return { ...(await (options.ifNotExists ? repeatIfLost(create) : create())), created: true };
     } catch (error) {
       if (!options.ifNotExists || !hasCode(error, 'schedule_exists')) throw error;
       const found = await schedules.get(name, context.call);
@@ -97,6 +99,7 @@ export const ls = defineCommand({
   },
   examples: ['chasqui schedule ls', 'chasqui schedule ls --queue reports'],
   client: true,
+  stopsWithReader: true,
   view: () =>
     table<Schedule>('There are no schedules.', [
       { title: 'NAME', cell: ({ name }) => name },
@@ -227,9 +230,10 @@ export const rm = defineCommand({
   },
   view: () => deletedView('schedule', 'Schedule'),
   async run({ args: { name }, options, context }) {
+    const remove = async () => (await context.client()).schedules.remove(name, context.call);
     try {
       await context.confirm();
-      await (await context.client()).schedules.remove(name, context.call);
+      await (options.ifExists ? repeatIfLost(remove) : remove());
       return { name, deleted: true };
     } catch (error) {
       if (options.ifExists && hasCode(error, 'schedule_not_found')) return { name, deleted: false };

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { User } from '../../client/client.ts';
 import { ContextStore } from '../../client/contexts/context-store.ts';
+import { repeatIfLost } from '../../client/transport/repeat-if-lost.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, hasCode, usageError } from '../command-error.ts';
 import { contextForUser, contextOf, saveSession } from '../connection/context-of.ts';
@@ -43,11 +44,14 @@ export const register = defineCommand({
     const where = await contextOf(common, shell.env, new ContextStore());
     const password = await passwordReader(context, options.passwordStdin).readNew('Password');
     await using client = await openAnonymousClient(where.context, common, note);
-    const registerWith = ({ users }: typeof client) =>
-      users.register({ username, password }, call).catch((error: unknown): undefined => {
-        if (!options.ifNotExists || !hasCode(error, 'user_exists')) throw error;
+    const registerWith = ({ users }: typeof client) => {
+      const create = () => users.register({ username, password }, call);
+      if (!options.ifNotExists) return create();
+      return repeatIfLost(create).catch((error: unknown): undefined => {
+        if (!hasCode(error, 'user_exists')) throw error;
         note(`User ${username} exists already.`);
       });
+    };
     try {
       return await registerWith(client);
     } catch (error) {

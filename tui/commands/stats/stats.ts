@@ -17,6 +17,7 @@ export const stats = defineCommand({
   },
   examples: ['chasqui stats', 'chasqui stats orders --follow --json'],
   client: true,
+  stopsWithReader: true,
   stopsCleanly: ({ follow }) => follow,
   view: () => text(statsText),
   async *run({ args: { queue: names }, options: { follow, count = 10 }, context }) {

@@ -182,6 +182,7 @@ export const read = defineCommand({
     "chasqui topic read orders --newest --count 10 --json | jq -c '.payload'",
   ],
   client: true,
+  stopsWithReader: true,
   view: () =>
     table<TopicMessageJson>('There is no such message.', [
       { title: 'ID', cell: ({ id }) => id },
@@ -216,6 +217,7 @@ export const latest = defineCommand({
     "chasqui topic latest '#' --json",
   ],
   client: true,
+  stopsWithReader: true,
   view: () =>
     table<TopicMessageJson>('There is no retained message.', [
       { title: 'ADDRESS', cell: ({ address = '' }) => address },

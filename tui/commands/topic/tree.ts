@@ -35,6 +35,7 @@ export const tree = defineCommand({
   },
   examples: ['chasqui topic tree', 'chasqui topic tree home/kitchen', 'chasqui topic tree --search battery'],
   client: true,
+  stopsWithReader: true,
   view: () =>
     table<AddressRow>('There are no addresses.', [
       { title: 'ADDRESS', cell: ({ depth, name }) => '  '.repeat(depth) + name },

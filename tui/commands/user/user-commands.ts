@@ -29,6 +29,7 @@ export const ls = defineCommand({
   options: { ...namesOptions, count: integer('Maximum number to list') },
   examples: ['chasqui user ls', "chasqui user ls --json | jq -r 'select(.admin).username'"],
   client: true,
+  stopsWithReader: true,
   view: () => userTable,
   async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
     const { users } = await client();

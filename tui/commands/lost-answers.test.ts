@@ -1,0 +1,33 @@
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { adminToken } from '../../broker/test/rig/test-users.ts';
+import { withLostAnswers } from '../client/test/with-lost-answers.ts';
+import { password, withCommands } from './test/with-commands.ts';
+
+const commands = [
+  'register eve --password-stdin --if-not-exists',
+  'queue create q --if-not-exists',
+  'topic create t --if-not-exists',
+  'sub create s t/# --if-not-exists',
+  'schedule create tick 1 --queue q --every 1h --if-not-exists',
+  'schedule rm tick --yes --if-exists',
+  'sub rm s --yes --if-exists',
+  'topic rm t --yes --if-exists',
+  'queue rm q --yes --if-exists',
+];
+
+test('--if-not-exists and --if-exists succeed when the first answer is lost', () =>
+  withCommands(({ url, folder, run }) =>
+    withLostAnswers(url, async (proxy, lost) => {
+      const token = await adminToken(url, join(folder, 'data'));
+      for (const command of commands) {
+        const before = lost.size;
+        const { exitCode, err } = await run(`${command} --url ${proxy} --token ${token}`, { stdin: password });
+        assert.is(exitCode, 0, `${command}: ${err}`);
+        assert.ok(lost.size > before, `${command} lost no answer`);
+      }
+    }),
+  ));
+
+test.run();

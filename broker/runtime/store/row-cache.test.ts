@@ -1,8 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RowCache } from './row-cache.ts';
+import { cachedBytes, RowCache } from './row-cache.ts';
 
 const entry = (value: number, bytes = 100) => new Uint8Array(bytes).fill(value);
+const batchBytes = cachedBytes(100, 1);
 
 test('the newest entries are found by partition and offset', () => {
   const cache = new RowCache(10_000);
@@ -17,11 +18,17 @@ test('the newest entries are found by partition and offset', () => {
 });
 
 test('the oldest entries go when there are more bytes than allowed', () => {
-  const cache = new RowCache(1_000);
+  const cache = new RowCache(10 * batchBytes);
   for (let offset = 0; offset < 50; offset++) cache.add(offset % 3, offset, [entry(offset)]);
-  assert.is(cache.bytes, 1_000);
+  assert.is(cache.bytes, 10 * batchBytes);
   assert.is(cache.get(0, 0), undefined);
   assert.is(cache.get(49 % 3, 49)?.[0], 49);
+});
+
+test('a small batch counts with the objects around it, which take some hundred bytes', () => {
+  const cache = new RowCache(30_000);
+  for (let offset = 0; offset < 200; offset++) cache.add(1, offset, [entry(1, 10)]);
+  assert.is(cache.get(1, 99), undefined);
 });
 
 test('entries that were never stored are forgotten with their bytes', () => {
@@ -30,7 +37,7 @@ test('entries that were never stored are forgotten with their bytes', () => {
   cache.add(1, 1, [entry(2)]);
   cache.removeFrom(1, 1);
   assert.is(cache.get(1, 1), undefined);
-  assert.is(cache.bytes, 100);
+  assert.is(cache.bytes, batchBytes);
   cache.add(1, 1, [entry(7)]);
   assert.is(cache.get(1, 1)?.[0], 7);
 });
@@ -45,12 +52,12 @@ test('a truncation in the middle of a batch leaves none of the truncated entries
 });
 
 test('a removed chunk is not subtracted again when it is evicted', () => {
-  const cache = new RowCache(400);
+  const cache = new RowCache(4 * batchBytes);
   for (let round = 0; round < 50; round++) {
     cache.add(1, round, [entry(1)]);
     cache.add(2, round, [entry(2)]);
     if (round % 2 === 0) cache.removeFrom(2, round);
-    assert.ok(cache.bytes <= 400 && cache.bytes >= Math.min(300, 100 * round), `${cache.bytes} bytes`);
+    assert.ok(cache.bytes <= 4 * batchBytes && cache.bytes >= Math.min(3, round) * batchBytes, `${cache.bytes} bytes`);
     assert.is(cache.get(2, round)?.[0], round % 2 === 0 ? undefined : 2);
     assert.is(cache.get(1, round)?.[0], 1);
   }
@@ -76,7 +83,7 @@ function elementsMovedBy(body: () => void): number {
 }
 
 test('the cost of adding stays constant after a hundred thousand evictions', () => {
-  const cache = new RowCache(50_000 * 10);
+  const cache = new RowCache(50_000 * cachedBytes(10, 1));
   const adds = 200_000;
   const moved = elementsMovedBy(() => {
     for (let offset = 0; offset < adds; offset++) cache.add(offset % 2, offset, [entry(1, 10)]);

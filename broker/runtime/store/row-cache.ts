@@ -7,6 +7,9 @@ interface Chunk {
   ends: readonly number[];
 }
 
+/** The memory that a cached batch takes: its entries, the objects around them, and each entry's place in `ends`. */
+export const cachedBytes = (entryBytes: number, entries: number): number => entryBytes + 360 + 12 * entries;
+
 const nothing = new Uint8Array(0);
 
 /** A double-ended queue of cached log batches. Unlike `Array.shift`, taking the first one does not move the others. */
@@ -67,7 +70,7 @@ export class RowCache {
     this.#chunks.set(partition, chunks);
     chunks.push(chunk);
     this.#order.push(chunk);
-    this.bytes += bytes;
+    this.bytes += cachedBytes(bytes, ends.length);
     while (this.bytes > this.#bytesMax) this.#evictOldest();
   }
 
@@ -107,7 +110,8 @@ export class RowCache {
 
   /** Frees a cached batch of log entries. Idempotent, because a removed batch is evicted again later. */
   #forget(chunk: Chunk): void {
-    this.bytes -= chunk.joined.length;
+    if (chunk.joined === nothing) return;
+    this.bytes -= cachedBytes(chunk.joined.length, chunk.ends.length);
     chunk.joined = nothing;
     chunk.ends = [];
   }

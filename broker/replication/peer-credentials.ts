@@ -1,6 +1,6 @@
-import { X509Certificate } from 'node:crypto';
+import { constants, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { ChannelCredentials, experimental, ServerCredentials } from '@grpc/grpc-js';
+import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
 import { nodeUri } from '../../proto/node-uri.ts';
 import { isLoopback, PeerNetworkError } from './peer-address.ts';
 
@@ -41,7 +41,7 @@ export class PeerCredentials {
       return;
     }
     this.renew(tls);
-    this.server = experimental.createCertificateProviderServerCredentials(this.#identity, this.#identity, true);
+    this.server = this.#identity;
   }
 
   /**
@@ -99,40 +99,18 @@ export class PeerCredentials {
   }
 }
 
-type CaListener = experimental.CaCertificateUpdateListener;
-type IdentityListener = experimental.IdentityCertificateUpdateListener;
-
 /** Provides the gRPC server with its certificate and authority. A renewal keeps existing connections open. */
-class RenewableIdentity implements experimental.CertificateProvider {
-  readonly #ofAuthority = new Set<CaListener>();
-  readonly #ofIdentity = new Set<IdentityListener>();
-  #ca: experimental.CaCertificateUpdate | null = null;
-  #own: experimental.IdentityCertificateUpdate | null = null;
+class RenewableIdentity extends ServerCredentials {
+  constructor() {
+    super({ requestCert: true, rejectUnauthorized: true });
+  }
 
   renew({ ca, cert, key }: PeerTls): void {
-    this.#ca = { caCertificate: Buffer.from(ca) };
-    this.#own = { certificate: Buffer.from(cert), privateKey: Buffer.from(key) };
-    for (const listener of this.#ofAuthority) listener(this.#ca);
-    for (const listener of this.#ofIdentity) listener(this.#own);
+    // A resumed session would skip the check of the caller's certificate, even after its end.
+    this.updateSecureContextOptions({ ca, cert, key, secureOptions: constants.SSL_OP_NO_TICKET });
   }
 
-  /** Subscribes `listener` to the current CA certificate and to its renewals. */
-  addCaCertificateListener(listener: CaListener): void {
-    // The first call waits a tick, because gRPC subscribes its own watcher only after this method returns.
-    this.#ofAuthority.add(listener);
-    process.nextTick(() => listener(this.#ca));
-  }
-
-  removeCaCertificateListener(listener: CaListener): void {
-    this.#ofAuthority.delete(listener);
-  }
-
-  addIdentityCertificateListener(listener: IdentityListener): void {
-    this.#ofIdentity.add(listener);
-    process.nextTick(() => listener(this.#own));
-  }
-
-  removeIdentityCertificateListener(listener: IdentityListener): void {
-    this.#ofIdentity.delete(listener);
+  _equals(other: ServerCredentials): boolean {
+    return other === this;
   }
 }

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
@@ -56,6 +57,25 @@ test('nodes with certificates of one authority talk to each other', () =>
       (node) => ({ tls: tlsOf(node) }),
     ),
   ));
+
+test('a TLS session between nodes is never resumed, so each connection has its certificate checked', () =>
+  withCertificates(['a', 'b'], async (tlsOf) => {
+    const b = await startPeer('b', { tls: tlsOf('b') });
+    const options = { ...parsePeerAddress(b.network.address), ...tlsOf('a'), ALPNProtocols: ['h2'] };
+    const open = (session?: Buffer) => connectTls({ ...options, session, checkServerIdentity: () => undefined });
+    try {
+      const first = open();
+      const [session] = await once(first.resume(), 'session');
+      first.destroy();
+      const second = open(session);
+      await once(second, 'secureConnect');
+      const isResumed = second.isSessionReused();
+      second.destroy();
+      assert.not(isResumed);
+    } finally {
+      await stopPeer(b);
+    }
+  }));
 
 test('a node is not believed to be another one than its certificate names', () =>
   withCertificates(['a', 'b', 'c'], async (tlsOf) => {

@@ -22,8 +22,8 @@ export interface Peer {
   readonly port: number;
   /** The origin of the web page that opened the WebSocket. */
   readonly origin?: string | undefined;
-  /** The user name in the client's certificate, or the refusal of an invalid certificate. */
-  readonly certifiedUser?: string | MqttError | undefined;
+  /** The user name in the client's certificate and the certificate's end, or the refusal of an invalid certificate. */
+  readonly certifiedUser?: { readonly name: string; readonly until: number } | MqttError | undefined;
 }
 
 export interface ConnectionHandler {

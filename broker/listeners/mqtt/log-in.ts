@@ -8,16 +8,17 @@ import { type Connect, MqttError } from './packets/packet.ts';
 
 const refusal = (text: string) => new MqttError('notAuthorized', text);
 
-/** Returns the user name in a socket's client certificate, or why the certificate is refused. Undefined if there is none. */
+/** Returns the user and the end of a socket's client certificate, or why it is refused. Undefined if there is none. */
 export function certifiedUserOf(socket: Socket): Peer['certifiedUser'] {
   if (!(socket instanceof TLSSocket)) return undefined;
-  const { raw, subject, subjectaltname } = socket.getPeerCertificate() ?? {};
+  const { raw, subject, subjectaltname, valid_to } = socket.getPeerCertificate() ?? {};
   if (raw === undefined) return undefined;
   if (!socket.authorized)
     return refusal(`The certificate has expired or is not from --mqtt-client-ca (${socket.authorizationError}).`);
   // One CA may sign for both nodes and devices, and a node may have the name of a user.
   if (subjectaltname?.includes(nodeUri(''))) return refusal('The certificate belongs to a node, not to a user.');
-  return typeof subject?.CN === 'string' ? subject.CN : refusal('The certificate needs one common name: its user.');
+  if (typeof subject?.CN !== 'string') return refusal('The certificate needs one common name: its user.');
+  return { name: subject.CN, until: Date.parse(valid_to) };
 }
 
 /** Logs a client in: by its certificate if it has one, or else by its password or token, or else as the anonymous user. */
@@ -29,8 +30,10 @@ export async function logIn(context: MqttContext, connection: Connection, connec
   const isForeignPage = origin !== undefined && !anonymousOrigins.includes(origin);
   if (certifiedUser !== undefined && !isForeignPage) {
     if (certifiedUser instanceof MqttError) throw certifiedUser;
-    await auth.devices.knows(certifiedUser);
-    return auth.connectAs(certifiedUser, 'of the certificate');
+    // A resumed TLS session repeats the verdict of its first handshake.
+    if (context.now() > certifiedUser.until) throw refusal('The certificate has expired (CERT_HAS_EXPIRED).');
+    await auth.devices.knows(certifiedUser.name);
+    return auth.connectAs(certifiedUser.name, 'of the certificate');
   }
   if (credentials.password !== '' && !(admitsUnknownUsers && (await auth.devices.isStranger(credentials))))
     return auth.connectDevice(credentials, () => connection.isAbandoned);

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import * as http from 'node:http';
 import * as https from 'node:https';
@@ -19,6 +20,8 @@ const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 1
 const backlog = 16_384;
 /** The time that clients get to close their sockets when the node stops. */
 const goodbyeMs = 500;
+/** The longest time for which TLS sessions with client certificates resume. Only a full handshake checks their CAs. */
+const resumeMs = 3_600_000;
 
 /** Listens on an `mqtt:`, `mqtts:`, `ws:` or `wss:` address. Rejects with `ListenError`. */
 export async function openMqttListener(
@@ -45,9 +48,12 @@ export async function openMqttListener(
     Promise.reject(toListenError(error, at)),
   );
   server.on('error', (err) => context.log.warn({ err }, 'an MQTT connection could not be accepted'));
+  const endSessions = () => (server as tls.Server).setTicketKeys(randomBytes(48));
+  const ending = files && clientCa !== undefined ? setInterval(endSessions, resumeMs).unref() : undefined;
   return {
     address: addressOf(server, url),
     async close(deadlineMs) {
+      clearInterval(ending);
       const closed = new Promise((resolve) => server.close(resolve));
       await service.close(deadlineMs);
       await withinTime(systemAfter, Math.min(goodbyeMs, deadlineMs), closed);

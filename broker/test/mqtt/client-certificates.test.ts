@@ -1,10 +1,13 @@
+import { once } from 'node:events';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { connect } from 'node:tls';
 import { connectAsync, type IClientOptions } from 'mqtt';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { NodeSettings } from '../../main.ts';
 import { type CertificateFiles, makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { NodeClock } from '../../runtime/time/node-clock.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { patienceMs } from '../rig/wait-until.ts';
 import { ana, type MqttNode, withMqttNode } from './mqtt-node.ts';
@@ -71,6 +74,27 @@ test('a certificate logs its user in, a client without one uses its password, an
     }
     await node.call('PATCH', '/users/ana', { disabled: true });
     assert.is(await userOf('mqtts', device), refused);
+  }));
+
+test('a certificate that has ended since its TLS session began is refused when the session is resumed', () =>
+  withCertificates({}, async ({ node, own, userOf }) => {
+    const files = own.devices.get('ana')!;
+    const tls = { ca: readFileSync(own.ca), cert: readFileSync(files.cert), key: readFileSync(files.key) };
+    const { now } = NodeClock.prototype;
+    for (const scheme of schemes) {
+      const socket = connect({ ...tls, host: '127.0.0.1', port: Number(new URL(node.url(scheme)).port) });
+      const [session] = await once(socket.resume(), 'session');
+      socket.destroy();
+      // Without its files, only the session can log the client in.
+      const resume = () => userOf(scheme, undefined, { session, wsOptions: { ca: tls.ca, session } } as IClientOptions);
+      assert.is(await resume(), 'ana');
+      NodeClock.prototype.now = () => Date.now() + 2 * yearMs;
+      try {
+        assert.is(await resume(), refused);
+      } finally {
+        NodeClock.prototype.now = now;
+      }
+    }
   }));
 
 test("a changed CA file applies to new connections, a broken one is ignored, and a node's certificate is no log-in", () =>

@@ -1,6 +1,8 @@
 import { openStorage } from '../../storage-adapters/open-storage.ts';
+import { invalid } from '../../storage-adapters/partition-rules.ts';
 import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/storage-adapter.ts';
 import { storedCluster } from '../runtime/membership/stored-cluster.ts';
+import { otherStoreOf } from '../runtime/store/store-guard.ts';
 import { replicasOf } from '../runtime/store/store-notes.ts';
 
 type StoreUse<T> = (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>;
@@ -22,6 +24,15 @@ export async function withExistingStore<T>(url: string, body: StoreUse<T>, { rea
 /** Like `withExistingStore`, but the store stays unchanged. It may be a backup in a read-only folder. */
 export function readStoppedStore<T>(url: string, body: StoreUse<T>): Promise<T> {
   return withExistingStore(url, body, { readOnly: true });
+}
+
+/** Rejects with `invalid` if the node of a data folder uses another store than the default one. */
+export async function requireDefaultStore(store: string, data: string): Promise<void> {
+  const other = await otherStoreOf(store, data);
+  if (other === undefined) return;
+  throw invalid(
+    `The node of ${data} last used the store ${other}. Add its settings file with --config FILE, or name the store with --store URL.`,
+  );
 }
 
 export type StoreDescription = Awaited<ReturnType<typeof describeStore>>;

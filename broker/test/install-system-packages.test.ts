@@ -59,7 +59,7 @@ test('a ZooKeeper test also installs Java', () =>
   }));
 
 test('a package that Debian lacks is installed from conda-forge into its own folder', () => {
-  const commands = installCommands(systemPackages.filter((entry) => /mysql|tmux/.test(entry.package)));
+  const commands = installCommands(systemPackages.filter((entry) => /mysql-server|tmux/.test(entry.package)));
   assert.equal(commands, [
     'apt-get install tmux',
     'micromamba create --yes --prefix /opt/chasqui-test/mysql --channel conda-forge mysql-server=8.4',

@@ -29,6 +29,7 @@ const browserTests = /(?:in-browser|mqtt\/snippets)[^/]*\.test\.ts$/;
 const postgresTests = /(?:postgres|pgbouncer|database|cluster-faults)[^/]*\.test\.ts$/;
 
 export const mysqlFolder = '/opt/chasqui-test/mysql';
+export const mysqlClientFolder = '/opt/chasqui-test/mysql-client';
 const nodeRedFolder = '/opt/chasqui-test/node-red';
 export const nodeRedProgram = join(nodeRedFolder, 'node_modules/node-red/red.js');
 
@@ -89,6 +90,19 @@ export const systemPackages: readonly SystemPackage[] = [
     brings: { file: join(mysqlFolder, 'bin/mysqld') },
     neededBy: mysqlTests,
     why: 'the tests of stores run it',
+  },
+  {
+    package: 'mariadb-client',
+    brings: { command: 'mariadb-dump' },
+    neededBy: /databases-restore/,
+    why: 'it backs up and restores a store',
+  },
+  {
+    package: 'mysql-client=8.4',
+    installer: ['micromamba', 'create', '--yes', '--prefix', mysqlClientFolder, '--channel', 'conda-forge'],
+    brings: { file: join(mysqlClientFolder, 'bin/mysqldump') },
+    neededBy: /databases-restore/,
+    why: 'it backs up and restores a store',
   },
   ...['nginx', 'haproxy'].map((proxy) => ({
     package: proxy,

@@ -198,12 +198,9 @@ export async function locateStore(typed: StoreOptions, shellEnv: Env): Promise<S
   const place = storePlace(typed, env);
   const { store: named = typed.store } = fromVariables(storeOptions, typed, env);
   if (named !== undefined) return place;
-  const { otherStoreOf } = await import('../../../broker/runtime/store/store-guard.ts');
-  const other = await otherStoreOf(place.store, place.data);
-  if (other === undefined) return place;
-  throw usageError(
-    `The node of ${place.data} last used the store ${other}. Add its settings file with --config FILE, or name the store with --store URL.`,
-  );
+  const { requireDefaultStore } = await import('../../../broker/offline/stopped-store.ts');
+  await unlessRefused(requireDefaultStore(place.store, place.data));
+  return place;
 }
 
 /** Locates a node's database with `locateStore`. Loads the plugins that it or `otherStores` need. */

@@ -1,0 +1,113 @@
+import { randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { connect } from '../../../tui/client/client.ts';
+import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
+import { startNode } from '../../main.ts';
+import { mysqlClientFolder } from '../install-system-packages.ts';
+import { commandsOf } from '../readme/document-commands.ts';
+import { installProgram } from '../readme/install-program.ts';
+import { runCommands } from '../readme/run-commands.ts';
+import { withShell } from '../readme/with-shell.ts';
+import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { registerUser } from '../rig/test-users.ts';
+import { type MysqlRig, mariadbPackages, mysqlPackages, withMariadb, withMysql } from '../rig/with-mysql.ts';
+import { testNodeSettings } from '../rig/with-node.ts';
+import { postgresPackages, withPostgres } from '../rig/with-postgres.ts';
+
+const tools = ['mariadb-client', 'mysql-client=8.4'];
+const test = testUnless(missingPackage(...postgresPackages, ...mysqlPackages, ...mariadbPackages, ...tools));
+
+/** Runs the steps of one section of the page. `server` is the URL of the server, without a database. */
+function withSteps(section: string, server: string, home: string, body: (steps: Steps) => Promise<void>) {
+  const { hostname, port, username, password: encoded } = new URL(server);
+  const password = decodeURIComponent(encoded);
+  const settings = `[client]\nhost=${hostname}\nport=${port}\nprotocol=tcp\nuser=${username}\npassword="${password}"\n`;
+  writeFileSync(join(home, '.my.cnf'), settings, { mode: 0o600 });
+  writeFileSync(join(home, '.pgpass'), `*:*:*:${username}:${password}\n`, { mode: 0o600 });
+  installProgram(join(home, 'bin'), process.cwd());
+  const path = [join(home, 'bin'), dirname(process.execPath), join(mysqlClientFolder, 'bin'), process.env.PATH];
+  const env = { PATH: path.join(':'), HOME: home, PGHOST: hostname, PGPORT: port, PGUSER: username };
+  const commands = commandsOf('docs/databases.md').filter((command) =>
+    command.section.endsWith(`Steps for ${section}`),
+  );
+  const here = (text: string) => text.replace(/\w+:\/\/chasqui:secret@localhost\//, server);
+  return withShell({ folder: home, env }, (shell) =>
+    body({
+      dump: () => runCommands(shell, commands.slice(0, 1), here),
+      restore: () => runCommands(shell, commands.slice(1), here),
+    }),
+  );
+}
+
+interface Steps {
+  dump(): Promise<void>;
+  restore(): Promise<void>;
+}
+
+/** The `storage` commands that name only the data folder must not claim to have done anything. */
+async function assertAdvice(data: string, store: string): Promise<void> {
+  for (const verb of ['renew', 'set-aside', 'verify']) {
+    const { exitCode, err } = await runCommandLine(['storage', verb, '--data', data]);
+    assert.is(exitCode, 2, verb);
+    assert.match(err, /last used the store \w+:\/\/127.0.0.1:\d+\/chasqui\. Add its settings file with --config/);
+  }
+  const config = join(data, 'node.env');
+  writeFileSync(config, `CHASQUI_NODE_STORE=${store}\n`);
+  assert.is((await runCommandLine(['storage', 'renew', '--data', data, '--config', config])).exitCode, 0);
+  const { exitCode, err } = await runCommandLine(['storage', 'set-aside', '--data', data, '--config', config]);
+  assert.is(exitCode, 2);
+  assert.match(err, 'give the node an empty one with --store');
+}
+
+function followPage(section: string, server: string): Promise<void> {
+  return withTemporaryFolder((home) =>
+    withSteps(section, server, home, async ({ dump, restore }) => {
+      const data = join(home, 'data');
+      const large = randomBytes(900_000);
+      let node = await startNode(testNodeSettings(data, { store: `${server}chasqui` }));
+      try {
+        const token = await registerUser(node.addresses[0]!);
+        await using before = await connect({ nodes: node.addresses[0]!, token });
+        await before.queues.create({ name: 'orders' });
+        await before.queue('orders').send({ payload: large });
+        let isDumping = true;
+        const dumped = dump().finally(() => {
+          isDumping = false;
+        });
+        while (isDumping) await before.queue('orders').send({ payload: 'meanwhile' });
+        await dumped;
+        await before.queues.create({ name: 'later' });
+        await node.close();
+        await assertAdvice(data, `${server}chasqui`);
+        await restore();
+        node = await startNode(testNodeSettings(data, { store: `${server}restored` }));
+        await using after = await connect({ nodes: node.addresses[0]!, token });
+        const [first] = await after.queue('orders').receiveBatch({ max: 1 });
+        assert.ok(large.equals(first!.bytes()));
+        assert.is((await after.queues.info('later').catch((error) => error)).code, 'queue_not_found');
+      } finally {
+        await node.close();
+      }
+    }),
+  );
+}
+
+test('a node on PostgreSQL is backed up under load and restored as its page says', () =>
+  withPostgres(async (server) => {
+    await server.ask('postgres', 'create database chasqui');
+    await followPage('PostgreSQL', server.url(''));
+  }));
+
+for (const [section, withServer] of Object.entries({ MySQL: withMysql, MariaDB: withMariadb })) {
+  test(`a node on ${section} is backed up under load and restored as its page says`, () =>
+    withServer(async (server: MysqlRig) => {
+      const grants = ['chasqui', 'restored'].map((name) => `grant all on ${name}.* to chasqui@'127.0.0.1'`);
+      await server.ask('mysql', ['create database chasqui', ...grants].join(';'));
+      await followPage(section, server.url(''));
+    }));
+}
+
+test.run();

@@ -24,11 +24,13 @@ import { prepareDataFolder, removeNodeFiles, writeNodeFile } from './runtime/sto
 import { type MaintenanceSettings, maintenanceDefaults } from './runtime/store/maintenance.ts';
 import { StoreGuard } from './runtime/store/store-guard.ts';
 import { afterOn, withinTime } from './runtime/time/clock.ts';
+import { ExpiryWatch } from './runtime/time/expiry-watch.ts';
 import { keepTime } from './runtime/time/keep-time.ts';
 import { NodeClock } from './runtime/time/node-clock.ts';
 import { createLog } from './start/create-log.ts';
 import { isDamagedFile, setDamagedStoreAside } from './start/damaged-store.ts';
 import { keepNode, type RunningNode } from './start/keep-node.ts';
+import { stderrOutput } from './start/log-output.ts';
 import { keepAdminToken, openAuth, removeExpiredSessions } from './start/open-auth.ts';
 import { findListener, openListeners } from './start/open-listeners.ts';
 import { readFiles, readPeerTls } from './start/setting-files.ts';
@@ -91,7 +93,7 @@ export interface NodeSettings {
   readonly logLevel: string;
   readonly insecure: boolean;
   /** Certificate and key for addresses with TLS, and the CA certificate that local clients should trust. */
-  readonly tls?: (TlsFiles & { readonly ca: string | undefined }) | undefined;
+  readonly tls?: TlsFiles | undefined;
   /** Undefined for a standalone node. */
   readonly cluster?: ClusterSettings | undefined;
   /** Checkpoint intervals and the length of the kept history. Tests and benchmarks make them smaller. */
@@ -100,7 +102,7 @@ export interface NodeSettings {
   readonly hashCost?: HashCost | undefined;
 }
 
-export { type RunningNode, tuneCollector };
+export { type RunningNode, stderrOutput, tuneCollector };
 
 const closeDeadlineMs = 5_000;
 /** The interval between log lines while a starting node waits. */
@@ -220,12 +222,29 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     onFailure,
   });
   const history = await keepHistory(runtime, clock, settings.data);
-  const watchers = [keepTime(clock, runtime.membership, events), reportPluginCrashes(settings.plugins ?? [], log)];
-  const stopWatching = () => {
-    for (const stop of watchers) stop();
-  };
   const services = { clock, log, guard, runtime, metrics, certificates, waitingPages, history };
-  return { ...services, settings, files, loadListeners, failed, version, addresses, stopWatching, eventsSaved };
+  const watches = startWatches(settings, services);
+  return { ...services, ...watches, settings, files, loadListeners, failed, version, addresses, eventsSaved };
+}
+
+type Watched = Pick<Tools, 'clock' | 'log' | 'certificates'> & { runtime: NodeRuntime; metrics: NodeMetrics };
+
+/** Starts to watch the clock, the plugins, the log, and the ends of certificates and tokens. */
+function startWatches({ plugins = [] }: NodeSettings, { clock, log, certificates, runtime, metrics }: Watched) {
+  const expiries = new ExpiryWatch(clock, runtime.events);
+  expiries.certificates = () => certificates.inUse;
+  // With an ended certificate, a node of a cluster never gets as far as serving.
+  expiries.check();
+  metrics.health = { logOutput: stderrOutput(), expiries };
+  const stops = [
+    keepTime(clock, runtime.membership, runtime.events),
+    reportPluginCrashes(plugins, log),
+    expiries.close,
+  ];
+  const stopWatching = () => {
+    for (const stop of stops) stop();
+  };
+  return { expiries, stopWatching };
 }
 
 /** Records a store failure for the next start. It has a timeout, because the disk may hang. */
@@ -266,7 +285,8 @@ async function openCoordination(
     after: afterOn(clock),
   });
   if (tls !== undefined) {
-    certificates.add({ cert: tls.cert, others: [tls.key, tls.ca], reload: () => network.renewTls(readPeerTls(tls)) });
+    const files = { 'peer-cert': tls.cert, 'peer-ca': tls.ca };
+    certificates.add({ key: tls.key, certificates: files, reload: () => network.renewTls(readPeerTls(tls)) });
   }
   log.info({ address: network.address }, 'other nodes reach this one');
   return {
@@ -358,6 +378,8 @@ async function serve(node: NodeParts): Promise<RunningNode> {
     connectionsMax: settings.webhookConnections,
   });
   metrics.webhooks = webhooks;
+  node.expiries.tokens = () => auth.neededTokens();
+  node.expiries.check();
   log.info({ addresses }, 'serving');
 
   let closing: Promise<void> | undefined;

@@ -59,3 +59,21 @@ groups:
         annotations:
           summary: 'The p99 of writes on {{ $labels.instance }} is {{ $value | humanizeDuration }}. Every confirmation waits for a write.'
           runbook: docs/troubleshooting.md#the-store-is-slow-or-away
+      - alert: ChasquiCertificateExpires
+        expr: chasqui_certificate_expiry_time_seconds - time() < 30 * 86400
+        annotations:
+          summary: 'A certificate in --{{ $labels.use }} of {{ $labels.instance }} ends within 30 days, or has ended.'
+          runbook: docs/troubleshooting.md#a-certificate-expires
+      - alert: ChasquiTokenExpires
+        expr: min by (use) (chasqui_token_expiry_time_seconds) - time() < 30 * 86400
+        annotations:
+          summary: 'A token in use ({{ $labels.use }}) ends within 30 days, or has ended. chasqui cluster events names it.'
+          runbook: docs/troubleshooting.md#a-token-expires
+      - alert: ChasquiDropsLogLines
+        # A full disk may also drop the lines of the start, before the first scrape.
+        expr: |
+          increase(chasqui_log_lines_dropped_total[15m]) > 0
+            or (chasqui_log_lines_dropped_total > 0 and time() - process_start_time_seconds < 900)
+        annotations:
+          summary: '{{ $labels.instance }} cannot write its log, and drops lines.'
+          runbook: docs/troubleshooting.md#log-lines-are-dropped

@@ -113,6 +113,14 @@ export const eventTable = {
     level: 'error',
     text: 'The new certificate {file} cannot be used: {reason}. The old one stays in use.',
   },
+  certificate_expires: {
+    level: 'warn',
+    text: 'The certificate {subject} in {file} {when}. New connections that need it fail from then on: replace it.',
+  },
+  token_expires: {
+    level: 'warn',
+    text: 'The token {name} of {user} {when}, and {dependent} depends on it. Replace it with a new token.',
+  },
   signing_key_replaced: {
     level: 'warn',
     text: 'The signing key was replaced by the key {key}. Users must log in again, and programs need new tokens unless theirs are short.',
@@ -139,6 +147,8 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'the-store-is-slow-or-away': ['store_away', 'store_back'],
   'the-clock-is-wrong': ['clock_set', 'clock_followed', 'clock_restored', 'clock_off', 'clock_right'],
   'a-certificate-is-refused': ['certificate_renewed', 'certificate_refused'],
+  'a-certificate-expires': ['certificate_expires'],
+  'a-token-expires': ['token_expires'],
   'a-feature-needs-an-upgrade': ['feature_level_raised'],
 };
 

@@ -35,6 +35,10 @@ export class Connection {
     return this.#claims.user;
   }
 
+  get sessionId(): string {
+    return this.#claims.sessionId;
+  }
+
   /** Aborts when the log-in ends. The reason is a `BrokerError`. */
   get signal(): AbortSignal {
     return this.#ended.signal;

@@ -11,6 +11,7 @@ import { ownerAsSetter } from '../core/catalog/webhook-rights.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/lists/page-of-names.ts';
 import type { Clock } from '../runtime/time/clock.ts';
+import type { ExpiringToken } from '../runtime/time/expiry-watch.ts';
 import { AccessKeys } from './access-keys.ts';
 import {
   type AccessClaims,
@@ -32,6 +33,7 @@ import { Grants } from './grants.ts';
 import { InOrder } from './in-order.ts';
 import { KnownUser } from './known-user.ts';
 import { isUnrecorded, LiveSessions, passwordMarkOf, unrecordedSessionId } from './live-sessions.ts';
+import { NeededTokens } from './needed-tokens.ts';
 import { argon2id, type DeriveKey, type HashCost, PasswordHasher } from './password-hasher.ts';
 import { replaceSigningKey } from './replace-signing-key.ts';
 import { ServiceTokens } from './service-tokens.ts';
@@ -75,6 +77,7 @@ export class NodeAuth implements Auth {
   readonly accessKeys: AccessKeys;
   readonly feedTickets: FeedTickets;
   readonly devices: DeviceLogIns;
+  readonly #neededTokens: NeededTokens;
   readonly #env: AuthEnvironment;
   readonly #registration: AuthOptions['registration'];
   readonly #tokens: AccessTokens;
@@ -98,6 +101,7 @@ export class NodeAuth implements Auth {
     const deps = { env, tokens: this.#tokens, live: this.#live, perUser };
     this.#sessions = new Sessions(deps);
     this.serviceTokens = new ServiceTokens(deps);
+    this.#neededTokens = new NeededTokens(catalog);
     this.grants = new Grants(env);
     this.accessKeys = new AccessKeys(env, (claims) => this.#identifyIfLive(claims));
     this.feedTickets = new FeedTickets(env, (claims) => this.#identifyIfLive(claims));
@@ -210,7 +214,8 @@ export class NodeAuth implements Auth {
   #identify(claims: AccessClaims): Identity {
     const { catalog } = this.#env;
     const session = catalog.fold.sessions.get(claims.sessionId);
-    if (session !== undefined) this.#sessions.used(session);
+    if (session?.token !== undefined) this.#neededTokens.used(session);
+    else if (session !== undefined) this.#sessions.used(session);
     return new KnownUser(catalog, session, claims);
   }
 
@@ -316,6 +321,16 @@ export class NodeAuth implements Auth {
     const user = this.#env.catalog.fold.user(username);
     if (!user || user.disabled) throw new BrokerError('invalid_credentials');
     return this.#sessions.openForMachine(user);
+  }
+
+  /** Lists the service tokens that something depends on. An open connection uses its token even while it is idle. */
+  neededTokens(): ExpiringToken[] {
+    const { catalog, clock } = this.#env;
+    for (const { sessionId } of this.#connections.open) {
+      const session = catalog.fold.sessions.get(sessionId);
+      if (session?.token !== undefined) this.#neededTokens.used(session);
+    }
+    return this.#neededTokens.list(clock.now());
   }
 
   /** Removes one batch of expired sessions and returns their number. */

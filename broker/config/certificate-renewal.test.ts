@@ -29,7 +29,7 @@ function withRenewal(lookMs: number, body: (rig: Rig) => Promise<void> | void): 
       taken.push(text);
     };
     try {
-      renewal.add({ cert, others: [key], reload });
+      renewal.add({ key, certificates: { 'tls-cert': cert }, reload });
       await body({ renewal, cert, key, logged, taken });
     } finally {
       renewal.close();

@@ -2,11 +2,12 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import type { Logger } from 'pino';
 import type { NoteEvent } from '../../proto/event-table.ts';
+import type { ExpiringCertificate } from '../runtime/time/expiry-watch.ts';
 
 export interface Renewable {
-  readonly cert: string;
-  /** Other files that belong to the certificate, such as its key. */
-  readonly others: readonly string[];
+  readonly key: string;
+  /** The files with certificates, by the names of their options. The first is the node's own, the others are CAs. */
+  readonly certificates: Readonly<Record<string, string | undefined>>;
   /** Loads the files for new connections. Throws if they are invalid, and the old certificate stays. */
   readonly reload: () => void;
 }
@@ -17,6 +18,7 @@ export class CertificateRenewal {
   readonly #note: NoteEvent;
   readonly #pollMs: number;
   readonly #watched: { readonly files: readonly string[]; readonly renew: () => void }[] = [];
+  readonly #inUse = new Map<string, readonly ExpiringCertificate[]>();
 
   constructor(log: Pick<Logger, 'info'>, note: NoteEvent, pollMs = 5_000) {
     this.#log = log;
@@ -25,11 +27,17 @@ export class CertificateRenewal {
   }
 
   /** Reloads a certificate whenever one of its files changes. A half-written pair of files is refused. */
-  add({ cert, others, reload }: Renewable): void {
-    const files = [cert, ...others];
+  add({ key, certificates, reload }: Renewable): void {
+    const files = [...Object.values(certificates), key].filter((file) => file !== undefined);
+    const cert = files[0]!;
+    const readEnds = () => {
+      for (const [use, file] of Object.entries(certificates)) if (file) this.#inUse.set(use, certificatesIn(file, use));
+    };
+    readEnds();
     const renew = () => {
       try {
         reload();
+        readEnds();
         const { validTo } = new X509Certificate(readFileSync(cert));
         this.#note('certificate_renewed', { file: cert, validTo });
       } catch (error) {
@@ -41,6 +49,11 @@ export class CertificateRenewal {
     for (const file of files) watchFile(file, { interval: this.#pollMs, persistent: false }, renew);
   }
 
+  /** The certificates as they were loaded. A file that was refused changes nothing here. */
+  get inUse(): ExpiringCertificate[] {
+    return [...this.#inUse.values()].flat();
+  }
+
   /** Reloads all certificates now, changed or not. */
   renewAll(): void {
     if (this.#watched.length === 0) this.#log.info('there is no certificate to read again');
@@ -50,5 +63,18 @@ export class CertificateRenewal {
   close(): void {
     for (const { files, renew } of this.#watched) for (const file of files) unwatchFile(file, renew);
     this.#watched.length = 0;
+  }
+}
+
+/** Reads all certificates of a PEM file: a chain, or several CAs. TLS itself decides whether the file is usable. */
+function certificatesIn(file: string, use: string): ExpiringCertificate[] {
+  try {
+    const blocks = readFileSync(file, 'utf8').match(/-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]+-----END[^\n]+/g) ?? [];
+    return blocks.map((pem) => {
+      const { subject = '', validToDate } = new X509Certificate(pem);
+      return { use, file, subject: subject.replaceAll('\n', ', '), endsAt: validToDate.getTime() };
+    });
+  } catch {
+    return [];
   }
 }

@@ -8,6 +8,8 @@ export interface TlsFiles {
   /** Path of the PEM file with the TLS certificate, then any intermediates. */
   readonly cert: string;
   readonly key: string;
+  /** The private CA of the certificate, which local commands trust. */
+  readonly ca?: string | undefined;
 }
 
 /** The services that a node gives to each listener. */

@@ -126,6 +126,20 @@ export const nodeMetricTable = {
     help: 'MQTT connections that the node refused or closed, by MQTT reason.',
     labels: ['reason'],
   },
+  chasqui_certificate_expiry_time_seconds: {
+    type: 'gauge',
+    help: 'The earliest end of the certificates in each file that the node uses, in seconds since 1970. The use is the option that names the file: tls-cert, tls-ca, mqtt-client-ca, peer-cert or peer-ca.',
+    labels: ['use'],
+  },
+  chasqui_token_expiry_time_seconds: {
+    type: 'gauge',
+    help: 'The earliest end of the tokens that something depends on, in seconds since 1970, by use: webhook, schedule, dead_to, or client (used at this node in the last 8 days, and made for more than a day). 0 if such a token is gone.',
+    labels: ['use'],
+  },
+  chasqui_log_lines_dropped_total: {
+    type: 'counter',
+    help: 'Log lines that were dropped because they could not be written.',
+  },
   chasqui_event_loop_delay_seconds: {
     type: 'gauge',
     help: 'Event loop delay since the last scrape, at the quantiles 0.5, 0.99 and 1. A gauge, not a summary: it has no sum or count, and promtool warns about its label.',

@@ -3,6 +3,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import type { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { QueueFigures, QueueMetricsQuery } from '../runtime/figures/queue-figures.ts';
 import type { NodeFigures } from '../runtime/node-runtime.ts';
+import type { ExpiryWatch } from '../runtime/time/expiry-watch.ts';
 import { type Metric, nodeMetricTable, queueMetricTable } from './metric-table.ts';
 import { MqttCounts } from './mqtt-counts.ts';
 
@@ -33,6 +34,11 @@ interface WebhookFigures {
   readonly load: { readonly connections: number; readonly max: number; readonly waiting: number };
 }
 
+interface HealthFigures {
+  readonly logOutput: { readonly droppedLines: number };
+  readonly expiries: Pick<ExpiryWatch, 'earliestEnds'>;
+}
+
 const delayResolutionMs = 20;
 
 /** The Prometheus metrics of one node, as `metric-table.ts` declares them. */
@@ -40,6 +46,8 @@ export class NodeMetrics {
   readonly mqtt = new MqttCounts();
   /** The node's webhooks. Undefined until the node serves. */
   webhooks: WebhookFigures | undefined;
+  /** The node's log output, and its watch over certificates and tokens. Undefined until the node is assembled. */
+  health: HealthFigures | undefined;
   readonly #registry = new MetricRegistry();
   readonly #metrics = createMetrics(nodeMetricTable, this.#registry);
   readonly #figures: () => NodeFigures;
@@ -76,6 +84,7 @@ export class NodeMetrics {
     const figures = this.#figures();
     this.#updateNode(figures);
     this.#updateMqtt(figures);
+    if (this.health !== undefined) this.#updateHealth(this.health);
     this.#updateProcess();
     return { contentType: this.#registry.contentType, text: `${await this.#registry.metrics()}${queues}` };
   }
@@ -126,6 +135,13 @@ export class NodeMetrics {
     setByLabel(metrics.chasqui_mqtt_messages_dropped_total, 'cause', { ...counts.dropped, session_full: sessionDrops });
     setTotal(metrics.chasqui_mqtt_takeovers_total, counts.takeovers);
     setByLabel(metrics.chasqui_mqtt_connections_closed_total, 'reason', counts.closed);
+  }
+
+  #updateHealth({ logOutput, expiries }: HealthFigures): void {
+    const { certificates, tokens } = expiries.earliestEnds;
+    setByLabel(this.#metrics.chasqui_certificate_expiry_time_seconds, 'use', certificates);
+    setByLabel(this.#metrics.chasqui_token_expiry_time_seconds, 'use', tokens);
+    setTotal(this.#metrics.chasqui_log_lines_dropped_total, logOutput.droppedLines);
   }
 
   #updateProcess(): void {

@@ -1,6 +1,7 @@
 // The node's log. Each line has a size limit, so that no caller can fill the disk or stop the node with one value.
 import pino, { type DestinationStream, type Logger } from 'pino';
 import { escapeBare } from '../../proto/escape-bare.ts';
+import { stderrOutput } from './log-output.ts';
 
 /** The size limit of a line. Docker splits longer lines. */
 export const lineBytesMax = 16 * 1024;
@@ -97,7 +98,7 @@ function limitLine(written: string, node: string): string {
 }
 
 /** Creates the log of a node: JSON lines, by default on stderr. A line that lost content has `"cut":true`. */
-export function createLog(node: string, level: string, destination: DestinationStream = pino.destination(2)): Logger {
+export function createLog(node: string, level: string, destination: DestinationStream = stderrOutput()): Logger {
   return pino(
     {
       level,

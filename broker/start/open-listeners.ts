@@ -67,8 +67,9 @@ export async function openListeners(
       const listener = await open(context, mqtt);
       listeners.push(listener);
       const reload = listener.renewTls?.bind(listener);
-      const others = [tls?.key, mqttContext.clientCa].filter((file) => file !== undefined);
-      if (reload !== undefined && tls !== undefined) certificates.add({ cert: tls.cert, others, reload });
+      if (reload === undefined || tls === undefined) continue;
+      const files = { 'tls-cert': tls.cert, 'tls-ca': tls.ca, 'mqtt-client-ca': mqttContext.clientCa };
+      certificates.add({ key: tls.key, certificates: files, reload });
     }
   } catch (error) {
     await Promise.all([...listeners, service].map((listener) => listener?.close(0)));

@@ -32,6 +32,7 @@ const maxByCode: Partial<Record<EventCode, number>> = {
   purged: 100,
   message_deleted: 50,
   topic_created: 20,
+  token_expires: 50,
 };
 
 /** Keeps this node's newest events for operators, such as a lost peer or a full disk, in memory. */

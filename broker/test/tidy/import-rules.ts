@@ -124,7 +124,12 @@ export const rooms: readonly Room[] = [
     packages: ['(computed)', 'type:pino'],
     node: true,
   },
-  { at: ['broker/config/'], ours: ['proto/', ...coreErrors], packages: ['type:pino'], node: true },
+  {
+    at: ['broker/config/'],
+    ours: ['proto/', 'type:broker/runtime/time/', ...coreErrors],
+    packages: ['type:pino'],
+    node: true,
+  },
   {
     at: ['broker/listeners/listener.ts'],
     ours: ['type:broker/router/', 'type:broker/auth/', 'type:broker/metrics/', 'proto/'],

@@ -4,9 +4,9 @@ import { flag } from '../option.ts';
 import { text } from '../print/view.ts';
 import { followParent } from './follow-parent.ts';
 import { nodeOptions, nodeSettings, nodeVariables } from './node-options.ts';
-import { type ConfigRow, configLine, configRows } from './print-config.ts';
-import { runNode, type Serving } from './run-node.ts';
-import { noteServing, servingText } from './serving-text.ts';
+import { configLine, configRows } from './print-config.ts';
+import { runNode } from './run-node.ts';
+import { announceOwnNode } from './serving-text.ts';
 
 export const serve = defineCommand({
   name: 'serve',
@@ -27,7 +27,7 @@ export const serve = defineCommand({
     'chasqui serve --config /etc/chasqui/node.env --print-config',
   ],
   client: false,
-  view: () => text((row: Serving | ConfigRow) => ('setting' in row ? configLine(row) : servingText(row))),
+  view: () => text(configLine),
   async *run({ options, context }) {
     if (options.printConfig) {
       yield* configRows(options, context.shell.env, options.localAdmin);
@@ -36,9 +36,8 @@ export const serve = defineCommand({
     const settings = nodeSettings(options, nodeVariables(options, context.shell.env), options.localAdmin);
     const parent = options.stopWithParent ? followParent() : undefined;
     for await (const serving of runNode(settings, context, parent?.gone)) {
-      noteServing(servingText(serving), context);
+      announceOwnNode(serving, context);
       parent?.tell(serving);
-      yield serving;
     }
   },
 });

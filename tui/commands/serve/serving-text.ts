@@ -1,6 +1,7 @@
 import type { CommandContext } from '../command.ts';
+import { rowPrinter } from '../print/row-printer.ts';
 import { shellWord } from '../print/shell-line.ts';
-import { details } from '../print/view.ts';
+import { details, text } from '../print/view.ts';
 import type { Serving } from './run-node.ts';
 
 /** Formats the startup text that says where a node listens and how to reach it. */
@@ -23,4 +24,16 @@ export function servingText({ addresses, data, registration, context, attached }
 export function noteServing(text: string, { shell, note }: CommandContext): void {
   if (shell.terminal.stdout) return;
   for (const line of text.split('\n')) note(line);
+}
+
+/** Prints the startup text of a node in this process. The node serves on if stdout is full, closed or not read. */
+export function announceOwnNode(serving: Serving, context: CommandContext): void {
+  const { terminal, writeOut } = context.shell;
+  noteServing(servingText(serving), context);
+  rowPrinter(text(servingText), { ...terminal, ...context.common, terminal: terminal.stdout, writeOut })
+    .write(serving)
+    .catch(async () => {
+      const { stderrOutput } = await import('../../../broker/main.ts');
+      stderrOutput().droppedLines += 1;
+    });
 }

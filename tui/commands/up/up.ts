@@ -4,7 +4,7 @@ import { flag, integer } from '../option.ts';
 import { text } from '../print/view.ts';
 import { nodeOptions, nodeVariables } from '../serve/node-options.ts';
 import { runNode, type Serving } from '../serve/run-node.ts';
-import { noteServing, servingText } from '../serve/serving-text.ts';
+import { announceOwnNode, noteServing, servingText } from '../serve/serving-text.ts';
 import { hasScreen } from '../shell/shell.ts';
 import { noMouse } from '../ui/open-screen.ts';
 import { findRunningCluster } from './cluster/attach-cluster.ts';
@@ -78,7 +78,7 @@ async function* upInForeground(plan: NodePlan, context: CommandContext): AsyncGe
   }
   for await (const serving of runNode(await withFreePort(plan, context), context)) {
     if (plan.anyPort) await rememberAddress(data, serving.addresses[0]!);
-    yield* announce(serving, context);
+    announceOwnNode(await withContext(serving, context), context);
   }
 }
 

@@ -1,0 +1,54 @@
+import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { DefinitionRecord, SessionRecord } from '../core/catalog/catalog-record.ts';
+import type { ExpiringToken } from '../runtime/time/expiry-watch.ts';
+
+const dayMs = 24 * 3_600_000;
+/** A client counts as depending on its token for this long after a call, so that a weekly job counts all week. */
+const inUseMs = 8 * dayMs;
+
+/** Knows which service tokens something depends on: webhooks, schedules, `deadTo`, and the clients of this node. */
+export class NeededTokens {
+  readonly #catalog: { readonly fold: CatalogFold };
+  /** Token id → the time of its last use, as `list` noticed it. 0 for a use since then, which saves reading the clock. */
+  readonly #usedAt = new Map<string, number>();
+
+  constructor(catalog: { readonly fold: CatalogFold }) {
+    this.#catalog = catalog;
+  }
+
+  /** Records a client's use of a token or of its SQS key. */
+  used({ id, createdAt, expiresAt }: SessionRecord): void {
+    // A token for a day or less is made for one job, and is meant to end.
+    if (expiresAt - createdAt > dayMs) this.#usedAt.set(id, 0);
+  }
+
+  /** Lists each token once for each thing that depends on it. Also forgets the tokens that clients no longer use. */
+  list(now: number): ExpiringToken[] {
+    const { fold } = this.#catalog;
+    const needed: ExpiringToken[] = [];
+    const add: AddToken = (id, use, dependent) => {
+      const session = fold.sessions.get(id);
+      const named = session?.token && { name: session.token.name, user: session.user };
+      needed.push({ id, use, dependent, named, endsAt: session?.expiresAt ?? 0 });
+    };
+    for (const record of fold.definitions()) addTokensOf(record, add);
+    for (const [id, usedAt] of this.#usedAt) {
+      if (usedAt === 0) this.#usedAt.set(id, now);
+      if (fold.sessions.get(id) !== undefined && now - (usedAt || now) < inUseMs) add(id, 'client', 'a client');
+      else this.#usedAt.delete(id);
+    }
+    return needed;
+  }
+}
+
+type AddToken = (id: string, use: string, dependent: string) => void;
+
+/** Calls `add` for each token with whose rights a definition works. */
+function addTokensOf(record: DefinitionRecord, add: AddToken): void {
+  const { kind, name } = record;
+  if (kind === 'schedule' && record.token && !record.paused) add(record.token, 'schedule', `the schedule ${name}`);
+  if (kind === 'schedule' || kind === 'topic') return;
+  const { webhook, deadTo, deadRoute } = record.options;
+  if (webhook?.token) add(webhook.token, 'webhook', `the webhook of the ${kind} ${name}`);
+  if (deadTo && deadRoute?.token) add(deadRoute.token, 'dead_to', `--dead-to of the ${kind} ${name}`);
+}

@@ -1,0 +1,83 @@
+import type { EventLog } from '../events/event-log.ts';
+import type { Clock } from './clock.ts';
+
+/** A certificate or a token that something depends on. */
+export interface Expiring {
+  /** The purpose of the credential, from a fixed list. It is a label of a public metric. */
+  readonly use: string;
+  /** The end of the credential, in ms since 1970. */
+  readonly endsAt: number;
+}
+
+export interface ExpiringCertificate extends Expiring {
+  readonly file: string;
+  readonly subject: string;
+}
+
+export interface ExpiringToken extends Expiring {
+  readonly id: string;
+  /** The token's name and its user. Undefined if the token was deleted. */
+  readonly named: { readonly name: string; readonly user: string } | undefined;
+  /** One of the things that depend on the token: `the webhook of the queue orders`. */
+  readonly dependent: string;
+}
+
+const dayMs = 24 * 3_600_000;
+/** The numbers of days before an end at which it is reported. */
+const warningDays = [0, 1, 7, 30];
+const checkMs = 60_000;
+/** The most events of one check. Further ones follow with the next checks. */
+const eventsAtOnce = 10;
+
+/** Reports certificates and tokens that end soon, as events and for metrics. */
+export class ExpiryWatch {
+  certificates: () => readonly ExpiringCertificate[] = () => [];
+  tokens: () => readonly ExpiringToken[] = () => [];
+  readonly close: () => void;
+  readonly #clock: Pick<Clock, 'now'>;
+  readonly #events: Pick<EventLog, 'note'>;
+  /** The warnings that were given and still apply. */
+  #reported = new Set<string>();
+
+  constructor(clock: Pick<Clock, 'now' | 'every'>, events: Pick<EventLog, 'note'>) {
+    this.#clock = clock;
+    this.#events = events;
+    this.close = clock.every(checkMs, () => this.check());
+  }
+
+  /** The earliest end for each use, in seconds since 1970. */
+  get earliestEnds(): { readonly certificates: object; readonly tokens: object } {
+    return { certificates: earliestByUse(this.certificates()), tokens: earliestByUse(this.tokens()) };
+  }
+
+  /** Reports each credential that has come within one of the `warningDays` of its end. */
+  check(): void {
+    const reported = new Set<string>();
+    let count = 0;
+    const warn = (id: string, endsAt: number, note: (when: string, occurrence: string) => void) => {
+      const days = warningDays.find((days) => endsAt - this.#clock.now() <= days * dayMs);
+      if (days === undefined) return;
+      const occurrence = `${id}:${endsAt}:${days}`;
+      if (!this.#reported.has(occurrence) && !reported.has(occurrence)) {
+        if (++count > eventsAtOnce) return;
+        note(`${days === 0 ? 'ended' : 'ends'} at ${new Date(endsAt).toISOString().replace('.000', '')}`, occurrence);
+      }
+      reported.add(occurrence);
+    };
+    for (const { file, subject, endsAt } of this.certificates()) {
+      warn(file, endsAt, (when) => this.#events.note('certificate_expires', { subject, file, when }));
+    }
+    for (const { id, named, dependent, endsAt } of this.tokens()) {
+      if (named === undefined) continue;
+      // All nodes know the token, so they share one event.
+      warn(id, endsAt, (when, shared) => this.#events.note('token_expires', { ...named, when, dependent }, shared));
+    }
+    this.#reported = reported;
+  }
+}
+
+function earliestByUse(credentials: readonly Expiring[]): Record<string, number> {
+  const ends: Record<string, number> = {};
+  for (const { use, endsAt } of credentials) ends[use] = Math.min(ends[use] ?? Number.POSITIVE_INFINITY, endsAt / 1000);
+  return ends;
+}

@@ -96,6 +96,41 @@ context add other http://127.0.0.1:1
 context use bob
 context rm other --yes
 cluster status
+queue create failed
+queue create jobs --dead-to failed --label team=shop
+queue send jobs 1
+queue receive jobs
+queue nack jobs $lease --delay 1h --error timeout
+queue retry jobs
+queue move jobs failed
+queue receive failed
+queue reject failed $lease
+queue resend failed $id 2
+queue receive failed
+queue ack failed $lease --result done
+message wait $id
+schedule create tick 1 --queue jobs --cron @yearly --overlap skip
+schedule ls
+schedule info tick
+schedule update tick --cron @monthly
+schedule pause tick
+schedule resume tick
+schedule run tick
+schedule rm tick --yes
+topic create home
+topic publish home/lamp on --retain
+topic latest home
+route explain home/lamp
+topic clear home/lamp --yes
+defs diff - << {"queues":[{"name":"defined"}]}
+defs apply - << {"queues":[{"name":"defined"}]}
+user create sam --password-stdin --context admin << long password
+user quota sam --max-queues 3 --context admin
+user info sam --context admin
+user handover bob sam --context admin
+access explain sam publish jobs --context admin
+cluster settings --context admin
+token create keys --for * --consume --sqs
 unknown
 queue create
 queue create q --unknown

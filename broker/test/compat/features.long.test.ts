@@ -4,12 +4,19 @@ import { test } from 'uvu';
 import type * as browser from '../../../tui/client/browser.ts';
 import { withNode } from '../rig/with-node.ts';
 import { programs } from './programs/c4bb6b09/features.ts';
+import { programs as laterPrograms } from './programs/e2a567f4/features.ts';
 import { unpackRelease } from './releases.ts';
 
-const packages = { "today's SDK": 'dist', 'the SDK of c4bb6b09': unpackRelease('c4bb6b09').dist };
+const allPrograms = { ...programs, ...laterPrograms };
+const bothEntries = ['client', 'browser'];
+const packages = [
+  { name: "today's SDK", dist: 'dist', entries: bothEntries, programs: allPrograms },
+  { name: 'the SDK of c4bb6b09', dist: unpackRelease('c4bb6b09').dist, entries: bothEntries, programs },
+  { name: 'the SDK of e2a567f4', dist: unpackRelease('e2a567f4').dist, entries: ['client'], programs: allPrograms },
+];
 
-for (const [name, dist] of Object.entries(packages)) {
-  for (const entry of ['client', 'browser']) {
+for (const { name, dist, entries, programs } of packages) {
+  for (const entry of entries) {
     const sdk: typeof browser = await import(pathToFileURL(join(dist, 'tui/client', `${entry}.js`)).href);
     for (const [title, program] of Object.entries(programs)) {
       test(`${name}, entry ${entry}: ${title}`, () =>

@@ -132,17 +132,18 @@ test('a data folder of feature level 3 opens with its key order, priorities, ret
     }
   }));
 
-/** Points a paused webhook at a local server. Returns the first payload, after checking its signature with `secret`. */
-async function firstPush(queue: QueueClient, secret: string): Promise<unknown> {
+/** Points a paused webhook at a local server. Returns the first push, after checking its signature. */
+async function firstPush(queue: QueueClient): Promise<{ id: string; payload: unknown }> {
+  const secret = `whsec_${btoa('s'.repeat(24))}`;
   await using target = createServer().listen(0, '127.0.0.1');
   await once(target, 'listening');
   const pushed = once(target, 'request');
-  await queue.update({ webhook: `http://127.0.0.1:${(target.address() as AddressInfo).port}` });
+  await queue.update({ webhook: `http://127.0.0.1:${(target.address() as AddressInfo).port}`, webhookHeaders: {} });
   await queue.resume();
   const [request, response] = await pushed;
   const body = await buffer(request);
   response.writeHead(204, { connection: 'close' }).end();
-  return new Webhook(secret).verify(body, request.headers);
+  return { id: request.headers['webhook-id'], payload: new Webhook(secret).verify(body, request.headers) };
 }
 
 test('a data folder of feature level 4 opens with its results, schedules, webhooks and watch grants', () =>
@@ -172,7 +173,7 @@ test('a data folder of feature level 4 opens with its results, schedules, webhoo
         const hook = admin.queue(`${name}-hook`);
         const { options } = await hook.info();
         assert.equal([options.webhook, options.webhookConcurrency], ['https://shop.invalid/hooks', 2]);
-        assert.is(await firstPush(hook, `whsec_${btoa('s'.repeat(24))}`), name);
+        assert.is((await firstPush(hook)).payload, name);
       }
     } finally {
       await node.close();
@@ -231,6 +232,45 @@ test('a data folder of feature level 5 opens after kill -9 with its grants, quot
           (await admin.grants.explain({ username: name, action: 'publish', name: `${name}-fleet/${path}` }))
             .decisions[0]!.allowed;
         assert.equal([await mayPublish(`${name}/state`), await mayPublish('other/state')], [true, false]);
+      }
+    } finally {
+      await node.close();
+    }
+  }));
+
+/** The lease token that commit e2a567f4 gave a consumer, and the `webhook-id` that it sent to a failing target. */
+const rememberedByOthers = {
+  checkpointed: { lease: '4.12.4.0.8.1.1.3.19c971c98622ca96', webhookId: 'msg_ebfbee73_15_3-4' },
+  logged: { lease: '4.27.16.0.8.1.2.3.3d0da4fad0636f26', webhookId: 'msg_ebfbee73_30_1-5' },
+};
+
+test('a data folder of commit e2a567f4 opens after kill -9, and its leases, dedup ids and webhook ids still count', () =>
+  withFolderOn('2026-12-27', async (data) => {
+    execFileSync('tar', ['-xzf', 'broker/test/compat/store-e2a567f4.tgz', '-C', data]);
+    const node = await startNode(testNodeSettings(data, { webhookAllow: ['127.0.0.1'] }));
+    try {
+      const nodes = node.addresses[0]!;
+      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+      await waitUntil('the level rises', async () => (await admin.cluster()).featureLevel === supportedFeatureLevel);
+      assert.ok((await admin.clusterSettings()).closed);
+      assert.ok((await admin.queue('ids').send({ payload: 0, dedupId: '7' })).duplicate, 'packed dedup ids');
+      for (const [name, { lease, webhookId }] of Object.entries(rememberedByOthers)) {
+        const queue = admin.queue(name);
+        const { deadTo, rate, labels } = (await queue.info()).options;
+        assert.equal([deadTo, rate, labels], [`${name}-dead`, '1000/d', { team: name }]);
+        assert.equal((await admin.messages.settle(name, { ack: [lease], late: true })).results, [{ outcome: 'acked' }]);
+        assert.ok((await queue.send({ payload: 'again', dedupId: 'waiting' })).duplicate);
+        assert.is((await take(queue, 1))[0]!.json(), 'waiting');
+        assert.is((await queue.retry()).retried, 1);
+        assert.is((await take(queue, 1))[0]!.json(), 'failing');
+        assert.is((await take(admin.queue(`${name}-dead`), 1))[0]!.json(), 'spoilt');
+
+        assert.is((await admin.schedules.get(name)).overlap, 'skip');
+        assert.is((await admin.users.info(name)).maxQueues, 3);
+        assert.is((await admin.grants.list({ username: name })).grants[0]!.pattern, `${name}-fleet/%u/#`);
+        const hook = admin.queue(`${name}-hook`);
+        assert.equal((await hook.info()).webhookHeaderNames, ['x-api-key']);
+        assert.equal(await firstPush(hook), { id: webhookId, payload: name });
       }
     } finally {
       await node.close();

@@ -1,65 +1,11 @@
-import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
-import { useQueue, useTopic } from './forwarded-calls.ts';
-import { type Operator, operateUnderLoad, type ThreeNodes } from './operator.ts';
-import { unpackRelease } from './releases.ts';
+import { newestRelease, unpackRelease } from './releases.ts';
+import { runUnderLoad, upgrade, upgradeAndGoBack } from './upgrade-steps.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
-const old = unpackRelease('c4bb6b09');
-const refusal = `feature level ${supportedFeatureLevel}`;
 
-async function upgradeAndGoBack(operator: Operator, nodes: ThreeNodes): Promise<void> {
-  const [n1, n2, n3] = nodes;
-  const holding = ['--max-feature-level', `${old.featureLevel}`];
-
-  // One node holds the level for the whole cluster.
-  await operator.restart(n1, 'new', holding);
-  await operator.restart(n2, 'new');
-  await operator.restart(n3, 'new');
-  await operator.letLead(n3);
-  await operator.use(n2, useQueue);
-  assert.is((await operator.status(n3)).featureLevel, old.featureLevel);
-
-  // An old node forwards to new leaders, and later leads with their entries and checkpoints.
-  await operator.restart(n1, old);
-  await operator.whileDrained(n1, async () => {
-    await operator.use(n1, useQueue);
-    await operator.use(n1, useTopic);
-  });
-  await operator.restart(n2, old);
-  await operator.restart(n3, old);
-  assert.is((await operator.status(n3)).featureLevel, old.featureLevel);
-}
-
-async function upgrade(operator: Operator, nodes: ThreeNodes): Promise<void> {
-  const [n1, n2, n3] = nodes;
-
-  // A new node forwards to old leaders.
-  await operator.restart(n1, 'new');
-  await operator.whileDrained(n1, async () => {
-    await operator.use(n1, useQueue);
-    await operator.use(n1, useTopic);
-  });
-  await operator.restart(n2, 'new');
-  assert.is((await operator.status(n2)).featureLevel, old.featureLevel);
-  await operator.restart(n3, 'new');
-  for (const node of nodes) {
-    await operator.until('the level rises', node, ({ featureLevel }) => featureLevel === supportedFeatureLevel);
-  }
-  await operator.tryTooOld(n3, old, refusal);
-}
-
-test('three nodes of c4bb6b09 are upgraded, go back and are upgraded for good, under MQTT sessions, a schedule and key order', async () => {
-  const { history, mqtt } = await operateUnderLoad({ release: old, mqtt: true, refusal }, async (operator, nodes) => {
-    await upgradeAndGoBack(operator, nodes);
-    await upgrade(operator, nodes);
-  });
-  console.log(mqtt);
-  assert.match(mqtt!, /QoS 1 sent \d{3}/, 'the devices were busy');
-  assert.ok(history.deliveries.filter(({ group }) => group === 'keyed').length > 100, 'the ordered queue was busy');
-  assert.ok(history.schedules[0]!.runs.length > 10, 'the schedule ran');
-});
+test(`three nodes of ${newestRelease} are upgraded one by one under load, go back, and are upgraded for good`, () =>
+  runUnderLoad(unpackRelease(newestRelease), [upgradeAndGoBack, upgrade]));
 
 test.run();

@@ -8,13 +8,16 @@ import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import { type NodeSettings, startNode } from '../../main.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { adminToken } from '../rig/test-users.ts';
+import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
-import { unpackRelease } from './releases.ts';
+import { type Release, unpackRelease } from './releases.ts';
 
-/** Runs `body` with a data folder of the first release. */
-function withOldData(body: (data: string) => Promise<void>): Promise<void> {
+const firstRelease = unpackRelease('1e71801');
+
+/** Runs `body` with a data folder that an older release wrote. */
+function withOldData(store: string, body: (data: string) => Promise<void>): Promise<void> {
   return withTemporaryFolder((data) => {
-    execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-1.tgz', '-C', data]);
+    execFileSync('tar', ['-xzf', `broker/test/compat/${store}.tgz`, '-C', data]);
     return body(data);
   });
 }
@@ -30,9 +33,8 @@ async function runThisRelease(data: string, settings: Partial<NodeSettings>, use
   }
 }
 
-/** Starts the first release and stops it as soon as it serves. Resolves with `served`, or with its output. */
-async function tryFirstRelease(data: string): Promise<string> {
-  const { program } = unpackRelease('1e71801');
+/** Starts an older release and stops it as soon as it serves. Resolves with `served`, or with its output. */
+async function tryRelease({ program }: Release, data: string): Promise<string> {
   const options = ['--data', data, '--listen', 'http://127.0.0.1:0', '--config', 'none'];
   const child = spawn(process.execPath, [program, 'serve', ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
   let output = '';
@@ -44,8 +46,11 @@ async function tryFirstRelease(data: string): Promise<string> {
   return child.killed ? 'served' : output;
 }
 
+const copyAsAfterCrash = (data: string, copy: string) =>
+  cpSync(data, copy, { recursive: true, filter: (file) => !file.endsWith('node.json') });
+
 test('a single node that holds its feature level refuses newer features, and can go back to the first release', () =>
-  withOldData(async (data) => {
+  withOldData('store-format-1', async (data) => {
     await runThisRelease(data, { maxFeatureLevel: 1 }, async (admin) => {
       const refusal = await admin.queues.create({ name: 'new', description: 'text' }).catch((error) => error);
       assert.is(refusal.code, 'upgrade_needed');
@@ -53,19 +58,19 @@ test('a single node that holds its feature level refuses newer features, and can
       await admin.queue('new').send({ payload: 1 });
       assert.is((await admin.cluster()).featureLevel, 1);
     });
-    assert.is(await tryFirstRelease(data), 'served');
+    assert.is(await tryRelease(firstRelease, data), 'served');
   }));
 
 test('after the level has risen the first release stops, at the log and at a checkpoint, and harms nothing', () =>
-  withOldData((data) =>
+  withOldData('store-format-1', (data) =>
     withTemporaryFolder(async (crashed) => {
       await runThisRelease(data, {}, async (admin) => {
         await admin.queue('orders').update({ description: 'text' });
         assert.ok((await admin.clusterEvents()).events.some(({ code }) => code === 'feature_level_raised'));
-        cpSync(data, crashed, { recursive: true, filter: (file) => !file.endsWith('node.json') });
+        copyAsAfterCrash(data, crashed);
       });
-      assert.match(await tryFirstRelease(data), /checkpoint holds no definition/);
-      assert.match(await tryFirstRelease(crashed), /has no place in the catalog/);
+      assert.match(await tryRelease(firstRelease, data), /checkpoint holds no definition/);
+      assert.match(await tryRelease(firstRelease, crashed), /has no place in the catalog/);
       for (const folder of [data, crashed]) {
         // The setting only keeps the level from rising.
         await runThisRelease(folder, { maxFeatureLevel: 1 }, async (admin) => {
@@ -76,5 +81,34 @@ test('after the level has risen the first release stops, at the log and at a che
       }
     }),
   ));
+
+for (const commit of ['c4bb6b09', 'e2a567f4'] as const) {
+  const release = unpackRelease(commit);
+  test(`${commit} serves a store whose level was held, and refuses it unharmed once the level has risen`, () =>
+    withOldData(`store-${commit}`, (data) =>
+      withTemporaryFolder(async (crashed) => {
+        await runThisRelease(data, { maxFeatureLevel: release.featureLevel }, async (admin) => {
+          await admin.queues.create({ name: 'new' });
+          await admin.queue('new').send({ payload: 1 });
+        });
+        assert.is(await tryRelease(release, data), 'served');
+
+        await runThisRelease(data, {}, async (admin) => {
+          await waitUntil(
+            'the level rises',
+            async () => (await admin.cluster()).featureLevel === supportedFeatureLevel,
+          );
+          await admin.queue('new').send({ payload: 2 });
+          copyAsAfterCrash(data, crashed);
+        });
+        for (const folder of [data, crashed]) {
+          assert.match(await tryRelease(release, folder), `The data is at feature level ${supportedFeatureLevel}`);
+          await runThisRelease(folder, {}, async (admin) => {
+            assert.is((await admin.queue('new').info()).counts.ready, 2);
+          });
+        }
+      }),
+    ));
+}
 
 test.run();

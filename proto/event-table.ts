@@ -83,6 +83,10 @@ export const eventTable = {
   },
   disk_has_room: { level: 'info', text: 'The disk has space again: {freeMiB} MiB are free.' },
   dead_letters: { level: 'warn', text: '{count} new dead letters in the {kind} {name}.' },
+  moved_letters_wait: {
+    level: 'warn',
+    text: 'Dead letters that moved to the queue {name} before the restore or recovery cannot be sent again: {reason}. This node tries for an hour. After that, the letters that the queue lacks are lost.',
+  },
   deleted: { level: 'info', text: '{by} deleted the {kind} {name}.' },
   purged: { level: 'info', text: '{by} purged the {kind} {name}.' },
   message_deleted: { level: 'info', text: '{by} deleted a message of the {kind} {name}.' },
@@ -155,6 +159,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
 /** Returns the link, relative to docs/, to the advice for an event. */
 export function eventHelp(code: string): string | undefined {
   if (code === 'signing_key_replaced') return 'secrets.md#replace-the-signing-key';
+  if (code === 'moved_letters_wait') return 'dead-letters.md#after-a-restore';
   if (code === 'topic_created') return 'topics.md#automatic-topics';
   if (code === 'settings_changed') return 'cluster.md#settings';
   if (['deleted', 'purged', 'message_deleted'].includes(code)) return 'cluster.md#who-deleted-or-purged';

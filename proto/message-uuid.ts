@@ -1,13 +1,34 @@
-// SQS clients expect a UUID as a message's id. This one has version 8, and holds the partition and the offset.
+// A message's UUID has version 8, and holds its partition and offset. Those repeat after a restore and in other
+// brokers, so it also holds the message's mark: a random number that is stored with it. Messages from before feature
+// level 6 have no mark, and keep their own form.
 
-/** Converts a message id such as `7-1234` to a UUID. */
-export function toMessageUuid(id: string): string {
-  const [partition, offset] = id.split('-').map((number) => Number(number).toString(16).padStart(15, '0'));
-  return `${partition!.slice(7)}-0000-8000-8${offset!.slice(0, 3)}-${offset!.slice(3)}`;
+const markedForm = /^([\da-f]{8})-([\da-f]{4})-8([\da-f]{3})-9([\da-f]{3})-([\da-f]{12})$/i;
+const unmarkedForm = /^([\da-f]{8})-0000-8000-8([\da-f]{3})-([\da-f]{12})$/i;
+
+const toHex = (number: number, digits: number) => number.toString(16).padStart(digits, '0');
+const fromHex = (...parts: string[]) => Number.parseInt(parts.join(''), 16);
+
+/** Converts a message id such as `7-1234`, and the message's mark, to a UUID. */
+export function toMessageUuid(id: string, mark = 0): string {
+  const [partition, offset] = id.split('-').map(Number);
+  const end = toHex(offset!, 15).replace(/^.{3}/, '$&-');
+  if (mark === 0) return `${toHex(partition!, 8)}-0000-8000-8${end}`;
+  return `${toHex(mark, 12).replace(/^.{8}/, '$&-')}-8${toHex(partition!, 3)}-9${end}`;
 }
 
 /** Converts such a UUID back to the message id. Any other text stays as it is. */
 export function fromMessageUuid(text: string): string {
-  const [, partition, high, low] = /^([\da-f]{8})-0000-8000-8([\da-f]{3})-([\da-f]{12})$/i.exec(text) ?? [];
-  return partition === undefined ? text : `${Number(`0x${partition}`)}-${Number(`0x${high}${low}`)}`;
+  const [partition, ...offset] = markedForm.exec(text)?.slice(3) ?? unmarkedForm.exec(text)?.slice(1) ?? [];
+  return partition === undefined ? text : `${fromHex(partition)}-${fromHex(...offset)}`;
+}
+
+interface NamedMessage {
+  readonly id: string;
+  readonly mark?: number | undefined;
+  readonly origin?: string | undefined;
+}
+
+/** The `MessageId` of SQS. The copy of a dead letter keeps that of the letter. */
+export function sqsIdOf({ id, mark, origin }: NamedMessage): string {
+  return origin ?? toMessageUuid(id, mark);
 }

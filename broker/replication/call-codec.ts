@@ -238,7 +238,8 @@ function fromClaim(claim: ILeaseClaim): LeaseClaim {
 /** The requests forwarded to a partition's leader that have no protobuf schema and travel in a schemaless encoding. */
 type PlainInput = Exclude<
   Input,
-  { type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'applyDefinitions' | 'runSchedule' | 'dropMoved' }
+  | { type: 'publish' | 'receive' | 'cancelReceive' | 'settle' | 'applyDefinitions' | 'runSchedule' }
+  | { type: 'dropMoved' | 'movedAgain' }
 >;
 
 type Check = (value: unknown) => boolean;
@@ -380,8 +381,10 @@ function toValue({ plain, published, received, settled }: ICallAnswer): PeerAnsw
   throw new Malformed('Unknown kind of answer.');
 }
 
-function fromPublished({ offset, duplicate, refused }: IPublishOutcome): PublishOutcome {
-  return refused ? fromRefused(refused) : { offset: numberOf(offset), duplicate: duplicate ?? false };
+function fromPublished({ offset, duplicate, mark, refused }: IPublishOutcome): PublishOutcome {
+  if (refused) return fromRefused(refused);
+  const accepted = { offset: numberOf(offset), duplicate: duplicate ?? false };
+  return mark ? { ...accepted, mark: numberOf(mark) } : accepted;
 }
 
 const outcomes = ['acked', 'returned', 'dead', 'released'] as const;

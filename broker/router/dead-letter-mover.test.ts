@@ -1,13 +1,17 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
+import { sqsIdOf } from '../../proto/message-uuid.ts';
+import { partitionOfQueue } from '../../proto/partition-hash.ts';
 import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
 import type { ReplyValue } from '../core/partition/partition-input.ts';
-import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
+import { backUp, type LogBackup, restore } from '../runtime/test/log-backups.ts';
+import { type RuntimeRig, TestClock, withRuntime } from '../runtime/test/with-runtime.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import type { OutgoingMessage } from './messages/message-types.ts';
 
 const ana = { user: 'ana', admin: false };
+const sourcePartition = partitionOfQueue('q', 3);
 const forever = new AbortController().signal;
 const none = { ack: [], nack: [], reject: [], extend: [], release: [] };
 
@@ -28,7 +32,7 @@ async function kill({ router }: RuntimeRig, queue = 'q', reason = 'bad'): Promis
   await router.queues.settle(ana, queue, { ...none, reject: taken.map(({ lease }) => ({ lease, reason })) });
 }
 
-const ready = async ({ router }: RuntimeRig, queue = 'dlq') =>
+const ready = async ({ router }: RuntimeRig, queue = 'failed') =>
   (await router.queues.browse(ana, queue, { state: 'ready', limit: 500 })).items;
 const texts = async (rig: RuntimeRig) => (await ready(rig)).map(({ payload }) => Buffer.from(payload).toString());
 
@@ -49,8 +53,8 @@ const obstacleIs = (rig: RuntimeRig, reason: string) =>
   });
 
 async function createQueues({ router }: RuntimeRig, targetOptions = {}): Promise<void> {
-  await router.createQueue(ana, 'dlq', targetOptions);
-  await router.createQueue(ana, 'q', { deadTo: 'dlq' });
+  await router.createQueue(ana, 'failed', targetOptions);
+  await router.createQueue(ana, 'q', { deadTo: 'failed' });
 }
 
 /** Runs `before` ahead of the next deletion of moved letters. A reply that it returns replaces the deletion. */
@@ -85,33 +89,54 @@ test('a dead letter moves with its key, headers and options, and the next death 
     await deadAre(rig, 0);
     const [copy] = await ready(rig);
     assert.equal([copy!.key, copy!.contentType, copy!.options], ['k', 'text/plain', { priority: 3, maxAttempts: 7 }]);
-    assert.equal(await headersIn('dlq'), { ...facts('q', original!.id), 'chasqui-dead-error': 'bad' });
-    await kill(rig, 'dlq', '');
-    await deadAre(rig, 0, 'dlq');
-    assert.equal(await headersIn('last'), facts('dlq', copy!.id));
+    assert.equal(await headersIn('failed'), { ...facts('q', original!.id), 'chasqui-dead-error': 'bad' });
+    await kill(rig, 'failed', '');
+    await deadAre(rig, 0, 'failed');
+    assert.equal(await headersIn('last'), facts('failed', copy!.id));
+    assert.equal([copy!, ...(await ready(rig, 'last'))].map(sqsIdOf), [original!, original!].map(sqsIdOf));
   }));
 
-test('a restart between the copy and the deletion makes no duplicate', async () => {
-  const storage = new MemoryStorageAdapter();
-  await withRuntime(
-    async (rig) => {
-      await createQueues(rig, { dedupWindowMs: 0 });
-      interceptDeletion(rig, () => new Promise(() => {}));
-      await send(rig, 'a');
-      await kill(rig);
-      await tickUntil(rig, 'the copy arrives', async () => (await ready(rig)).length === 1);
-      await deadAre(rig, 1);
-    },
-    { storage },
-  );
-  await withRuntime(
-    async (rig) => {
-      await deadAre(rig, 0);
-      assert.equal(await texts(rig), ['a']);
-    },
-    { storage },
-  );
-});
+test('a moved letter counts as dead and not as dropped, and its history names its copy', () =>
+  withRuntime(async (rig) => {
+    await createQueues(rig);
+    await send(rig, 'a');
+    const [original] = await ready(rig, 'q');
+    await kill(rig);
+    await deadAre(rig, 0);
+    const { failures } = rig.runtime.runner(sourcePartition)!.machine!.totals;
+    assert.equal(failures, { dead: 1, expired: 0, dropped: 0 });
+    const { groups } = await rig.router.messageStatus(ana, original!.id, { history: true });
+    assert.equal(groups[0]!.events!.at(-1)!.movedTo, { queue: 'failed', id: (await ready(rig))[0]!.id });
+  }));
+
+for (const [what, maxFeatureLevel] of Object.entries({ 'a restart': 6, 'an upgrade': 5 })) {
+  test(`${what} between the copy and the deletion makes no duplicate, and changes no UUID`, async () => {
+    const storage = new MemoryStorageAdapter();
+    const uuids = await withRuntime(
+      async (rig) => {
+        await createQueues(rig, { dedupWindowMs: 0 });
+        interceptDeletion(rig, () => new Promise(() => {}));
+        await send(rig, 'a');
+        await kill(rig);
+        await tickUntil(rig, 'the copy arrives', async () => (await ready(rig)).length === 1);
+        await deadAre(rig, 1);
+        await send(rig, 'b');
+        return [...(await ready(rig)), ...(await ready(rig, 'q'))].map(sqsIdOf);
+      },
+      { storage, maxFeatureLevel },
+    );
+    await withRuntime(
+      async (rig) => {
+        await tickUntil(rig, 'the level rises', () => rig.runtime.featureLevel.current === 6);
+        await kill(rig);
+        await deadAre(rig, 0);
+        assert.equal(await texts(rig), ['a', 'b']);
+        assert.equal((await ready(rig)).map(sqsIdOf), uuids);
+      },
+      { storage },
+    );
+  });
+}
 
 test('a letter that is redriven during its move and dies again is moved again', () =>
   withRuntime(async (rig) => {
@@ -154,7 +179,7 @@ test('letters wait for a full target, and a small one does not overtake a large 
     await kill(rig);
     await obstacleIs(rig, 'queue_full');
     assert.equal(await texts(rig), all.slice(0, 1));
-    await rig.router.updateQueue(ana, 'dlq', { maxBytes: 0 });
+    await rig.router.updateQueue(ana, 'failed', { maxBytes: 0 });
     await deadAre(rig, 0);
     assert.equal(await texts(rig), all);
   }));
@@ -177,15 +202,15 @@ test("a deleted target's namesake gets letters only if it belongs to the owner o
     const { router } = rig;
     const bob = { user: 'bob', admin: false };
     await createQueues(rig);
-    await router.deleteQueue(ana, 'dlq');
-    await router.createQueue(bob, 'dlq', {});
+    await router.deleteQueue(ana, 'failed');
+    await router.createQueue(bob, 'failed', {});
     await router.updateQueue(ana, 'q', { leaseMs: 5_000 });
     await send(rig, 'a');
     await kill(rig);
     await obstacleIs(rig, 'queue_not_found');
     assert.equal(await texts(rig), []);
-    await router.deleteQueue(bob, 'dlq');
-    await router.createQueue(ana, 'dlq', {});
+    await router.deleteQueue(bob, 'failed');
+    await router.createQueue(ana, 'failed', {});
     await deadAre(rig, 0);
     assert.equal(await texts(rig), ['a']);
   }));
@@ -193,14 +218,110 @@ test("a deleted target's namesake gets letters only if it belongs to the owner o
 test('two halves of a cycle that are set at the same time move nothing', () =>
   withRuntime(async (rig) => {
     const { router } = rig;
-    for (const name of ['q', 'dlq']) await router.createQueue(ana, name, {});
+    for (const name of ['q', 'failed']) await router.createQueue(ana, name, {});
     await Promise.all([
-      router.updateQueue(ana, 'q', { deadTo: 'dlq' }),
-      router.updateQueue(ana, 'dlq', { deadTo: 'q' }),
+      router.updateQueue(ana, 'q', { deadTo: 'failed' }),
+      router.updateQueue(ana, 'failed', { deadTo: 'q' }),
     ]);
     await send(rig, 'a');
     await kill(rig);
     await obstacleIs(rig, 'cycle');
   }));
+
+async function move(rig: RuntimeRig, ...letters: string[]): Promise<void> {
+  for (const text of letters) await send(rig, text, { key: 'k' });
+  await kill(rig);
+  await deadAre(rig, 0);
+}
+
+/** Builds a store with the source's partition from one backup, and all others from another. */
+function restoreMixed(source: LogBackup, others: LogBackup) {
+  assert.is.not(partitionOfQueue('failed', 3), sourcePartition);
+  return restore(others.with(sourcePartition, source[sourcePartition]!), 'recovered');
+}
+
+/** Moves `a`, backs up the target, moves `b` and `c`, and backs up the source. */
+const withOlderTarget = (targetOptions = {}) =>
+  withRuntime(async (rig) => {
+    await createQueues(rig);
+    await move(rig, 'a');
+    await rig.router.updateQueue(ana, 'failed', targetOptions);
+    const older = await backUp(rig);
+    await rig.router.updateQueue(ana, 'failed', { maxLength: 0 });
+    await move(rig, 'b', 'c');
+    return restoreMixed(await backUp(rig), older);
+  });
+
+test('a new letter at the offsets of a lost one is no duplicate for a newer target', async () => {
+  const older = await withRuntime((rig) => createQueues(rig).then(() => backUp(rig)));
+  const storage = await restore(older, 'unnoticed');
+  const newer = await withRuntime((rig) => move(rig, 'old').then(() => backUp(rig)), { storage });
+  await withRuntime(
+    async (rig) => {
+      await move(rig, 'new');
+      assert.equal(await texts(rig), ['old', 'new']);
+      const ids = (await ready(rig)).map(({ headers }) => headers.find(({ name }) => name.endsWith('-id'))!.value);
+      assert.is(ids[0], ids[1]);
+    },
+    { storage: await restoreMixed(older, newer) },
+  );
+});
+
+test('letters that an older target lacks are sent again, once and before new ones, also a day later', async () => {
+  const storage = await withOlderTarget();
+  const clock = new TestClock();
+  clock.tick(24 * 3_600_000);
+  await withRuntime(
+    async (rig) => {
+      await move(rig, 'd');
+      assert.equal(await texts(rig), ['a', 'b', 'c', 'd']);
+    },
+    { storage, clock },
+  );
+});
+
+test('the history waits for a full target that lacks letters, and the operator is told', async () => {
+  const storage = await withOlderTarget({ maxLength: 1 });
+  const maintenance = { history: { bytes: 1, ms: 1 }, checkpointEntries: 1 };
+  await withRuntime(
+    async (rig) => {
+      await send(rig, 'd');
+      await kill(rig);
+      await obstacleIs(rig, 'queue_full');
+      const told = rig.runtime.events.since().events.filter(({ code }) => code === 'moved_letters_wait');
+      assert.equal(
+        told.map(({ facts }) => facts),
+        [{ name: 'failed', reason: 'queue_full' }],
+      );
+    },
+    { storage, maintenance },
+  );
+  await withRuntime(
+    async (rig) => {
+      await rig.router.updateQueue(ana, 'failed', { maxLength: 0 });
+      await deadAre(rig, 0);
+      assert.equal(await texts(rig), ['a', 'b', 'c', 'd']);
+      await tickUntil(rig, 'the history is trimmed', () => rig.runtime.runner(sourcePartition)!.log.trimmed > 0);
+    },
+    { storage, maintenance },
+  );
+});
+
+test('the letters of a target that was deleted are not sent again, and hold up no others', async () => {
+  const backup = await withRuntime(async (rig) => {
+    await createQueues(rig);
+    await move(rig, 'a');
+    await rig.router.deleteQueue(ana, 'failed');
+    await rig.router.createQueue(ana, 'failed', {});
+    return backUp(rig);
+  });
+  await withRuntime(
+    async (rig) => {
+      await move(rig, 'b');
+      assert.equal(await texts(rig), ['b']);
+    },
+    { storage: await restore(backup, 'recovered') },
+  );
+});
 
 test.run();

@@ -81,8 +81,8 @@ export class NodeMemory {
     this.#weighAt = now + 4 * measureMs;
     const [sent, leased] = [new Tally(), new Tally()];
     for (const { log, machine } of partitions) {
-      const { producers, oneShots, inboxes } = log.fold;
-      for (const table of [producers, oneShots]) table.addBytesTo(sent);
+      const { senders, inboxes } = log.fold;
+      senders.addBytesTo(sent);
       for (const { session, waiting } of inboxes.bySession.values())
         sent.add(this.#catalog?.().clientById(session)?.user ?? '', waitingBytes * waiting.count);
       machine?.addLeaseBytesTo(leased);

@@ -8,9 +8,9 @@ type Given = Parameters<typeof requestHeaders>;
 
 const payload = Buffer.from('hello');
 
-function headersOf({ cluster = 'aaaaaaaa', group = 1, id = '3-7', attempt = 1, headers = [] as object[] }) {
+function headersOf({ cluster = 'aaaaaaaa', group = 1, id = '3-7', mark = 0, attempt = 1, headers = [] as object[] }) {
   const record = { id: group, kind: 'subscription', name: 's', options: { webhook: { secret } } };
-  const delivery = { id, attempt, contentType: 'text/plain', key: '', headers, payload };
+  const delivery = { id, mark, attempt, contentType: 'text/plain', key: '', headers, payload };
   return requestHeaders(record as Given[0], delivery as unknown as Given[1], { cluster, now: Date.now() });
 }
 
@@ -18,6 +18,13 @@ test('a retry keeps its webhook id, and another message, subscription or cluster
   const idOf = (changes: Parameters<typeof headersOf>[0]) => headersOf(changes)['webhook-id'];
   assert.is(idOf({ attempt: 2 }), idOf({}));
   assert.is(new Set([{}, { id: '3-8' }, { group: 2 }, { cluster: 'bbbbbbbb' }].map(idOf)).size, 4);
+});
+
+test('the mark of a message makes its webhook id unique, and a message without one keeps the form of 0.2.0', () => {
+  assert.equal(
+    [0, 0xabc].map((mark) => headersOf({ mark })['webhook-id']),
+    ['msg_aaaaaaaa_1_3-7', 'msg_aaaaaaaa_1_3-7_abc'],
+  );
 });
 
 test('the signature fits only its own body and id', () => {

@@ -6,11 +6,11 @@ import { signatureHeaders } from './signature.ts';
 /** Builds the headers of the request that pushes a message. Text from the sender is percent-encoded. */
 export function requestHeaders(
   { id: group, kind, name, options }: GroupRecord,
-  { id, attempt, contentType, key, address, headers, payload }: Delivery,
+  { id, mark, attempt, contentType, key, address, headers, payload }: Delivery,
   { cluster, now }: { readonly cluster: string; readonly now: number },
 ): Record<string, string> {
-  // Targets drop requests with a repeated id. The message id is not unique across subscriptions or clusters.
-  const webhookId = `msg_${cluster.slice(0, 8)}_${group}_${id}`;
+  // Targets drop requests with a repeated id. The message id is not unique across subscriptions, clusters or restores.
+  const webhookId = `msg_${cluster.slice(0, 8)}_${group}_${id}${mark ? `_${mark.toString(16)}` : ''}`;
   const encoded = new URLSearchParams(headers.map(({ name, value }): [string, string] => [name, value])).toString();
   const fits = encoded.length <= limits.webhookHeaderBytesMax;
   return {

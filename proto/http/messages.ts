@@ -271,6 +271,9 @@ const event = exact({
   reason: optionalString(),
   error: optionalString({ description: 'The error text from the consumer' }),
   dueAt: Type.Optional(Instant),
+  movedTo: Type.Optional(
+    exact({ queue: Type.String(), id: Type.String() }, { description: 'The copy of a dead letter that has moved' }),
+  ),
 });
 
 export const MessageStatusQuery = exact({
@@ -282,6 +285,9 @@ export const MessageStatusQuery = exact({
 export type MessageStatusQuery = Static<typeof MessageStatusQuery>;
 export const MessageStatus = component('MessageStatus', {
   ...MessageFields,
+  uuid: optionalString({
+    description: 'Unlike `id`, it never repeats after a restore or in another broker. Absent below feature level 6',
+  }),
   groups: Type.Array(
     exact({
       kind: oneOf(['queue', 'subscription']),

@@ -17,15 +17,15 @@ export const noFold: Readonly<FoldSize> = {
   ...{ groups: 0, intervals: 0, exceptions: 0, deadlines: 0, senders: 0, packedBytes: 0 },
 };
 
-type MeasuredFold = Record<'producers' | 'oneShots' | 'dedup', { readonly size: number }> & {
+type MeasuredFold = Record<'senders' | 'dedup', { readonly size: number }> & {
   readonly packedIds: { readonly size: number; readonly memoryBytes: number } | undefined;
   readonly groups: ReadonlyMap<number, { addSize(size: FoldSize): void }>;
 };
 
 /** Adds the memory use of one partition's state to `size`. Visits every group. */
-export function addFoldSize(size: FoldSize, { groups, producers, oneShots, dedup, packedIds }: MeasuredFold): void {
+export function addFoldSize(size: FoldSize, { groups, senders, dedup, packedIds }: MeasuredFold): void {
   size.groups += groups.size;
-  size.senders += producers.size + oneShots.size + (packedIds ?? dedup).size;
+  size.senders += senders.size + (packedIds ?? dedup).size;
   size.packedBytes += packedIds?.memoryBytes ?? 0;
   for (const group of groups.values()) group.addSize(size);
 }

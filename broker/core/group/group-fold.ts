@@ -9,6 +9,7 @@ import {
   type IGroupSealed,
   type ILeases,
   type IMessage,
+  type ISettled,
   type ITopicDefined,
   PartState,
   PurgeScope,
@@ -29,8 +30,8 @@ import { decodeGroupState, encodeGroupState } from './group-state.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './indexed-messages.ts';
 import { KnownMatches, type MatchBlock } from './known-matches.ts';
 import { PackedDedupIds } from './packed-dedup-ids.ts';
-import { ProducerTable } from './producer-table.ts';
 import { RetainedIndex } from './retained-addresses.ts';
+import { SenderTables } from './sender-tables.ts';
 import { decodeTopicDefinition, TopicStream } from './topic-stream.ts';
 
 /**
@@ -55,9 +56,9 @@ export class GroupFold implements Fold {
   readonly leasing = new Set<DeliveryGroup>();
   /** The queue or subscriptions that received the most recently applied message. */
   reached: readonly DeliveryGroup[] = [];
-  readonly producers = new ProducerTable(limits.producersMax);
-  /** Detects retried publishes by Idempotency-Key. Kept apart from producers, so that many keys cannot evict them. */
-  readonly oneShots = new ProducerTable(limits.oneShotKeysMax);
+  /** The offset of the newest entry that says that dead letters moved, or were sent again. 0 if there is none. */
+  lastMove = 0;
+  readonly senders = new SenderTables();
   readonly dedup = new DedupTable(limits.dedupIdsMax);
   packedIds: PackedDedupIds | undefined; // replaces `dedup` once a log entry has switched it on
   readonly garbage = new Garbage();
@@ -83,7 +84,7 @@ export class GroupFold implements Fold {
 
   apply(offset: number, entry: IEntry): void {
     if (entry.message) this.#accept(offset, entry.message, entry.timestamp ?? 0);
-    else if (entry.settled) this.#group(entry.settled.group).settle(entry.settled, offset);
+    else if (entry.settled) this.#settle(offset, entry.settled);
     else if (entry.returned) this.#group(entry.returned.group).giveBack(entry.returned, offset);
     else if (entry.due) this.#group(entry.due.group).due(entry.due.offsets ?? []);
     else if (entry.redriven) this.#group(entry.redriven.group).redrive(entry.redriven, offset);
@@ -93,6 +94,11 @@ export class GroupFold implements Fold {
     else if (entry.groupSealed) this.#seal(entry.groupSealed, entry.timestamp ?? 0);
     else if (entry.inboxesChanged) this.inboxes.change(entry.inboxesChanged);
     else this.#applyRare(offset, entry);
+  }
+
+  #settle(offset: number, settled: ISettled): void {
+    this.#group(settled.group).settle(settled, offset);
+    if (settled.moved?.length) this.lastMove = offset;
   }
 
   #applyRare(offset: number, entry: IEntry): void {
@@ -109,7 +115,7 @@ export class GroupFold implements Fold {
     else if (entry.inboxDefined) {
       this.#applied(entry.inboxDefined.catalogApplied);
       this.inboxes.define(entry.inboxDefined);
-    } else this.#applyToSchedule(offset, entry);
+    } else this.#applyOther(offset, entry);
   }
 
   #applyDedupRule(rule: IDedupRule, at: number): void {
@@ -119,8 +125,9 @@ export class GroupFold implements Fold {
     this.packedIds.expire(at);
   }
 
-  #applyToSchedule(offset: number, { runSkipped, scheduleRemoved, scheduleDefined, timestamp }: IEntry): void {
-    if (runSkipped) this.schedules.ran(runSkipped, offset, timestamp ?? 0);
+  #applyOther(offset: number, { movedAgain, runSkipped, scheduleRemoved, scheduleDefined, timestamp }: IEntry): void {
+    if (movedAgain) this.lastMove = offset;
+    else if (runSkipped) this.schedules.ran(runSkipped, offset, timestamp ?? 0);
     else if (scheduleRemoved) this.#remove(scheduleRemoved);
     else if (scheduleDefined) {
       this.#applied(scheduleDefined.catalogApplied);
@@ -197,8 +204,8 @@ export class GroupFold implements Fold {
       catalogApplied: this.catalogApplied,
       removedEarly: [...this.#removedEarly].sort((a, b) => a - b),
       trimmed: this.trimmed,
-      producers: this.producers.encode(),
-      oneShots: this.oneShots.encode(),
+      ...this.senders.encode(),
+      lastMove: this.lastMove || null,
       dedup: this.dedup.encode(),
       dedupRule: this.packedIds?.rule ?? null,
       orderBlocks: this.orderIndexes.created || null,
@@ -212,8 +219,8 @@ export class GroupFold implements Fold {
     this.catalogApplied = state.catalogApplied;
     for (const id of state.removedEarly) this.#removedEarly.add(id);
     this.trimmed = state.trimmed;
-    this.producers.restore(state.producers);
-    this.oneShots.restore(state.oneShots);
+    this.senders.restore(state);
+    this.lastMove = state.lastMove;
     this.dedup.restore(state.dedup as KnownId[]);
     if (state.dedupRule) this.#applyDedupRule(state.dedupRule, 0);
     this.orderIndexes.created = state.orderBlocks;
@@ -283,7 +290,7 @@ export class GroupFold implements Fold {
   }
 
   #accept(offset: number, message: IMessage, timestamp: number): void {
-    if (message.producer) (message.oneShot ? this.oneShots : this.producers).record(offset, message);
+    this.senders.record(offset, message);
     if (message.dedupId) this.recordDedupId(this.packedIds ?? this.dedup, offset, message, timestamp);
     if (message.retain && message.address) this.retained.retain(offset, message);
     const size = messageSize(message);

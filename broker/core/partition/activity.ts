@@ -39,6 +39,8 @@ export class Activity {
   readonly newDeadLetters = new Map<number, number>();
   /** For groups with `deadTo`: the reason why dead letters stay, and the monotonic time of the next try. */
   readonly moves = new WeakMap<DeliveryGroup, { readonly reason?: string | undefined; readonly resumeAt: number }>();
+  /** After a restore or a recovery: the same for moved letters that are sent again, and the next offset to read. */
+  readonly movesAgain = { reason: undefined as string | undefined, resumeAt: 0, from: 0 };
 
   readonly #active = new Set<number>();
   #knowsBacklogs = false;

@@ -157,7 +157,9 @@ export class GroupOperations extends PartitionPart {
     const same = letters.filter(({ offset, at }) => dispatcher.group.dead.get(offset)?.at === at);
     if (same.length === 0) return void this.leader.done(id, 0);
     const ended = same.map(({ offset, size }) => ({ offset, from: offset, size, isReturned: true }));
-    const last = this.leader.append(settledEntry(group, Outcome.DROPPED_DELETED, ended, ''));
+    const entry = settledEntry(group, Outcome.DROPPED_DELETED, ended, '');
+    entry.settled!.moved = same.flatMap(({ moved }) => moved ?? []);
+    const last = this.leader.append(entry);
     this.leader.hold(dispatcher, last);
     this.leader.answerWhenCommitted(id, last, () => ended.length);
   }

@@ -27,6 +27,8 @@ export interface PartitionSizes {
   readonly sliceMax: number;
   /** Returns the entry that switches to packed dedup ids, if a partition with this many should switch now. */
   readonly dedupRule?: (ids: number) => IDedupRule | undefined;
+  /** Returns a new random mark for messages, or 0 if the cluster's feature level has no marks. */
+  readonly drawMark?: () => number;
 }
 
 /**
@@ -53,6 +55,7 @@ export class LeaderState implements DispatchHost {
    */
   sliceBudget: number;
   readonly dedupRule: NonNullable<PartitionSizes['dedupRule']>;
+  readonly drawMark: () => number;
   readonly limited: LimitedGroups;
   readonly lastEnds = new LastEnds();
   readonly rateLimits = new RateLimits();
@@ -78,11 +81,15 @@ export class LeaderState implements DispatchHost {
   #effects: PartitionEffect[] = [];
   #nonce = 0;
 
-  constructor(log: PartitionLog<GroupFold>, { deadMax, sliceMax, dedupRule = () => undefined }: PartitionSizes) {
+  constructor(
+    log: PartitionLog<GroupFold>,
+    { deadMax, sliceMax, dedupRule = () => undefined, drawMark = () => 0 }: PartitionSizes,
+  ) {
     this.log = log;
     this.leaderEpoch = log.leaderEpoch;
     this.limited = new LimitedGroups(log);
     this.dedupRule = dedupRule;
+    this.drawMark = drawMark;
     this.#deadMax = deadMax;
     this.sliceMax = sliceMax;
     this.sliceBudget = sliceMax;

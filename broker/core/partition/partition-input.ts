@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { IEntry, IMessage } from '../../../proto/log-messages.ts';
+import type { IEntry, IMessage, IMovedLetter } from '../../../proto/log-messages.ts';
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
 import type { Grant, LeaseHolder, ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
@@ -56,7 +56,7 @@ export interface Refused {
   readonly detail?: string;
 }
 
-export type PublishOutcome = { readonly offset: number; readonly duplicate: boolean } | Refused;
+export type PublishOutcome = { readonly offset: number; readonly duplicate: boolean; readonly mark?: number } | Refused;
 export type SettleOutcome =
   | { readonly outcome: 'acked' | 'dead' | 'released' }
   /** The message was requeued. `delayMs` is the pause before redelivery that the node chose. */
@@ -79,6 +79,16 @@ export interface ChangedInbox {
   readonly isFenced: boolean;
   readonly sent?: readonly SentMessage[];
   readonly releasing?: readonly number[];
+}
+
+/** A dead letter whose copy is stored in another queue. */
+export interface CopiedLetter {
+  readonly offset: number;
+  readonly size: number;
+  /** The offset of the death that was copied. */
+  readonly at: number;
+  /** The record of the copy, for the log. Undefined below feature level 6. */
+  readonly moved?: IMovedLetter | undefined;
 }
 
 /** The component that requested a read, and gets its result. */
@@ -118,8 +128,10 @@ interface Requests {
   seek: { group: number; from: number; time: number; by: string };
   /** Deletes one message. `from` is the offset after the group's previous one, read from the index. */
   deleteMessage: { group: number; offset: number; from: number; size: number; by: string };
-  /** Deletes dead letters whose copies are in another queue. `at` is the offset of the death that was copied. */
-  dropMoved: { group: number; letters: readonly { offset: number; size: number; at: number }[] };
+  /** Deletes dead letters whose copies are in another queue. */
+  dropMoved: { group: number; letters: readonly CopiedLetter[] };
+  /** Records that the moved letters of the history were sent again, after a restore or a recovery. */
+  movedAgain: unknown;
 }
 
 /** Events that a partition's leader handles without a reply, such as commits and finished reads. */

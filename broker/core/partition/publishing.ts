@@ -6,7 +6,8 @@ import { DedupTable } from '../group/dedup-table.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
 import { isIndexed } from '../group/indexed-messages.ts';
-import { ProducerTable, type SequenceVerdict } from '../group/producer-table.ts';
+import type { SequenceVerdict } from '../group/producer-table.ts';
+import { SenderTables } from '../group/sender-tables.ts';
 import { topicRefusal } from '../routing/filter.ts';
 import type { InboxOperations } from './inbox-operations.ts';
 import type { LeaderState } from './leader-state.ts';
@@ -59,8 +60,9 @@ export class Publishing extends PartitionPart {
   readonly #overflow: Overflow;
   readonly #inboxes: InboxOperations;
   /** Producers' sequence numbers, including uncommitted ones, so that a retry also finds an uncommitted first try. */
-  readonly #producers = new ProducerTable(limits.producersMax);
-  readonly #oneShots = new ProducerTable(limits.oneShotKeysMax);
+  readonly #senders = new SenderTables();
+  /** The mark of this leader's messages. 0 until the cluster's feature level allows one. */
+  #mark = 0;
   /** Dedup ids of uncommitted messages. The replicated state has the committed ones. */
   readonly #dedup = new DedupTable(Number.POSITIVE_INFINITY);
   readonly order: RequestOrder;
@@ -73,14 +75,13 @@ export class Publishing extends PartitionPart {
     super(leader);
     this.#inboxes = inboxes;
     this.#overflow = overflow;
-    this.order = new RequestOrder(leader, this.#producers);
+    this.order = new RequestOrder(leader, this.#senders.producers);
   }
 
   /** Rebuilds duplicate detection from committed state and uncommitted entries, at the start and after a rollback. */
   override restore(): void {
     const { fold, log } = this.leader;
-    this.#producers.restore(fold.producers.encode());
-    this.#oneShots.restore(fold.oneShots.encode());
+    this.#senders.restore(fold.senders.encode());
     this.#dedup.restore([]);
     this.order.rolledBack();
     for (const { offset, entry } of log.suffix()) {
@@ -115,6 +116,7 @@ export class Publishing extends PartitionPart {
 
   override clockSet(byMs: number): void {
     super.clockSet(byMs);
+    this.#mark = 0; // The process may have come back from a snapshot of its virtual machine.
     if (this.#storageRefusal !== undefined) this.#storageRefusal.until += byMs;
   }
 
@@ -167,7 +169,7 @@ export class Publishing extends PartitionPart {
   #asFirstSent(producer: Producer | undefined): Producer | undefined {
     if (!producer?.oneShot || !producer.id.includes(escapedSlash)) return producer;
     const id = producer.id.replaceAll(escapedSlash, '/');
-    return this.#oneShots.fingerprint(id) === producer.fingerprint ? { ...producer, id } : producer;
+    return this.#senders.oneShots.fingerprint(id) === producer.fingerprint ? { ...producer, id } : producer;
   }
 
   #admit({ id, messages, producer: given }: InputOf<'publish'>): void {
@@ -188,16 +190,22 @@ export class Publishing extends PartitionPart {
     this.#dedup.forget(({ offset }) => offset < log.highWatermark);
     const judge = producer && this.#sequenceJudge(producer);
     const start = log.logEnd;
+    this.#mark ||= this.leader.drawMark();
     return messages.map((item): PublishOutcome => {
       const verdict = judge?.(item.sequence) ?? isNew;
-      if ('kind' in verdict && verdict.kind === 'duplicate') return { offset: verdict.offset, duplicate: true };
+      if ('kind' in verdict && verdict.kind === 'duplicate') return this.#accepted(verdict.offset, true);
       // The dedup id is checked before a stale sequence is refused: the first try may have been answered as a duplicate.
       const original = this.#findDuplicate(item.message, now);
-      if (original !== undefined) return { offset: original, duplicate: true };
+      if (original !== undefined) return this.#accepted(original, true);
       if ('refused' in verdict) return verdict;
       const other = (item.message.packetId ? this.#inboxes.judge(item.message) : undefined) ?? this.#refusalOf(item);
-      return other ?? { offset: this.#append(item, producer, log.logEnd === start), duplicate: false };
+      return other ?? this.#accepted(this.#append(item, producer, log.logEnd === start), false);
     });
+  }
+
+  #accepted(offset: number, duplicate: boolean): PublishOutcome {
+    const mark = this.#senders.marks.at(offset);
+    return mark === 0 ? { offset, duplicate } : { offset, duplicate, mark };
   }
 
   /** Replies to a publish request as soon as all its messages are committed. */
@@ -231,6 +239,7 @@ export class Publishing extends PartitionPart {
     const stored: IMessage = { ...message };
     if ((message.dueAt ?? 0) <= now) stored.dueAt = 0;
     stored.expiresAt = ttlMs ? now + ttlMs : null;
+    stored.mark = this.#mark || null;
     if (producer !== undefined) {
       stored.producer = producer.id;
       stored.sequence = sequence;
@@ -253,18 +262,13 @@ export class Publishing extends PartitionPart {
 
   /** Records the sequence number and the dedup id of an appended message. */
   #remember(message: IMessage, offset: number, at: number): void {
-    const { dedupId, producer } = message;
-    if (producer) this.#table(message).record(offset, message);
-    if (dedupId) this.leader.fold.recordDedupId(this.#dedup, offset, message, at);
-  }
-
-  #table({ oneShot }: Pick<IMessage, 'oneShot'>): ProducerTable {
-    return oneShot ? this.#oneShots : this.#producers;
+    this.#senders.record(offset, message);
+    if (message.dedupId) this.leader.fold.recordDedupId(this.#dedup, offset, message, at);
   }
 
   /** Returns a function that classifies each sequence number of one publish request as new, duplicate or refused. */
   #sequenceJudge(producer: Producer): (sequence: number) => SequenceVerdict | Refused {
-    const table = this.#table(producer);
+    const table = this.#senders.tableOf(producer);
     const known = table.fingerprint(producer.id);
     if (producer.oneShot && known !== undefined && known !== producer.fingerprint) {
       return () => ({ refused: 'idempotency_key_reused' });

@@ -33,7 +33,7 @@ import { Seeking } from './seeking.ts';
 import { endLeases, LeaseExpiry, settle } from './settling.ts';
 import { TopicOperations } from './topic-operations.ts';
 
-/** Counts of dead-lettered, expired and dropped messages. Excludes purges, seeks and deletions of whole queues. */
+/** Counts of dead-lettered, expired and dropped messages. Excludes moves, purges, seeks and deletions of queues. */
 export type Failures = Record<'dead' | 'expired' | 'dropped', number>;
 
 /** Creates the parts of a partition's leader. They act in the order of the result. */
@@ -194,6 +194,7 @@ export class QueuePartition {
     retry: (input) => this.#parts.dueMessages.retry(input),
     deleteMessage: (input) => this.#parts.operations.operate(input),
     dropMoved: (input) => this.#parts.operations.operate(input),
+    movedAgain: ({ id }) => this.#leader.answerWhenCommitted(id, this.#leader.append({ movedAgain: {} }), () => 0),
     seek: (input) => this.#parts.operations.operate(input),
     changeInboxes: (input) => this.#parts.inboxes.change(input),
     pollInboxes: (input) => this.#parts.inboxes.poll(input),
@@ -299,8 +300,9 @@ export class QueuePartition {
     }
   }
 
-  #settledCommitted({ group, outcome, count, dead }: ISettled): void {
-    if (outcome === Outcome.DROPPED_PURGED || outcome === Outcome.DROPPED_SEEK) return;
+  #settledCommitted({ group, outcome, count, dead, by }: ISettled): void {
+    const hasMoved = outcome === Outcome.DROPPED_DELETED && !by;
+    if (hasMoved || outcome === Outcome.DROPPED_PURGED || outcome === Outcome.DROPPED_SEEK) return;
     if (outcome !== Outcome.ACKED) {
       this.totals.failures[failureOf(outcome)] += count ?? 0;
       if (outcome === Outcome.DEAD) this.activity.addDeadLetters(group ?? 0, count ?? 0);

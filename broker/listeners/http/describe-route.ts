@@ -144,8 +144,9 @@ function successAnswers(answers: RouteFacts['answers']): Record<string, object> 
 const GroupParams = exact({ name: QueueName });
 const TopicParams = exact({ name: TopicName });
 
+export const messageIdPattern = '^(0|[1-9][0-9]{0,3})-(0|[1-9][0-9]{0,15})$';
 export const MessageId = Type.String({
-  pattern: '^(0|[1-9][0-9]{0,3})-(0|[1-9][0-9]{0,15})$',
+  pattern: messageIdPattern,
   description: '<partition>-<offset>',
   examples: ['7-1234'],
 });

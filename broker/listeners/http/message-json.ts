@@ -205,6 +205,6 @@ export function feedPageJson({ messages, cursor, dropped, gap }: FeedView, asTex
 export function messageStatusJson(status: MessageStatus, asText?: AsText): Buffer {
   const groups = status.groups.map((group) => ({ ...withInstants(group), events: group.events?.map(withInstants) }));
   const out = new JsonChunks([status]);
-  writeMessage(out, status, asText, `,"groups":${JSON.stringify(groups)}`);
+  writeMessage(out, status, asText, `${optionalFields({ uuid: status.uuid })},"groups":${JSON.stringify(groups)}`);
   return out.join();
 }

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import { toMessageUuid } from '../../../proto/message-uuid.ts';
+import { sqsIdOf } from '../../../proto/message-uuid.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Delivery, SettleResult } from '../../router/messages/message-types.ts';
@@ -84,7 +84,7 @@ function toMessage(
     DataType: one.type,
   });
   return {
-    MessageId: toMessageUuid(/^\d{1,4}-\d{1,15}$/.test(dead('id')) ? dead('id') : id),
+    MessageId: sqsIdOf(delivery),
     ReceiptHandle: delivery.lease,
     MD5OfBody: hash('md5', body),
     Body: body,

@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import { toMessageUuid } from '../../../proto/message-uuid.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { OutgoingMessage, SendResult } from '../../router/messages/message-types.ts';
 import type { QueueDefinition } from '../../router/queue-definitions.ts';
@@ -67,7 +66,8 @@ function toOutgoing(queue: QueueDefinition, entry: Fields, content: SqsContent, 
 /** Sends messages in one call. Throws a refusal that is not about single messages, so that the call is retried. */
 async function publish({ router, identity, invocationId }: SqsCall, messages: readonly OutgoingMessage[]) {
   if (messages.length === 0) return [];
-  const results = await router.send(identity, messages, invocationId ? { idempotencyKey: invocationId } : {});
+  const sender = { withUuids: true, ...(invocationId && { idempotencyKey: invocationId }) };
+  const results = await router.send(identity, messages, sender);
   const errors = results.flatMap((result) => ('error' in result ? result.error : []));
   const common = errors.find(({ code }) => ![400, 413].includes(errorCatalogue[code].status));
   // The invocation id keeps a retry from doubling the accepted messages.
@@ -79,7 +79,7 @@ async function publish({ router, identity, invocationId }: SqsCall, messages: re
 function outcomeOf(queue: QueueDefinition, { body, attributes, trace }: SqsContent, result: SendResult): Outcome {
   if ('error' in result) return toSqsError(new BrokerError(result.error.code, result.error));
   return {
-    MessageId: toMessageUuid(result.id),
+    MessageId: result.uuid,
     MD5OfMessageBody: hash('md5', body),
     MD5OfMessageAttributes: digestOf(attributes),
     MD5OfMessageSystemAttributes: trace && digestOf([{ name: 'AWSTraceHeader', type: 'String', value: trace }]),

@@ -175,7 +175,11 @@ function testCalls(promise: PromiseTest): void {
     const seen: PeerCall[] = [];
     b.answer = (_from, call) => {
       seen.push(call);
-      return Promise.resolve({ type: 'published', outcomes: [{ offset: 4, duplicate: false }], copies: 2 });
+      return Promise.resolve({
+        type: 'published',
+        outcomes: [{ offset: 4, duplicate: false, mark: 2 ** 47 }],
+        copies: 2,
+      });
     };
     const input = {
       type: 'publish',
@@ -183,7 +187,7 @@ function testCalls(promise: PromiseTest): void {
       producer: undefined,
     } as const;
     const answer = await settled(cluster, a.network.call('b', { type: 'request', partition: 3, input }));
-    assert.equal(answer, { type: 'published', outcomes: [{ offset: 4, duplicate: false }], copies: 2 });
+    assert.equal(answer, { type: 'published', outcomes: [{ offset: 4, duplicate: false, mark: 2 ** 47 }], copies: 2 });
     const [call] = seen;
     if (call?.type !== 'request' || call.input.type !== 'publish') return assert.unreachable();
     assert.is(new TextDecoder().decode(call.input.messages[0]!.message.payload!), 'hello');

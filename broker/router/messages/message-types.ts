@@ -36,6 +36,8 @@ export interface SendIdentity {
   readonly idempotencyKey?: string;
   /** By partition: the producer has final answers for all lower sequence numbers. Allows several open requests. */
   readonly decidedBelow?: Readonly<Record<number, number>>;
+  /** Asks for the `uuid` of each receipt. */
+  readonly withUuids?: boolean;
 }
 
 export interface Receipt {
@@ -46,6 +48,8 @@ export interface Receipt {
   readonly copies: number;
   /** This send was a retry: the message had been accepted before. */
   readonly duplicate: boolean;
+  /** The message's UUID, if the sender asked for it. */
+  readonly uuid?: string;
 }
 
 export interface Refusal {
@@ -72,6 +76,10 @@ export interface StoredMessage extends MessageContent {
   readonly qos?: 0 | 1 | 2 | undefined;
   readonly client?: string | undefined;
   readonly expiresAt?: number | undefined;
+  /** A random number that makes `id` unique across restores and brokers. Messages from before 0.3.0 have none. */
+  readonly mark?: number | undefined;
+  /** For the copy of a dead letter: the UUID of the message that died. */
+  readonly origin?: string | undefined;
 }
 
 export interface Delivery extends StoredMessage {
@@ -130,5 +138,7 @@ export interface BrowsedMessage extends StoredMessage, DeliveryProgress, KeyOrde
 }
 
 export interface MessageStatus extends StoredMessage {
+  /** The message's own UUID, if it has a mark. */
+  readonly uuid?: string | undefined;
   readonly groups: readonly StatusInGroup[];
 }

@@ -1,6 +1,7 @@
 import { BrowseQuery } from '../../../proto/http/messages.ts';
-import { Entry, type IEntry } from '../../../proto/log-messages.ts';
-import { decodeOptions, deliveryOptions } from '../../../proto/options.ts';
+import { Entry, type IEntry, type IMessage } from '../../../proto/log-messages.ts';
+import { fromMessageUuid, toMessageUuid } from '../../../proto/message-uuid.ts';
+import { deadHeaderPrefix, decodeOptions, deliveryOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { isShownTo } from '../../core/catalog/allowed.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
@@ -8,6 +9,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
 import { narrowedFilter } from '../../core/catalog/readers.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import { isMoveKey } from '../../core/group/moved-letters.ts';
 import { parseFilter, withoutMark } from '../../core/routing/filter.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { parseSearch } from '../../core/search/parse-search.ts';
@@ -45,7 +47,18 @@ export function storedMessage(partition: number, offset: number, entry: IEntry):
     qos: message.qos ? ((message.qos - 1) as 0 | 1 | 2) : undefined,
     client: message.client || undefined,
     expiresAt: message.expiresAt || undefined,
+    mark: message.mark || undefined,
+    origin: message.origin || unmarkedOrigin(message),
   };
+}
+
+const deadIdHeader = `${deadHeaderPrefix}id`;
+
+/** The UUID of the unmarked dead letter that a message is a copy of. Only its header names that letter. */
+function unmarkedOrigin({ mark, oneShot, producer, headers }: IMessage): string | undefined {
+  if (mark && !(oneShot && isMoveKey(producer))) return undefined;
+  const id = headers?.find(({ name }) => name === deadIdHeader)?.value;
+  return id && /^\d{1,4}-\d{1,15}$/.test(id) ? toMessageUuid(id) : undefined;
 }
 
 /** Decodes a message from a row of the log. */
@@ -221,18 +234,19 @@ const deleted = { name: '', owner: '', options: { private: true } };
 
 /**
  * Returns a message and its state in each queue or subscription. Allowed for its sender and for readers of its queue or
- * topic.
+ * topic. `name` is the message's id or UUID.
  */
 export async function messageStatus(
   directory: Directory,
   actor: Actor,
-  id: string,
+  name: string,
   history: boolean,
 ): Promise<MessageStatus> {
+  const id = fromMessageUuid(name);
   const { port, offset } = directory.ports.ofMessage(id);
   const { bytes, groups } = await port.query({ type: 'status', offset, history });
   const entry = Entry.decode(bytes);
-  const { stream, publishedBy, address } = entry.message!;
+  const { stream, publishedBy, address, mark } = entry.message!;
   const source = await directory.retryIfOutdated((isCaughtUp) => {
     const record = directory.catalog.queueById(stream ?? 0) ?? directory.catalog.topicById(stream ?? 0);
     if (record === undefined && !isCaughtUp) throw new BrokerError('queue_not_found');
@@ -241,10 +255,15 @@ export async function messageStatus(
   const isSender = actor.scope === undefined && publishedBy === actor.user;
   if (!isSender && !may(actor, 'browse', source, withoutMark(address ?? '')))
     throw new BrokerError('message_not_found');
+  const uuid = toMessageUuid(id, mark ?? 0);
+  if (name !== id && name.toLowerCase() !== uuid) {
+    const detail = 'This id is from another broker, or its message was lost in a restore or a recovery.';
+    throw new BrokerError('message_not_found', { detail });
+  }
   const isShown = isShownTo(directory.catalog, actor);
   const isSeen = ({ kind, name }: (typeof groups)[number]) => {
     const record = directory.records(kind).get(name);
     return record === undefined || isShown(record);
   };
-  return { ...storedMessage(port.partition, offset, entry), groups: groups.filter(isSeen) };
+  return { ...storedMessage(port.partition, offset, entry), ...(mark && { uuid }), groups: groups.filter(isSeen) };
 }

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { resultsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { IMessage, IRetry } from '../../../proto/log-messages.ts';
+import { toMessageUuid } from '../../../proto/message-uuid.ts';
 import { deliveryOptionsOf } from '../../../proto/options.ts';
 import { hashText, partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
 import { BrokerError } from '../../core/broker-error.ts';
@@ -92,7 +93,17 @@ async function publish(batch: PartitionBatch, identity: SendIdentity, results: S
     if (reply.type === 'published') results[index] = resultOf(port.partition, reply.outcomes[at]!, reply.copies);
     else results[index] = reply.type === 'refused' ? refusal(reply.refused, reply.detail) : refusal('internal');
   }
+  if (identity.withUuids && reply.type === 'published') addUuids(batch, reply.outcomes, results);
   return true;
+}
+
+function addUuids({ indexes }: PartitionBatch, outcomes: readonly PublishOutcome[], results: SendResult[]): void {
+  for (const [at, index] of indexes.entries()) {
+    const result = results[index]!;
+    const outcome = outcomes[at]!;
+    if ('id' in result && 'offset' in outcome)
+      results[index] = { ...result, uuid: toMessageUuid(result.id, outcome.mark) };
+  }
 }
 
 /** The destination of one message. */
@@ -222,6 +233,7 @@ export function toEntry(
     oneShot: null,
     fingerprint: null,
     decidedBelow: null,
+    mark: null,
   };
   const options = deliveryOptionsOf(message);
   if (options === undefined) return entry;

@@ -1,5 +1,5 @@
-import { createHmac } from 'node:crypto';
-import { packedDedupFeatureLevel } from '../../../proto/feature-level.ts';
+import { createHmac, randomInt } from 'node:crypto';
+import { marksFeatureLevel, packedDedupFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
@@ -158,13 +158,19 @@ export class HostedPartitions {
     const factory = {
       newLog: (stored: StoredLog) => this.#newLog<GroupFold>(new RecordingFold(), stored),
       newMachine: (log: PartitionLog<GroupFold>) => {
-        const machine = new QueuePartition(log, { dedupRule });
+        const machine = new QueuePartition(log, { dedupRule, drawMark: () => this.#drawMark(log.fold) });
         this.totals.push(machine.totals);
         return machine;
       },
       firstInputs: (): readonly PartitionInput[] => this.#tools.feeds.watched(),
     };
     return new PartitionRunner(partition, factory, this.#tools);
+  }
+
+  /** Draws a mark of 48 bits. A partition that has marks keeps them, even if this node's catalog is behind. */
+  #drawMark({ senders }: GroupFold): number {
+    if (this.catalog.log.fold.featureLevel < marksFeatureLevel && senders.marks.newest === 0) return 0;
+    return randomInt(2 ** 42, 2 ** 48); // All of these take seven bytes.
   }
 
   #newLog<F extends Fold>(fold: F, stored: StoredLog): PartitionLog<F> {

@@ -49,7 +49,13 @@ function settled({ settled: entry }: IEntry, place: Place): Event | undefined {
   if (!listsMessage(entry, place)) return undefined;
   if (entry.outcome === Outcome.ACKED) return { type: 'acked', by };
   if (entry.outcome === Outcome.EXPIRED) return { type: 'expired' };
-  return { type: 'dropped', by, reason: droppedReasons[entry.outcome ?? 0] };
+  return { type: 'dropped', by, reason: droppedReasons[entry.outcome ?? 0], ...copyIn(entry, place) };
+}
+
+/** Names the copy of a dead letter, if the entry says that it moved. */
+function copyIn({ moved }: ISettled, place: Place): Pick<Event, 'movedTo'> | undefined {
+  const letter = moved?.find(({ offset }) => offset === place.offset);
+  return letter && { movedTo: { queue: letter.queue ?? '', id: letter.id ?? '' } };
 }
 
 function returned({ returned: entry }: IEntry, { group, offset }: Place): Event | undefined {

@@ -87,7 +87,8 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   const lease = leader.dispatcher(group.id)?.leases.values().next().value;
   if (full) symptoms.full = { ...full, since: meters?.in.lastAt || undefined };
   if (lastDead) symptoms.lastDead = lastDead;
-  const [target, reason] = [group.definition.deadTo, leader.activity.moves.get(group)?.reason];
+  const target = group.definition.deadTo;
+  const reason = leader.activity.movesAgain.reason ?? leader.activity.moves.get(group)?.reason;
   if (target && reason && group.dead.count > 0) symptoms.notMoved = { target, reason };
   const cut = source.log.fold.packedIds?.cuts.get(group.id);
   if (cut && cut.until > source.now) symptoms.forgetsIds = { partition, since: cut.at, earlyMs: cut.until - cut.at };

@@ -310,6 +310,8 @@ export interface MessageEvent {
   readonly reason?: string | undefined;
   readonly error?: string | undefined;
   readonly dueAt?: number | undefined;
+  /** The copy of a dead letter that has moved. */
+  readonly movedTo?: { readonly queue: string; readonly id: string } | undefined;
 }
 
 /** How a message of a queue has ended. */

@@ -106,7 +106,7 @@ export class Scheduler {
 }
 
 /** The error code with which a single message was refused. Empty if it is committed. */
-export function refusalIn(reply: ReplyValue): string {
+function refusalIn(reply: ReplyValue): string {
   const outcome = reply.type === 'published' ? reply.outcomes[0]! : reply;
   return 'refused' in outcome ? outcome.refused : '';
 }

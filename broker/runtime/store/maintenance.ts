@@ -1,6 +1,7 @@
 import type { CheckpointPart, IndexBlock, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { GarbageRound } from '../../core/group/garbage.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
+import { mustMoveAgain } from '../../core/group/moved-letters.ts';
 import type { Fold, FoldPart } from '../../core/log/fold.ts';
 import type { HistoryLimits } from '../../core/log/history-span.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
@@ -40,6 +41,8 @@ const garbageMs = 10_000;
 const sweepMs = 30_000;
 /** After a scan for deletable topic messages, the next periodic one waits at least this many times its duration. */
 const sweepShare = 20;
+/** After a restore or a recovery, the history is kept this long at most for moved letters that wait to be sent again. */
+const movesKeptMs = 3_600_000;
 /** The time limit for the last checkpoints, because a stopping node refuses all clients meanwhile. */
 const finishMs = 1_000;
 
@@ -62,6 +65,8 @@ interface Progress {
   readonly unpruned: GarbageRound[];
   /** The earliest time of the next periodic scan for messages that no topic or subscription needs any more. */
   sweepAt: number;
+  /** The end of the wait for moved letters that must be sent again, while there are any. */
+  movesKeptUntil?: number | undefined;
 }
 
 /** Aborts pruning when the node stops. The next start finds the same garbage by replaying from the last checkpoint. */
@@ -197,13 +202,21 @@ export class Maintenance {
 
   /** Asks the leader to drop log history beyond the size or age limit, once per offset. It takes effect at commit. */
   #maybeTrim(partition: MaintainedPartition, progress: Progress): void {
-    if (!partition.isServing) return;
+    if (!partition.isServing || this.#keepsMoves(partition, progress)) return;
     const { bytes, ms } = this.#settings.history;
     const history = { bytes: this.isLowOnSpace ? bytes / shortHistory : bytes, ms };
     const below = partition.log.span.trimBelow(history, this.#clock.now());
     if (below === undefined || below <= progress.trimRequested) return;
     progress.trimRequested = below;
     partition.tell({ type: 'trim', below });
+  }
+
+  /** Whether the history must stay for now, because it may have the only copies of moved dead letters. */
+  #keepsMoves({ log }: MaintainedPartition, progress: Progress): boolean {
+    const now = this.#clock.steady();
+    const isNeeded = log.fold instanceof GroupFold && mustMoveAgain(log as PartitionLog<GroupFold>);
+    progress.movesKeptUntil = isNeeded ? (progress.movesKeptUntil ?? now + movesKeptMs) : undefined;
+    return !this.isLowOnSpace && now < (progress.movesKeptUntil ?? 0);
   }
 
   async #checkpoint(partition: MaintainedPartition, progress: Progress): Promise<void> {

@@ -149,7 +149,7 @@ export class NaivePartition {
     else if (groupRemoved) this.#remove(groupRemoved.id ?? 0);
     else if (trimmed) this.#trim(trimmed.below ?? 0);
     else if (entry.dedupRule) this.dedupEntries += 1;
-    else return false;
+    else return Boolean(entry.movedAgain);
     return true;
   }
 

@@ -76,12 +76,13 @@ export class Messages extends GroupMessages {
    */
   status(id: string, options: CallOptions & MessageStatusQuery = {}): Promise<MessageStatus> {
     const { history, ...rest } = options;
-    return this.#calls.ask({
-      ...rest,
-      method: 'GET',
-      path: messagePaths.one(fromMessageUuid(id)),
-      query: { history },
-      repeatable: true,
+    const ask = (name: string): Promise<MessageStatus> =>
+      this.#calls.ask({ ...rest, method: 'GET', path: messagePaths.one(name), query: { history }, repeatable: true });
+    return ask(id).catch((error) => {
+      // A node before 0.3.0 takes only the plain id.
+      const plain = fromMessageUuid(id);
+      if (plain !== id && error instanceof ChasquiError && error.code === 'invalid_message_id') return ask(plain);
+      throw error;
     });
   }
 

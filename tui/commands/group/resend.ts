@@ -90,7 +90,7 @@ export const resend = (kind: GroupKind) =>
         ...(options.header.length === 0 && letter.headers && { headers: letter.headers }),
         ...readFlags(changeable, { ...options, header: options.header.filter(Boolean) }),
         ...outgoingPayload(bytes, { raw: false, contentType: type }),
-        dedupId: `resent-${id}${scope}`,
+        dedupId: `resent-${letter.uuid ?? id}${scope}`,
       };
       // Send first: a failure in between then leaves two messages instead of none.
       const sent = (await sendBatch(context, [message], randomUUID()))[0]!;

@@ -1,10 +1,11 @@
 import type { MessageEvent } from '../../../proto/http/messages.ts';
 
-type Event = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error'>;
+type Event = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error' | 'movedTo'>;
 
 /** Describes an event in a message's history: `attempt 2 failed, given back by ana: no stock`. */
 export function eventText(event: Event): string {
-  const { error } = event;
+  const { error, movedTo } = event;
+  if (movedTo) return `moved to the queue ${movedTo.queue} as ${movedTo.id}`;
   return `${happened(event)}${error === undefined ? '' : `: ${error}`}`;
 }
 

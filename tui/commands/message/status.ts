@@ -11,12 +11,15 @@ function placeDetails(place: MessageStatus['groups'][number]): (readonly [label:
   const holder = consumer === undefined ? '' : `, by ${consumer} until ${leaseUntil}`;
   const end = expiresAt === undefined ? '' : `, expires at ${expiresAt}`;
   const why = reason === undefined ? '' : `, ${reasonText(reason)}`;
+  const movedTo = events.at(-1)?.movedTo;
   const blocked = place.blockedBy === undefined ? '' : `, blocked by ${place.blockedBy}`;
   const blocking = place.blocks === undefined ? '' : `, blocks ${place.blocks} more of its key`;
   return [
     [
       `${kind} ${name}`,
-      `${state}${holder}${blocked}${blocking}, ${attempts} failed ${attempts === 1 ? 'attempt' : 'attempts'}${end}${why}`,
+      movedTo
+        ? `dead letter, moved to ${movedTo.queue}`
+        : `${state}${holder}${blocked}${blocking}, ${attempts} failed ${attempts === 1 ? 'attempt' : 'attempts'}${end}${why}`,
     ],
     ...(eventsMissing ? [['', 'earlier events are no longer in the log, or too far back'] as const] : []),
     ...events.map((event) => ['', `${event.at} ${eventText(event)}`] as const),
@@ -26,7 +29,7 @@ function placeDetails(place: MessageStatus['groups'][number]): (readonly [label:
 export const status = defineCommand({
   name: 'message status',
   summary: 'Show the state, the history and the result of a message',
-  arguments: { id: one('Id of the message, like 7-1234') },
+  arguments: { id: one('Id of the message, like 7-1234, or its MessageId in SQS') },
   options: {},
   examples: ['chasqui message status 7-1234', "chasqui message status 7-1234 --json | jq -r '.groups[].state'"],
   client: true,

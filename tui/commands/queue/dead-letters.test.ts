@@ -164,6 +164,36 @@ test('queue move takes a count, keeps the order, and leaves the messages that th
     );
   }));
 
+test('message status takes a UUID, and says where a dead letter has moved', () =>
+  withCommands(async ({ run }) => {
+    for (const words of ['create dlq', 'create q --dead-to dlq']) await ok(run, `queue ${words}`);
+    const [{ id }] = await ok(run, 'queue send q 1');
+    const [{ uuid }] = await ok(run, `message status ${id}`);
+    await rejectOne(run);
+    await waitUntil('the letter is deleted', async () => (await countsOf(run, 'q')).dropped === 1);
+    const [copy] = await ok(run, 'queue browse dlq');
+    const { out } = await run(`message status ${uuid}`, { terminal: { stdout: true } });
+    assert.match(out, /queue q +dead letter, moved to dlq\n/);
+    assert.match(out, `moved to the queue dlq as ${copy.id}`);
+  }));
+
+for (const [maxFeatureLevel, what, count] of [
+  [5, 'recognises the copy that release 0.2.0 made of a message', 1],
+  [6, 'is not misled by the copy of a lost message with the same id', 2],
+] as const) {
+  test(`queue move ${what}`, () =>
+    withCommands(
+      async ({ run }) => {
+        for (const name of ['from', 'to']) await ok(run, `queue create ${name}`);
+        const [{ id }] = await ok(run, 'queue send from 1');
+        await ok(run, `queue send to 1 --dedup-id moved-${id}`);
+        await ok(run, 'queue move from to');
+        assert.is((await countsOf(run, 'to')).ready, count);
+      },
+      { maxFeatureLevel },
+    ));
+}
+
 test('queue move takes more bytes than fit one request, and two at once make no duplicate', () =>
   withCommands(async ({ run }) => {
     for (const name of ['from', 'to']) await ok(run, `queue create ${name}`);

@@ -1,5 +1,5 @@
 import { deadHeaderPrefix } from '../../../proto/options.ts';
-import type { Delivery } from '../../client/client.ts';
+import type { CallOptions, Chasqui, Delivery } from '../../client/client.ts';
 import { payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
@@ -31,7 +31,10 @@ export const move = defineCommand({
       const request = { max: Math.min(100, total - moved), waitMs: 1_000, leaseMs: 30_000 };
       const batch = await queues.messages.receive(from, request, call);
       if (batch.length === 0) break;
-      const sent = await Promise.allSettled(batch.map((message) => target.send(copyOf(message, to), call)));
+      const dedupIds = dedupIdsOf(await client(), batch, call);
+      const send = async (message: Delivery, at: number) =>
+        target.send(copyOf(message, to, (await dedupIds)[at]!), call);
+      const sent = await Promise.allSettled(batch.map(send));
       const leases = (status: string) => batch.filter((_, at) => sent[at]!.status === status).map(({ lease }) => lease);
       await queues.messages.settle(from, { ack: leases('fulfilled'), release: leases('rejected') });
       moved += leases('fulfilled').length;
@@ -45,10 +48,24 @@ export const move = defineCommand({
   },
 });
 
+/**
+ * The dedup ids of the copies. A message's id can repeat after a restore, so its time is added. A message without a
+ * UUID keeps the form of release 0.2.0, which may have begun to move it.
+ */
+async function dedupIdsOf({ messages }: Chasqui, batch: readonly Delivery[], call: CallOptions): Promise<string[]> {
+  const hasUuid = async ({ id }: Delivery) => (await messages.status(id, call)).uuid !== undefined;
+  const offsetOf = ({ id }: Delivery) => Number(id.split('-')[1]);
+  // All messages after one with a UUID have one too.
+  const allHaveOne = await hasUuid(batch.reduce((oldest, one) => (offsetOf(one) < offsetOf(oldest) ? one : oldest)));
+  const dedupIdOf = async (message: Delivery) =>
+    `moved-${message.id}${allHaveOne || (await hasUuid(message)) ? `-${message.publishedAt}` : ''}`;
+  return Promise.all(batch.map(dedupIdOf));
+}
+
 /** The copy of a message for the queue `to`. A dead letter that returns to its own queue loses the added headers. */
-function copyOf(message: Delivery, to: string) {
-  const { id, contentType, headers: all = {} } = message;
+function copyOf(message: Delivery, to: string, dedupId: string) {
+  const { contentType, headers: all = {} } = message;
   const isKept = (name: string) => all[`${deadHeaderPrefix}queue`] !== to || !name.startsWith(deadHeaderPrefix);
   const headers = Object.fromEntries(Object.entries(all).filter(([name]) => isKept(name)));
-  return { ...keptFields(message), payload: payloadBytes(message), contentType, headers, dedupId: `moved-${id}` };
+  return { ...keptFields(message), payload: payloadBytes(message), contentType, headers, dedupId };
 }

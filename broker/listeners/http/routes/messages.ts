@@ -1,19 +1,25 @@
+import { Type } from 'typebox';
 import { MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
 import { EndQuery, EndsRequest, MessageEnd, MessageEnds } from '../../../../proto/http/results.ts';
 import { exact } from '../../../../proto/http/shared.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
-import { MessageId, routesOf } from '../describe-route.ts';
+import { MessageId, messageIdPattern, routesOf } from '../describe-route.ts';
 import { messageStatusJson } from '../message-json.ts';
 import { endJson, endsJson } from '../result-json.ts';
 
 const route = routesOf('messages');
 const resultReaders = 'the sender of the message, or a user who may read the messages of its queue';
+const MessageIdOrUuid = Type.String({
+  ...MessageId,
+  pattern: `${messageIdPattern}|^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$`,
+  description: "<partition>-<offset>, or the message's UUID, which SQS shows as MessageId",
+});
 
 /** The routes that look up messages by their ids, and wait for their ends. */
 export const messageRoutes = [
   route('GET /v1/messages/:id', 'getMessage', {
     summary: 'A message and its state in each group',
-    params: exact({ id: MessageId }),
+    params: exact({ id: MessageIdOrUuid }),
     querystring: MessageStatusQuery,
     answers: { 200: { description: 'The message', schema: MessageStatus } },
     errors: ['invalid_message_id', 'message_not_found', 'message_gone'],

@@ -1,4 +1,5 @@
 import { Entry, type IEntry, type IMessage, Outcome } from '../../../../proto/log-messages.ts';
+import { toMessageUuid } from '../../../../proto/message-uuid.ts';
 import { payloadOf } from '../naive-queue.ts';
 import type { AuditedCluster } from './audited.ts';
 
@@ -67,7 +68,7 @@ function deathsIn({ history, models }: Surroundings, partition: number): [string
       const line = original.key ? `${group}/${partition}/${original.key}` : '';
       const { name } = models.get(partition)!.queues.get(group!)!;
       const death = { group: name, id, line, at, letter, original, isMoved: false };
-      all.push([`$dead/${group}/${id}/${at}`, death]);
+      all.push([`$dead/${group}/${nameOf(id, original)}/${at}`, death]);
       latest.set(`${group}/${letter.offset}`, death);
     }
     if (outcome !== Outcome.DROPPED_DELETED || by) continue;
@@ -76,6 +77,8 @@ function deathsIn({ history, models }: Surroundings, partition: number): [string
   }
   return all;
 }
+
+const nameOf = (id: string, { mark }: IMessage) => (mark ? toMessageUuid(id, mark) : id);
 
 function isCopyOf(copy: IMessage, { group, id, letter, original }: Death): boolean {
   const fact = (name: string) => copy.headers!.find((header) => header.name === `chasqui-dead-${name}`)?.value;

@@ -31,6 +31,7 @@ export function endJson({ result, ...end }: EndedMessage, asBase64 = false): str
     : `${start},"resultBase64":"${bytes.toString('base64')}"}`;
 }
 
-export function endsJson({ ends, refused }: Ends, asBase64?: boolean): string {
-  return `{"ends":[${ends.map((end) => endJson(end, asBase64)).join()}],"refused":${JSON.stringify(refused)}}`;
+export function endsJson({ ends, refused, marks = {} }: Ends, asBase64?: boolean): string {
+  const ended = ends.map((end) => endJson(end, asBase64));
+  return `{"ends":[${ended.join()}],"refused":${JSON.stringify(refused)},"marks":${JSON.stringify(marks)}}`;
 }

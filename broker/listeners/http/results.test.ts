@@ -85,7 +85,9 @@ test('a waiting call gets the result when the message is acked, and a later call
     const { answer } = await queue.waitFor([first, second]);
     await queue.ack({ result: { sum: 3 } });
     const end = { id: first, state: 'acked', contentType: 'application/json', result: { sum: 3 } };
-    assert.equal(await answer, { ends: [end], refused: [] });
+    const { marks, ...ended } = await answer;
+    assert.equal(ended, { ends: [end], refused: [] });
+    assert.equal(Object.keys(marks).sort(), [first, second]);
     assert.equal(await queue.end(first), end);
   }));
 
@@ -190,7 +192,8 @@ test('a later call of the same waiter ends the earlier one', () =>
     const [first, second] = [await queue.send(), await queue.send()];
     const earlier = await queue.waitFor([first], { waiter: 'w' });
     const later = await queue.waitFor([first, second], { waiter: 'w' });
-    assert.equal(await earlier.answer, { ends: [], refused: [] });
+    const { ends, refused } = await earlier.answer;
+    assert.equal([ends, refused], [[], []]);
     await queue.ack({ result: 1 });
     assert.is((await later.answer).ends[0].id, first);
   }));

@@ -49,7 +49,11 @@ async function shownTo(directory: Directory, actor: Actor, partition: number, re
     if (typeof end === 'object') ends.push({ id, ...end });
     else refused.push({ id, error: end === 'result_gone' ? { code: end } : notFound });
   }
-  return { ends, refused } satisfies Ends;
+  const marked = reports.filter((report) => report.origin?.mark && !isHidden(report));
+  const marks = Object.fromEntries(
+    marked.map(({ offset, origin }) => [formatMessageId(partition, offset), origin!.mark!]),
+  );
+  return { ends, refused, marks } satisfies Ends;
 }
 
 /**

@@ -1,5 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
+import { markOfNumbered, markOfTime } from '../../../proto/message-mark.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { EndSearch, endOfOutcome } from './end-search.ts';
 import { type AwaitedMessage, EndWaits, isLive } from './end-waits.ts';
@@ -66,9 +67,11 @@ async function identify(source: QuerySource, memory: LeaderMemory, offsets: read
   return offsets.map((offset, at) => known[at] ?? stored.get(offset) ?? { offset, isPruned: true });
 }
 
-function askedOf(offset: number, { message }: IEntry): Asked {
+function askedOf(offset: number, { message, timestamp }: IEntry): Asked {
   if (!message || message.address) return { offset, isPruned: false };
-  const origin = { queue: message.stream ?? 0, sender: message.publishedBy ?? '', tokenHash: message.tokenHash ?? 0 };
+  const { stream, publishedBy, tokenHash, producer, sequence, oneShot } = message;
+  const mark = producer && !oneShot ? markOfNumbered(producer, sequence ?? 0) : markOfTime(timestamp ?? 0);
+  const origin = { queue: stream ?? 0, sender: publishedBy ?? '', tokenHash: tokenHash ?? 0, mark };
   return { offset, origin, endsFrom: offset + 1 };
 }
 

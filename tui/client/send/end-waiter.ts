@@ -14,10 +14,17 @@ export interface WaitOptions {
   readonly timeoutMs?: number | undefined;
 }
 
+/** The options of a wait for a message that this client has just sent. */
+export interface MarkedWait extends WaitOptions {
+  readonly mark?: string | undefined;
+}
+
 /** A poll without callers stops after this time. Stopping at once would close a connection that the next wait needs. */
 const idleMs = 200;
 
 interface Caller {
+  /** The mark of the awaited message, from its sender or else from the first answer. Nodes before 0.3.0 give none. */
+  mark: string | undefined;
   resolve(end: MessageEnd): void;
   reject(error: unknown): void;
 }
@@ -39,7 +46,7 @@ export class EndWaiter {
   }
 
   /** Resolves when the message has ended. Its result is always in `resultBase64`. */
-  wait(id: string, { signal, timeoutMs = Number.POSITIVE_INFINITY }: WaitOptions = {}): Promise<MessageEnd> {
+  wait(id: string, { signal, timeoutMs = Number.POSITIVE_INFINITY, mark }: MarkedWait = {}): Promise<MessageEnd> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       if (this.#options.signal.aborted) throw closedError();
@@ -52,7 +59,7 @@ export class EndWaiter {
           poll.remove(id, caller);
           settle(value);
         };
-      const caller = { resolve: withCleanup(resolve), reject: withCleanup(reject) };
+      const caller = { mark, resolve: withCleanup(resolve), reject: withCleanup(reject) };
       const abort = () => caller.reject(signal!.reason);
       const stopTimer = Number.isFinite(timeoutMs) ? after(timeoutMs, () => caller.reject(timedOut(id))) : undefined;
       signal?.addEventListener('abort', abort, { once: true });
@@ -77,6 +84,11 @@ function timedOut(id: string): ChasquiError {
   return new ChasquiError('timed_out', { detail, about: `message ${id}` });
 }
 
+function replaced(id: string): ChasquiError {
+  const detail = `Message ${id} was lost in a restore or recovery, and another message has its id. Send it again.`;
+  return new ChasquiError('message_not_found', { detail, about: `message ${id}` });
+}
+
 /**
  * The long-poll for up to 500 messages of one partition. New ids start a second call with all ids, and the node then
  * ends the first. So at most two calls are open, and no connection is closed.
@@ -93,6 +105,8 @@ class SharedPoll {
   readonly #onStop: () => void;
   readonly #retries: RetryBudget;
   #isPlanned = false;
+  /** Whether the next call must not wait, because a caller lacks its mark. */
+  #needsMarks = false;
   #cancelStop = () => {};
 
   constructor(calls: AuthorizedCalls, partition: number, options: RetryBudgetOptions, onStop: () => void) {
@@ -109,6 +123,7 @@ class SharedPoll {
   add(id: string, caller: Caller): void {
     this.#cancelStop();
     this.#callers.set(id, (this.#callers.get(id) ?? new Set()).add(caller));
+    this.#needsMarks ||= caller.mark === undefined;
     this.#plan();
   }
 
@@ -134,7 +149,7 @@ class SharedPoll {
     soon(() => {
       this.#isPlanned = false;
       const ids = [...this.#callers.keys()];
-      const isCovered = [...this.#open].some((asked) => ids.every((id) => asked.has(id)));
+      const isCovered = !this.#needsMarks && [...this.#open].some((asked) => ids.every((id) => asked.has(id)));
       if (ids.length > 0 && !isCovered && this.#open.size < 2) void this.#call(ids);
     });
   }
@@ -142,21 +157,33 @@ class SharedPoll {
   async #call(ids: string[]): Promise<void> {
     const asked = new Set(ids);
     this.#open.add(asked);
+    const isForMarks = this.#needsMarks;
+    this.#needsMarks = false;
     try {
-      const { ends, refused } = await this.#ask(ids);
+      const { ends, refused, marks = {} } = await this.#ask(ids, isForMarks ? 0 : limits.waitMsDefault);
       this.#retries.answered();
+      for (const [id, mark] of Object.entries(marks)) this.#compare(id, mark);
       for (const end of ends) for (const caller of this.#callers.get(end.id) ?? []) caller.resolve(end);
       for (const { id, error } of refused) {
         for (const caller of this.#callers.get(id) ?? []) caller.reject(errorOfItem(error, `message ${id}`));
       }
     } catch (error) {
+      this.#needsMarks ||= isForMarks;
       if (!this.#signal.aborted) await this.#retries.pauseAfter(error).catch((final) => this.stop(final));
     }
     this.#open.delete(asked);
     this.#plan();
   }
 
-  #ask(ids: string[]): Promise<MessageEnds> {
+  /** Rejects the callers that wait for an earlier message with this id. */
+  #compare(id: string, mark: string): void {
+    for (const caller of this.#callers.get(id) ?? []) {
+      caller.mark ??= mark;
+      if (caller.mark !== mark) caller.reject(replaced(id));
+    }
+  }
+
+  #ask(ids: string[], longestMs: number): Promise<MessageEnds> {
     const place = { partition: this.partition };
     const call = { method: 'POST', path: messagePaths.ends, repeatable: true, place, signal: this.#signal } as const;
     const callFor = (waitMs: number) => {
@@ -164,6 +191,6 @@ class SharedPoll {
       return { ...call, body: JSON.stringify(body) };
     };
     // An empty answer returns to the caller at once, because the next call may need other ids.
-    return this.#calls.poll(limits.waitMsDefault, callFor, () => false);
+    return this.#calls.poll(longestMs, callFor, () => false);
   }
 }

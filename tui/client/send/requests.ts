@@ -4,7 +4,9 @@ import { ChasquiError } from '../chasqui-error.ts';
 import type { Messages } from '../resources/messages.ts';
 import { type EndedMessage, endText } from '../resources/results.ts';
 import type { CallOptions } from '../transport/transport.ts';
+import type { MarkedWait } from './end-waiter.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
+import { marks } from './unsent.ts';
 
 export interface SendAndWaitOptions extends CallOptions {
   /** Waits until the message is acked, dead, expired or dropped. */
@@ -25,7 +27,10 @@ export async function withEnds(
   const until = performance.now() + timeoutMs;
   const sent = await sending;
   const options = { signal, timeoutMs: until - performance.now() };
-  const withEnd = async (receipt: Receipt) => ({ ...receipt, ...(await messages.ended(receipt.id, options)) });
+  const withEnd = async (receipt: Receipt) => {
+    const wait: MarkedWait = { ...options, mark: marks.get(receipt) };
+    return { ...receipt, ...(await messages.ended(receipt.id, wait)) };
+  };
   return Array.isArray(sent) ? Promise.all(sent.map(withEnd)) : withEnd(sent);
 }
 

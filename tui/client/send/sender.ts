@@ -123,6 +123,7 @@ export class Sender {
       bytes,
       since: performance.now(),
       requestId: options?.requestId,
+      isAwaited: options !== undefined && 'wait' in options,
       resolve: decision.resolve,
       reject: decision.reject,
       sequence: 0,

@@ -25,6 +25,8 @@ export interface Unsent extends EncodedMessage {
   /** When the program called send for this message, in `performance.now()` ms. */
   readonly since: number;
   readonly requestId: string | undefined;
+  /** Whether the sender will wait for the message's end, and so needs its mark. */
+  readonly isAwaited: boolean;
   readonly resolve: (receipt: Receipt) => void;
   readonly reject: (error: unknown) => void;
   /** The message's sequence number in its partition. */
@@ -38,6 +40,9 @@ export interface Unsent extends EncodedMessage {
   /** Whether the message's promise is settled, by a response or by cancellation. */
   done: boolean;
 }
+
+/** The marks of the awaited messages, by their receipts. */
+export const marks = new WeakMap<Receipt, string>();
 
 export function forgetPlace(topic: Route): void {
   topic.spread = undefined;

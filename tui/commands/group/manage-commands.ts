@@ -1,3 +1,4 @@
+import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { Consumer, ErrorCode, MessageStatus, PurgeResult } from '../../client/client.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, hasCode } from '../command-error.ts';
@@ -107,6 +108,7 @@ export const deleteMessages = (kind: GroupKind) =>
       for (const [index, id] of ids.entries()) {
         try {
           if (options.ifDead) await deadLetter(kind, { name, id }, context);
+          else if (context.screen) await shownMessage(id, context);
           await messages.remove(name, id, context.call);
           yield { id, deleted: true };
         } catch (error) {
@@ -134,13 +136,25 @@ function refusalOfItem(error: unknown): Refused['error'] {
 export async function deadLetter(
   { word }: GroupKind,
   { name, id }: { readonly name: string; readonly id: string },
-  { client, call }: CommandContext,
+  context: CommandContext,
 ): Promise<MessageStatus> {
-  const message = await (await client()).messages.status(id, call);
+  const message = await shownMessage(id, context);
   const state = message.groups.find((group) => group.kind === word && group.name === name)?.state;
   if (state === 'dead') return message;
   throw new CommandError(
     'not_dead',
     `Message ${id} is not a dead letter of ${name}${state ? `: it is ${state}` : ''}.`,
   );
+}
+
+/** The name of the value in which the screen passes the publish time of a selected message. */
+export const publishTimeName = (id: string): string => `publishedAt ${id}`;
+
+/** Reads a message. Throws if the screen has shown another message with this id, as it can before a restore. */
+async function shownMessage(id: string, { client, call, screen }: CommandContext): Promise<MessageStatus> {
+  const message = await (await client()).messages.status(id, call);
+  const shownAt = screen?.values[publishTimeName(id)] ?? message.publishedAt;
+  if (shownAt === message.publishedAt) return message;
+  const detail = `Message ${id} was lost in a restore or recovery. Another message has its id.`;
+  throw new ChasquiError('message_not_found', { detail });
 }

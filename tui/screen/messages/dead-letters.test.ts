@@ -44,6 +44,20 @@ test('a letter that somebody else redrives while it is edited is not sent', () =
     assert.equal(await readyAndDead(client), [1, 0]);
   }));
 
+test('a letter is not deleted or resent if a restore has given its id to another message', () =>
+  withLetters(orders(1), async (ui, client) => {
+    await ui.press('D');
+    const status = client.messages.status.bind(client.messages);
+    client.messages.status = async (...call) => ({
+      ...(await status(...call)),
+      publishedAt: '2030-01-01T00:00:00.000Z',
+    });
+    assert.match(await ui.press('E'), 'Another message has its id');
+    await ui.press('d<enter>');
+    await ui.until(/Another message has its id/);
+    assert.equal(await readyAndDead(client), [0, 1]);
+  }));
+
 test('a redriven letter cannot be deleted from a list that failed to refresh', () =>
   withLetters(orders(1), async (ui, client) => {
     await ui.press('D');

@@ -7,7 +7,7 @@ import { clamp, counted, formatCount } from '../terminal/numbers.ts';
 import { Loader, loadedMax } from './loader.ts';
 import { causeOf, type Group, groupClient, type Message } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
-import { idsOf, redriveMany, repairActions } from './repair.ts';
+import { idsOf, redriveMany, repairActions, selectionOf } from './repair.ts';
 
 export function openDeadLetters(screen: Screen, noun: Group['noun'], name: string): void {
   screen.open(new DeadLetters(screen, { noun, name }));
@@ -121,7 +121,7 @@ class DeadLetters implements Page {
       : {
           verb: `${noun} delete`,
           label: `${label} listed`,
-          values: { name, id: idsOf(this.#list.rows), ifDead: 'yes' },
+          values: { name, ...selectionOf(this.#list.rows), ifDead: 'yes' },
         };
   }
 

@@ -1,4 +1,5 @@
 // The actions that redrive, resend and delete messages.
+import { publishTimeName } from '../../commands/group/manage-commands.ts';
 import { messageValues } from '../../commands/group/resend.ts';
 import type { Values } from '../../commands/verb.ts';
 import type { Action } from '../page.ts';
@@ -9,6 +10,12 @@ import type { Group, Message } from './message.ts';
 import { formatsOf } from './payload.ts';
 
 export const idsOf = (messages: readonly Message[]): string => messages.map(({ id }) => id).join('\n');
+
+/** The values that name messages to a verb that deletes them. The publish times tell them from later ones with their ids. */
+export const selectionOf = (messages: readonly Message[]): Values => ({
+  id: idsOf(messages),
+  ...Object.fromEntries(messages.map(({ id, publishedAt }) => [publishTimeName(id), publishedAt])),
+});
 
 /** A redrive of several dead letters. It asks for a rate, and runs in the background. */
 export function redriveMany({ noun, name }: Group, what: string, values: Values = {}, note = ''): VerbUse {
@@ -32,7 +39,7 @@ export function repairActions(
 ): Action[] {
   const { noun, name } = group;
   const isDead = messages[0]?.state === 'dead';
-  const common = { values: { name, id: idsOf(messages) }, inFooter: true };
+  const common = { values: { name, ...selectionOf(messages) }, inFooter: true };
   const redrive: VerbUse =
     messages.length > 1
       ? redriveMany(group, counted(messages.length, 'marked dead letter'), common.values)

@@ -150,6 +150,8 @@ function makeSteady({ client, connection }: Screen): void {
   const read = connection.polls.read.bind(connection.polls);
   connection.polls.read = (key, fetch, options) =>
     read(key, async (call) => steady(await fetch(call)) as never, options);
+  const status = client.messages.status.bind(client.messages);
+  client.messages.status = async (...call) => steady(await status(...call)) as never;
   connection.now = () => steadyNow;
   Object.defineProperty(client, 'answeringNode', { value: 'http://127.0.0.1:7470', configurable: true });
 }

@@ -43,6 +43,7 @@ export class EventStreams {
     this.#open.add(stream);
     this.#timer ??= setInterval(() => this.#tick(), tickMs).unref();
     if (earlier !== undefined) await resume(stream, lastEventId!, this.#clock.steady());
+    else if (lastEventId !== undefined) stream.sent.beginAfter(lastEventId);
     return stream;
   }
 

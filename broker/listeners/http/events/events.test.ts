@@ -242,6 +242,19 @@ test('with ack=true Last-Event-ID acknowledges', () =>
     assert.is((await counts()).acked, 2);
   }));
 
+test('a Last-Event-ID from before a restore acks nothing, even if a new message has that id', () =>
+  withServed(async ({ follow, send, counts }) => {
+    const [, lastEventId] = await send(1, 2);
+    const options = { query: 'ack=true', lastEventId: lastEventId! };
+    const lost = await follow(options);
+    await lost.until(2);
+    lost.vanish();
+    const again = await follow(options);
+    assert.is((await counts()).acked, 0);
+    await again.until(2);
+    assert.equal(payloads(again), [1, 2]);
+  }));
+
 test('an unknown Last-Event-ID starts a new stream', () =>
   withServed(async ({ follow, send }) => {
     await send(1);

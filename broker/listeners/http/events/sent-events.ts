@@ -46,6 +46,14 @@ export class SentEvents {
     return event;
   }
 
+  /**
+   * Notes a message that the consumer got from another node or process. After a restore, a new message may have its id.
+   * A second reconnect with that id must not count as an ack of the new messages.
+   */
+  beginAfter(id: string): void {
+    this.#events.push({ id, lease: '', leaseUntil: 0, sentAt: undefined });
+  }
+
   end(lease: string): void {
     if (!this.#open.delete(lease)) return;
     this.#byLease.delete(lease);

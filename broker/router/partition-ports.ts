@@ -25,6 +25,11 @@ export class PartitionPort {
     this.#runtime = runtime;
   }
 
+  /** Rises when the partition is revived. Offsets from before may then name other entries. */
+  get revivals(): number {
+    return this.#runtime.membership.leaders.revivals(this.partition);
+  }
+
   /**
    * Sends a request to the partition's leader. Never rejects: a refusal is a reply. `onStart` gets a function that
    * cancels a `receive`, possibly before this returns.

@@ -3,6 +3,7 @@ import { addressOfName } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { isAddress } from '../../core/routing/filter.ts';
 import type { ConnectionFacts } from '../../router/client-types.ts';
+import type { EndReason } from '../../router/sessions/client-session.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { bridgeStateName } from './bridge-states.ts';
 import { ClientCounts } from './client-counts.ts';
@@ -10,7 +11,7 @@ import type { ClientState } from './client-state.ts';
 import type { Connection, ConnectionHandler } from './connection.ts';
 import { Incoming } from './incoming.ts';
 import type { LiveDelivery } from './live-delivery.ts';
-import type { MqttContext } from './mqtt-context.ts';
+import { type MqttContext, revivedError } from './mqtt-context.ts';
 import { heapBytes, mqttLimits } from './mqtt-limits.ts';
 import { Outbox } from './outbox.ts';
 import { decodePacket } from './packets/decode.ts';
@@ -135,6 +136,7 @@ export class Client implements ClientState, ConnectionHandler {
     });
     this.session = await this.#attaching;
     if (connection.isClosed) return;
+    if (!cleanStart) this.outbox.avoidEarlierIds();
     if (this.session.isPersistent) await this.#restore();
     connection.accept(this.#keepAliveSeconds, this.session.isPresent, {
       sessionExpiry: (properties.sessionExpiry ?? 0) > this.#expirySeconds ? this.#expirySeconds : undefined,
@@ -261,10 +263,11 @@ export class Client implements ClientState, ConnectionHandler {
     this.connection.close();
   }
 
-  #onSessionEnded(why: 'takenOver' | 'removed' | 'detached', by: string): void {
+  #onSessionEnded(why: EndReason, by: string): void {
     if (why === 'takenOver') this.#host.takeOver(this, by, handOverMs);
     else if (why === 'removed')
       this.connection.close(new MqttError('administrativeAction', 'The session was removed.'));
+    else if (why === 'revived') this.connection.close(revivedError());
     else
       this.connection.close(
         new MqttError('serverUnavailable', 'This node lost contact with its cluster. Connect again.'),

@@ -5,7 +5,7 @@ import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
 import { BridgeStates } from './bridge-states.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { Publication } from './publication.ts';
-import { combine, type Subscription } from './subscriber.ts';
+import { combine, type Subscriber, type Subscription } from './subscriber.ts';
 
 /** Splits a name or filter for the trie. The trie gives `*` and a leading `$` a meaning that MQTT lacks, so they get a prefix. */
 function levelsOf(text: string): string[] {
@@ -33,7 +33,10 @@ export class LiveDelivery {
     this.reader = context.router.mqttTopics.openReader({
       deliver: (messages) => this.#deliver(messages),
       missed: (topics, atMost) => {
-        for (const one of new Set(Array.from(this.#all, ({ subscriber }) => subscriber))) one.missed(topics, atMost);
+        for (const subscriber of this.#subscribers()) subscriber.missed(topics, atMost);
+      },
+      revived: (partition) => {
+        for (const subscriber of this.#subscribers()) subscriber.revived(partition);
       },
     });
   }
@@ -69,6 +72,10 @@ export class LiveDelivery {
   publishSystemMessages(publications = this.systemMessages()): void {
     this.#run += 1;
     for (const publication of publications) this.#route(publication, undefined);
+  }
+
+  #subscribers(): Set<Subscriber> {
+    return new Set(Array.from(this.#all, ({ subscriber }) => subscriber));
   }
 
   #deliver(messages: readonly LiveMessage[]): void {

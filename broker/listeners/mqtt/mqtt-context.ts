@@ -39,6 +39,10 @@ const reasonsByError: { readonly [Code in ErrorCode]?: Reason } = {
   stale_lease: 'sessionTakenOver',
 };
 
+/** The error that closes a connection whose position in a revived partition is lost. */
+export const revivedError = (): MqttError =>
+  new MqttError('serverUnavailable', 'A partition was revived, and may have lost messages. Connect again.');
+
 /** Gives an error its MQTT reason. An unexpected error is logged, and the client learns nothing about it. */
 export function toMqttError(error: unknown, log: MqttContext['log']): MqttError {
   if (error instanceof MqttError) return error;

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import type { Holding } from '../../core/memory/budget.ts';
 import type { ClientCounts } from './client-counts.ts';
 import type { Connection } from './connection.ts';
@@ -80,6 +81,14 @@ export class Outbox {
 
   removeSource(source: Source): void {
     this.#sources = this.#sources.filter((other) => other !== source);
+  }
+
+  /**
+   * Continues at a random packet id. After a restore, the client may hold ids that its session has forgotten. A new
+   * message with such an id would be taken for a repeat, or be settled by an old ack.
+   */
+  avoidEarlierIds(): void {
+    this.#lastId = randomInt(0xffff);
   }
 
   /** Takes a free packet id, or the id that a resumed session has stored. */

@@ -16,6 +16,7 @@ const retryMs = 500;
 const batchMax = 32;
 
 interface Held {
+  /** The message's id and publish time. After a revival, the id alone may name another message. */
   readonly id: string;
   lease: string;
   readonly publication: Publication;
@@ -124,7 +125,8 @@ export class SharedConsumer implements Source {
   }
 
   #take(delivery: Delivery): void {
-    const { id, lease, leaseUntil, expiresAt = 0 } = delivery;
+    const { lease, leaseUntil, expiresAt = 0 } = delivery;
+    const id = `${delivery.id} ${delivery.publishedAt}`;
     // A message that was leased after its expiry is a redriven dead letter. Its first time to live no longer applies.
     const message =
       expiresAt > 0 && expiresAt <= leaseUntil - leaseMs ? { ...delivery, expiresAt: undefined } : delivery;

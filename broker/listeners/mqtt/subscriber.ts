@@ -1,6 +1,7 @@
 import { matchesMqttFilter, topicOfMqttFilter, topicOfName } from '../../../proto/mqtt-names.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
+import { revivedError } from './mqtt-context.ts';
 import { heapBytes, messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
 import type { AckStep, Source } from './outbox.ts';
 import { isTopicName } from './packets/decode.ts';
@@ -209,6 +210,12 @@ export class Subscriber implements Source {
       connection.close(
         new MqttError('quotaExceeded', `The client reads too slowly, and has missed up to ${atMost} messages.`),
       );
+  }
+
+  /** Closes the connection if it keeps an offset of a partition that was revived. Only a slow client keeps one. */
+  revived(partition: number): void {
+    const hasStart = [...this.#byFilter.values()].some(({ startsAt }) => startsAt?.has(partition));
+    if (hasStart || this.#behind?.has(partition)) this.#client.connection.close(revivedError());
   }
 
   pump(): void {

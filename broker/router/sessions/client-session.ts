@@ -12,8 +12,11 @@ import { SessionInbox } from './session-inbox.ts';
 
 export type { SessionFilter };
 
-/** Why the broker ends a connection: a newer one has its id, its session was removed, or its node counted as dead. */
-export type EndReason = 'takenOver' | 'removed' | 'detached';
+/**
+ * Why the broker ends a connection: a newer one has its id, its session was removed, its node counted as dead, or a
+ * partition of its session was revived.
+ */
+export type EndReason = 'takenOver' | 'removed' | 'detached' | 'revived';
 
 /** Closes a client's connection. `by` is the address of the connection that took over, if it is known. */
 export type OnEnded = (why: EndReason, by: string) => void;
@@ -98,8 +101,10 @@ export class ClientSession {
   /** Waits until all partitions of the session use its current subscriptions. */
   async applyFilters(): Promise<void> {
     const { partitions = [], version = 0 } = this.#record ?? {};
-    const ports = partitions.map((partition) => this.#host.ports.get(partition)!);
-    await this.retrying(() => Promise.all(ports.map((port) => port.applyCatalog(version))));
+    await this.retrying(() => {
+      const { ports } = this.#host;
+      return Promise.all(partitions.map((partition) => ports.get(partition)!.applyCatalog(version)));
+    });
   }
 
   /** Forgets an incoming QoS 2 packet id, at PUBREL. Without the partition of its message, all partitions are told. */

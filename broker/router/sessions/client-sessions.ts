@@ -42,7 +42,7 @@ const notCovered = { detail: 'This token does not cover the filters or the will 
 /** The MQTT sessions of this node's connections. docs/sessions.md explains how they work in a cluster. */
 export class ClientSessions implements SessionHost {
   readonly log: ClientLog;
-  readonly ports: ReadonlyMap<number, InboxPort>;
+  readonly #ports = new Map<number, InboxPort>();
   readonly #directory: Directory;
   readonly #topics: TopicRights;
   readonly #sweeper: SessionSweeper;
@@ -64,15 +64,24 @@ export class ClientSessions implements SessionHost {
   #compared = -1;
 
   constructor(directory: Directory, topics: Pick<MqttTopics, 'publish' | 'routesOf'> & TopicRights) {
-    const { runtime, ports } = directory;
+    const { runtime } = directory;
     this.#directory = directory;
     this.#topics = topics;
     this.log = new ClientLog(runtime, topics);
     this.#routes = new RouteUpdates(this.log, topics);
-    this.ports = new Map(ports.all.map((port) => [port.partition, new InboxPort(port, runtime)]));
     this.#sweeper = new SessionSweeper(this.log, ({ epoch, process, serial }) => {
       return this.#byEpoch.has(epoch) || (process === runtime.membership.process && this.#attaching.has(serial));
     });
+  }
+
+  /** The port of each partition. A revived partition gets a new one. */
+  get ports(): ReadonlyMap<number, InboxPort> {
+    const { runtime, ports } = this.#directory;
+    for (const port of ports.all) {
+      const known = this.#ports.get(port.partition);
+      if (known === undefined || known.isOutdated) this.#ports.set(port.partition, new InboxPort(port, runtime));
+    }
+    return this.#ports;
   }
 
   /**

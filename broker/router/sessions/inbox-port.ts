@@ -34,11 +34,12 @@ const pollAgainMs = 100;
 
 /**
  * Reads and acks the messages that one partition stores for persistent MQTT sessions. All sessions of this node share
- * one long-poll, and their calls are batched.
+ * one long-poll, and their calls are batched. A port serves one log: after a revival it refuses all calls.
  */
 export class InboxPort {
   readonly partition: number;
   readonly changes = new Batched<InboxChange, ChangedInbox>(async (changes) => {
+    this.#refuseIfOutdated();
     return expectReply('inboxesChanged', await this.#port.request({ type: 'changeInboxes', changes })).inboxes;
   });
   readonly reads = new Batched<InboxRead, InboxPage>((reads) => this.#read(reads));
@@ -50,6 +51,7 @@ export class InboxPort {
   });
   readonly #port: PartitionPort;
   readonly #runtime: NodeRuntime;
+  readonly #revivals: number;
   readonly #watchers = new Map<number, () => void>();
   /** The catalog offset up to which the partition is known to have the MQTT sessions' subscriptions. */
   #applied = 0;
@@ -61,6 +63,12 @@ export class InboxPort {
     this.partition = port.partition;
     this.#port = port;
     this.#runtime = runtime;
+    this.#revivals = port.revivals;
+  }
+
+  /** Whether the partition was revived since this port was made. */
+  get isOutdated(): boolean {
+    return this.#port.revivals !== this.#revivals;
   }
 
   /** Waits until the partition has applied the MQTT subscription changes up to catalog offset `version`. */
@@ -79,7 +87,7 @@ export class InboxPort {
 
   async #poll(): Promise<void> {
     this.#isPolling = true;
-    while (this.#watchers.size > 0 && this.#runtime.notServing === undefined) {
+    while (this.#watchers.size > 0 && this.#runtime.notServing === undefined && !this.isOutdated) {
       const reply = await this.#port.request({ type: 'pollInboxes', from: this.#polled });
       if (reply.type === 'arrivals') {
         this.#polled = Math.max(this.#polled, reply.end);
@@ -87,6 +95,12 @@ export class InboxPort {
       } else await pause(this.#runtime.after, pollAgainMs);
     }
     this.#isPolling = false;
+    // The next read of each session fails, which ends its connection.
+    if (this.isOutdated) for (const onArrival of this.#watchers.values()) onArrival();
+  }
+
+  #refuseIfOutdated(): void {
+    if (this.isOutdated) throw new BrokerError('stale_lease', { detail: `Partition ${this.partition} was revived.` });
   }
 
   #decode({ offset, bytes }: ReadRow): SessionMessage {
@@ -103,6 +117,7 @@ export class InboxPort {
   }
 
   async #read(reads: InboxRead[]): Promise<InboxPage[]> {
+    this.#refuseIfOutdated();
     const polled = this.#polled;
     const { pages, rows, end } = await this.#port.query({ type: 'inboxes', reads });
     // A deposed leader may lack messages whose arrival is already reported.

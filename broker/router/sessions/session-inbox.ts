@@ -10,7 +10,7 @@ interface Connection {
   readonly id: number;
   readonly epoch: number;
   retrying<T>(work: () => Promise<T>): Promise<T>;
-  end(why: 'takenOver'): void;
+  end(why: 'takenOver' | 'revived'): void;
 }
 
 /** An upper bound for the bytes that one step of an MQTT QoS handshake, such as an ack, takes in the log. */
@@ -18,7 +18,7 @@ const stepBytes = 48;
 
 /**
  * An MQTT connection's access to its session's stored messages in one partition. Calls survive leader changes. They
- * reject once the connection has ended, with `stale_lease` if a newer one has taken over.
+ * reject once the connection has ended, with `stale_lease` if a newer one has taken over or the partition was revived.
  */
 export class SessionInbox {
   readonly partition: number;
@@ -69,7 +69,11 @@ export class SessionInbox {
   }
 
   async #call<T extends { readonly isFenced: boolean }>(work: () => Promise<T>): Promise<T> {
-    const answer = await this.#connection.retrying(work);
+    const answer = await this.#connection.retrying(work).catch((error) => {
+      // The connection's packet ids and offsets belong to the lost log. Its successor starts from the revived one.
+      if (this.#port.isOutdated) this.#connection.end('revived');
+      throw error;
+    });
     if (!answer.isFenced) return answer;
     this.#connection.end('takenOver');
     throw new BrokerError('stale_lease', { detail: 'A newer connection has taken over the session.' });

@@ -81,7 +81,7 @@ export class AddressTree {
     this.#askedAt = runtime.steadyNow;
     this.#expiry ??= setTimeout(() => this.#forget(() => true), times.keepMs).unref();
     this.#expiry.refresh();
-    this.#forget((id) => catalog.topicById(id) === undefined);
+    this.#forget((id, { parts }) => catalog.topicById(id) === undefined || parts.some((part) => part.isOutdated));
     for (const topic of topics)
       if (!this.#indexes.has(topic.id)) this.#indexes.set(topic.id, new AddressIndex(this.#directory, topic));
     const indexes = topics.map(({ id }) => this.#indexes.get(id)!);
@@ -124,9 +124,9 @@ export class AddressTree {
     this.#readers.delete(port);
   }
 
-  #forget(isUnwanted: (topic: number) => boolean): void {
-    for (const [id, { memory }] of this.#indexes)
-      if (isUnwanted(id) && this.#indexes.delete(id)) memory[Symbol.dispose]();
+  #forget(isUnwanted: (topic: number, index: AddressIndex) => boolean): void {
+    for (const [id, index] of this.#indexes)
+      if (isUnwanted(id, index) && this.#indexes.delete(id)) index.memory[Symbol.dispose]();
   }
 
   /** Sums the addresses of each row, and fetches the latest values of the row's own address. */

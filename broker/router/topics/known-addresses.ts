@@ -134,6 +134,7 @@ export class TopicPart {
   readonly port: PartitionPort;
   readonly topic: number;
   readonly #index: AddressIndex;
+  readonly #revivals: number;
   #span = { trimmed: 0, end: 0, retained: 0 };
   /** The ranges of offsets that are not read yet, oldest first. */
   #gaps: { from: number; below: number }[] = [];
@@ -144,6 +145,12 @@ export class TopicPart {
     this.#index = index;
     this.port = port;
     this.topic = topic;
+    this.#revivals = port.revivals;
+  }
+
+  /** Whether the partition was revived, so that the known offsets may name other entries. */
+  get isOutdated(): boolean {
+    return this.port.revivals !== this.#revivals;
   }
 
   get isRead(): boolean {

@@ -10,6 +10,7 @@ import {
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ReadablePart } from '../../core/catalog/readers.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import { isRecoveryBetween } from '../../core/recovery/cluster-history.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { Answers } from '../../runtime/queries/partition-query.ts';
@@ -35,10 +36,16 @@ export interface LiveListener {
   deliver(messages: LiveMessage[]): void;
   /** Reports that messages of these topics were dropped before they could be delivered. */
   missed(topics: string[], atMost: number): void;
+  /** Reports that a partition was revived. The offsets of its next messages may be lower than those delivered. */
+  revived?(partition: number): void;
 }
 
 /** A page of the log, with the decoded message of each row. */
-type LivePage = Answers['live'] & { readonly messages: readonly LiveMessage[] };
+type LivePage = Answers['live'] & {
+  readonly messages: readonly LiveMessage[];
+  /** The partition was revived since the previous page. */
+  readonly isRevived: boolean;
+};
 
 /** The next offset that a reader delivers in each partition, from partition 1 on. Undefined where it does not read. */
 export type Positions = readonly (number | undefined)[];
@@ -85,7 +92,7 @@ export class LiveReader {
           directory.runtime,
           port,
           () => this.#topics,
-          (page) => this.#take(page),
+          (page) => this.#take(port.partition, page),
         ),
     );
   }
@@ -206,8 +213,9 @@ export class LiveReader {
     if (isWider) for (const tail of this.#tails) tail.restartPoll();
   }
 
-  #take({ rows, messages, missed }: LivePage): void {
+  #take(partition: number, { rows, messages, missed, isRevived }: LivePage): void {
     if (this.#isClosed) return;
+    if (isRevived) this.#listener.revived?.(partition);
     if (missed !== undefined) this.#listener.missed([...missed.topics], missed.atMost);
     const { now } = this.#directory.runtime;
     const due: LiveMessage[] = [];
@@ -292,6 +300,8 @@ class PartitionTail {
   readonly #onPage: (page: LivePage) => void;
   /** The next offset to read. Undefined before the first answer, and while no topic is watched. */
   position: number | undefined;
+  /** The epoch of the leader that gave `position`. Release 0.2.0 does not tell it. */
+  #leaderEpoch: number | undefined;
   /** The shared promise of callers who began to wait for the end of the log during the current poll. */
   #newWaiters: PromiseWithResolvers<void> | undefined;
   /** Callers who wait until the log is read up to `end`. That offset is unset until the leader reports its log end. */
@@ -341,6 +351,7 @@ class PartitionTail {
     for (const waiter of [...this.#waiters.splice(0), this.#newWaiters]) waiter?.resolve();
     this.#newWaiters = undefined;
     this.position = undefined;
+    this.#leaderEpoch = undefined;
     this.#isRunning = false;
   }
 
@@ -352,13 +363,19 @@ class PartitionTail {
     const isNew = ({ privateTopic: id }: LiveMessage) =>
       id > 0 && (id >= highWatermark || fold.topicById(id)?.automatic);
     if (messages.some(isNew)) await this.#runtime.sharedCatalog.catchUp();
-    return { ...page, messages };
+    const isRevived = this.#leaderEpoch !== undefined && isRecoveryBetween(this.#leaderEpoch, page.leaderEpoch ?? 0);
+    return { ...page, messages, isRevived };
   }
 
   #ask(): Promise<Answers['live']> {
     if (this.#newWaiters !== undefined) this.#waiters.push({ resolve: this.#newWaiters.resolve });
     this.#newWaiters = undefined;
-    const query = { type: 'live', topics: this.#topics(), from: this.position } as const;
+    const query = {
+      type: 'live',
+      topics: this.#topics(),
+      from: this.position,
+      leaderEpoch: this.#leaderEpoch,
+    } as const;
     if (this.position === undefined || this.#waiters.length > 0) return this.#port.query({ ...query, waitMs: 0 });
     if (this.#poll.signal.aborted) this.#poll = new AbortController();
     return this.#port.query({ ...query, waitMs: pollMs }, this.#poll.signal);
@@ -366,8 +383,9 @@ class PartitionTail {
 
   #advance(page: LivePage): void {
     this.position = page.next;
+    this.#leaderEpoch = page.leaderEpoch;
     this.#onPage(page);
-    for (const waiter of this.#waiters) waiter.end ??= page.end;
+    for (const waiter of this.#waiters) if (waiter.end === undefined || page.isRevived) waiter.end = page.end;
     while (this.#waiters.length > 0 && this.#waiters[0]!.end! <= page.next) this.#waiters.shift()!.resolve();
   }
 }

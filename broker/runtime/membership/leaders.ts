@@ -1,4 +1,5 @@
 import type { Coordinator } from '../../cluster/coordinator.ts';
+import { isRecoveryBetween } from '../../core/recovery/cluster-history.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 
 /** Minimum time between two lookups of a partition's leader at the coordinator. Callers in between share the answer. */
@@ -10,6 +11,7 @@ export class Leaders {
   readonly #now: () => number;
   readonly #records = new Map<number, VersionedRecord>();
   readonly #askedAt = new Map<number, number>();
+  readonly #revivals = new Map<number, number>();
   /** Partition → callbacks that wait for its leader. */
   readonly #waiting = new Map<number, Set<() => void>>();
 
@@ -30,8 +32,19 @@ export class Leaders {
     return this.#records.get(partition);
   }
 
+  /**
+   * The number of a partition's revivals that this process has heard of. When it rises, the offsets that the process
+   * remembers may name other entries. Every other way back restarts the node.
+   */
+  revivals(partition: number): number {
+    return this.#revivals.get(partition) ?? 0;
+  }
+
   heard(partition: number, versioned: VersionedRecord): void {
     const known = this.#records.get(partition);
+    if (known !== undefined && isRecoveryBetween(known.record.leaderEpoch, versioned.record.leaderEpoch)) {
+      this.#revivals.set(partition, this.revivals(partition) + 1);
+    }
     if (known === undefined || versioned.version >= known.version) this.#records.set(partition, versioned);
     for (const lookAgain of this.#waiting.get(partition) ?? []) lookAgain();
   }

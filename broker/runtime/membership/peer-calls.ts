@@ -48,12 +48,16 @@ export class PeerCalls {
    * not received, or with `outcome_unknown` if it may have taken effect.
    */
   async askLeader(partition: number, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer> {
+    const { leaders } = this.#tools;
+    const revivals = leaders.revivals(partition);
     const leader = await this.#leaderOf(partition);
+    // The call may hold offsets of the lost log.
+    if (leaders.revivals(partition) !== revivals) throw new BrokerError('partition_unavailable');
     try {
       return await this.ask(leader, call, signal);
     } catch (error) {
       const leadsNoMore = error instanceof BrokerError && error.code === 'partition_unavailable';
-      if (leadsNoMore || error instanceof PeerUnreachable) this.#tools.leaders.refresh(partition);
+      if (leadsNoMore || error instanceof PeerUnreachable) leaders.refresh(partition);
       if (!(error instanceof PeerUnreachable)) throw error;
       throw new BrokerError(error.wasHeard ? 'outcome_unknown' : 'partition_unavailable');
     }

@@ -1,6 +1,7 @@
 import { streamOfEntry } from '../../../proto/encode-entries.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { TopicStream } from '../../core/group/topic-stream.ts';
+import { isRecoveryBetween } from '../../core/recovery/cluster-history.ts';
 import type { Answers, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
@@ -11,7 +12,8 @@ const pageLimit = { rows: 2_000, bytes: 1024 * 1024 };
  * because the log still has messages that a short retention has just dropped.
  */
 export async function readLive(source: QuerySource, query: QueryOf<'live'>): Promise<Answers['live']> {
-  let from = query.from ?? source.log.highWatermark;
+  const { leaderEpoch } = source.log;
+  let from = startOf(source.log, query);
   /** Finds the wanted topics that have unread messages. If there is none, skips to the end of the log. */
   const findUnread = (): TopicStream[] => {
     const { fold, highWatermark } = source.log;
@@ -32,7 +34,16 @@ export async function readLive(source: QuerySource, query: QueryOf<'live'>): Pro
     });
   }
   const unread = findUnread();
-  return unread.length === 0 ? { rows: [], next: from, end: from } : readPage(source, unread, from);
+  const page = unread.length === 0 ? { rows: [], next: from, end: from } : await readPage(source, unread, from);
+  return { ...page, leaderEpoch };
+}
+
+/** The first offset to read. A revival gives offsets out again, so an earlier reader goes back to where it began. */
+function startOf({ epochs, highWatermark }: QuerySource['log'], { from, leaderEpoch }: QueryOf<'live'>): number {
+  if (from === undefined) return highWatermark;
+  if (leaderEpoch === undefined) return from;
+  const revival = epochs.starts.find((start) => isRecoveryBetween(leaderEpoch, start.leaderEpoch));
+  return Math.min(from, revival?.startOffset ?? from);
 }
 
 async function readPage(source: QuerySource, topics: readonly TopicStream[], from: number): Promise<Answers['live']> {

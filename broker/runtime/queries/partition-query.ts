@@ -159,6 +159,8 @@ export type PartitionQuery =
       readonly type: 'live';
       readonly topics: ReadonlySet<string> | undefined;
       readonly from: number | undefined;
+      /** The epoch of the leader that gave `from`. After a revival, the read starts where the new history begins. */
+      readonly leaderEpoch?: number | undefined;
       readonly waitMs: number;
     }
   /** Lists the latest messages of a topic, newest first. */
@@ -327,6 +329,8 @@ export interface MessageOrigin {
   readonly queue: number;
   readonly sender: string;
   readonly tokenHash: number;
+  /** Tells the message from another with its id. Absent if the message was pruned, and from release 0.2.0. */
+  readonly mark?: string;
 }
 
 /** The answer about one message's end. `pending` also stands for a result that did not fit into the answer. */
@@ -400,6 +404,7 @@ export interface Answers extends AddressAnswers {
     /** The offset at which to continue. It equals `end` once all committed messages are read. */
     readonly next: number;
     readonly end: number;
+    readonly leaderEpoch?: number;
     /** The topics whose retention dropped messages before they were read, and an upper bound of their number. */
     readonly missed?: { readonly topics: readonly string[]; readonly atMost: number };
   };

@@ -18,7 +18,7 @@ import type { PageLimits, PageOf } from './partition-query.ts';
 /** The partition state that queries read. It can change during an await, so read its properties again afterwards. */
 export interface QuerySource {
   readonly partition: number;
-  readonly log: Pick<PartitionLog<GroupFold>, 'floor' | 'fold' | 'highWatermark'>;
+  readonly log: Pick<PartitionLog<GroupFold>, 'epochs' | 'floor' | 'fold' | 'highWatermark' | 'leaderEpoch'>;
   /** The state that only the partition's leader has: leases, waiting consumers and rates. Undefined on a follower. */
   readonly leader: Pick<QueuePartition, 'activity' | 'dispatcher' | 'isRateUsedUp' | 'rates' | 'totals'> | undefined;
   readonly redelivered: Pick<RateMeter, 'rate'>;

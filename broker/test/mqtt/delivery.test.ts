@@ -1,7 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { GroupConsumer } from '../../router/group-consumer.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { admin, ana, numbers, testsOnOneNode } from './mqtt-node.ts';
+import { admin, ana, numbers, replace, testsOnOneNode } from './mqtt-node.ts';
 
 const scenario = testsOnOneNode();
 const { signal } = new AbortController();
@@ -278,6 +279,24 @@ scenario('$share joins the REST subscription that has its name and filter', asyn
     'the ack counts',
     async () => (await node.router.subscriptions.get(admin, 'billing')).counts.acked === 1,
   );
+});
+
+scenario('a member gets a new message that has the id of an unacknowledged one, as after a revival', async (node) => {
+  const { receive } = GroupConsumer.prototype;
+  using _ = replace(
+    GroupConsumer.prototype,
+    'receive',
+    async function (this: GroupConsumer, ...call: Parameters<typeof receive>) {
+      const deliveries = await receive.apply(this, call);
+      return deliveries.map((delivery) => ({ ...delivery, id: '1-1', publishedAt: Number(`${delivery.payload}`) }));
+    },
+  );
+  const client = await node.connect();
+  await client.subscribe('$share/revived/again');
+  await client.publish('again', '1');
+  await client.take('publish');
+  await client.publish('again', '2');
+  assert.equal(await client.payloads(1), ['2']);
 });
 
 scenario('a member does not get a message twice when its lease is lost', async (node) => {

@@ -1,11 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { mqttLimits } from '../../listeners/mqtt/mqtt-limits.ts';
+import { PartitionPort } from '../../router/partition-ports.ts';
 import { ClientSession } from '../../router/sessions/client-session.ts';
 import { LiveReader } from '../../router/topics/live-reader.ts';
+import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
 import { CapriciousStorage } from '../../runtime/test/capricious-storage.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { admin, replace, testsOnOneNode } from './mqtt-node.ts';
+import { admin, numbers, replace, testsOnOneNode } from './mqtt-node.ts';
 
 const storage = new CapriciousStorage();
 const scenario = testsOnOneNode({}, storage);
@@ -45,6 +47,30 @@ scenario('a message that waits when its connection is taken over is given up', a
     await waitUntil('it is given up', async () => (await node.metric('waiting_bytes{direction="in"}')) === 0);
   }
   assert.is(await (await node.connect()).publish('moves', 'new'), 0);
+});
+
+scenario('a revival closes a clean session that has fallen behind, and leaves the others connected', async (node) => {
+  const slow = await node.connect({ properties: { receiveMaximum: 1 } });
+  const quick = await node.connect();
+  for (const client of [slow, quick]) await client.subscribe('revived');
+  using _queue = replace(mqttLimits, 'queuedBytesMax', 0);
+  for (const payload of numbers(3)) await quick.publish('revived', payload);
+  await quick.payloads(3);
+  const { query } = PartitionPort.prototype;
+  using _epoch = replace(
+    PartitionPort.prototype,
+    'query',
+    async function (this: PartitionPort, ...call: [PartitionQuery]) {
+      const answer = await query.apply(this, call);
+      return call[0].type === 'live' ? { ...(answer as object), leaderEpoch: 1_000_000 } : answer;
+    },
+  );
+  // A poll that is already waiting takes the first message.
+  for (const payload of ['a', 'b']) {
+    await quick.publish('revived', payload);
+    assert.equal(await quick.payloads(1), [payload]);
+  }
+  assert.is(await slow.closed(), 0x89);
 });
 
 scenario('a session whose QoS 0 filter cannot be read is refused in time', async (node) => {

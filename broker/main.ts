@@ -214,6 +214,7 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     about: () => ({ address: addresses[0] ?? '', version, startedAt }),
     ...(await openCoordination(settings, { log, clock, onFailure, about, certificates, guard, waitingPages })),
     acceptAlone: guard?.acceptAlone,
+    isStoreAccepted: guard?.isAccepted,
     storage: usedStorage,
     clock,
     maxFeatureLevel: settings.maxFeatureLevel,

@@ -5,11 +5,21 @@ import { syncFolder, takeLock } from '../../storage-adapters/dialects/sqlite-con
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import { prepareDataFolder } from '../runtime/store/data-folder.ts';
 import { forgetStore } from '../runtime/store/store-guard.ts';
-import { firstNotePartition, markAsBackup } from '../runtime/store/store-notes.ts';
+import { firstNotePartition, markAsBackup, markAsGoneBack } from '../runtime/store/store-notes.ts';
 import { withExistingStore } from './stopped-store.ts';
 
 /** A copy of a member's store is marked as a backup: no cluster relies on it, and it may start alone. */
 const edit = { from: firstNotePartition, run: (draft: string) => withExistingStore(`sqlite:${draft}`, markAsBackup) };
+
+/** A restored store is also marked as gone back in time. */
+const restoreEdit = {
+  from: 0,
+  run: (draft: string) =>
+    withExistingStore(`sqlite:${draft}`, async (storage, identity) => {
+      await markAsBackup(storage, identity);
+      await markAsGoneBack(storage, identity);
+    }),
+};
 
 const inDatabase = (advice: string) => invalid(`The store is in a database server: ${advice}. See docs/databases.md.`);
 
@@ -55,7 +65,7 @@ export async function restoreStore(
   try {
     const draft = `${path}.restored`;
     rmSync(draft, { force: true }); // A killed restore may have left one.
-    await backUpSqlite(backup, draft, { ...options, edit, isSourceStopped: true });
+    await backUpSqlite(backup, draft, { ...options, edit: restoreEdit, isSourceStopped: true });
     giveToOwner(dirname(path), [draft, `${path}.lock`]);
     const before = setAside(path, 'before', now);
     renameSync(draft, path);

@@ -3,7 +3,7 @@ import { invalid } from '../../storage-adapters/partition-rules.ts';
 import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/storage-adapter.ts';
 import { storedCluster } from '../runtime/membership/stored-cluster.ts';
 import { otherStoreOf } from '../runtime/store/store-guard.ts';
-import { replicasOf } from '../runtime/store/store-notes.ts';
+import { markAsGoneBack, replicasOf } from '../runtime/store/store-notes.ts';
 
 type StoreUse<T> = (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>;
 
@@ -63,13 +63,13 @@ export interface RenewedStore {
 }
 
 /**
- * Gives a restored store a new id, so that other nodes no longer rely on writes that it may lack. The node must be
- * stopped. Rejects with `StorageError`.
+ * Gives a restored store a new id, so that other nodes no longer rely on writes that it may lack. A single node
+ * begins a new history on it. The node must be stopped. Rejects with `StorageError`.
  */
 export function renewStore(url: string): Promise<RenewedStore> {
-  return withExistingStore(url, async (storage, { storageId: before, partitions }) => ({
-    storageId: await storage.renewStorageId(),
-    before,
-    copies: replicasOf({ partitions }).length,
-  }));
+  return withExistingStore(url, async (storage, identity) => {
+    await markAsGoneBack(storage, identity);
+    const storageId = await storage.renewStorageId();
+    return { storageId, before: identity.storageId, copies: replicasOf(identity).length };
+  });
 }

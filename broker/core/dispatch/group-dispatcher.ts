@@ -7,6 +7,7 @@ import { type GroupFold, messageSize } from '../group/group-fold.ts';
 import { isSeekStalled } from '../group/group-seek.ts';
 import type { MatchRun } from '../group/known-matches.ts';
 import { BacklogReader, scanLimit } from './backlog-reader.ts';
+import { leaseNonce } from './lease-nonce.ts';
 import type { LeaseClaim } from './lease-token.ts';
 import type { Candidate } from './match-window.ts';
 import type { RateLimits } from './rate-limits.ts';
@@ -67,7 +68,8 @@ export interface DispatchHost {
   readonly isHandingOver: boolean;
   readonly now: number;
   readonly rateLimits: RateLimits;
-  nextNonce(): number;
+  /** Returns a number that rises with each lease. */
+  countLease(): number;
   /** Notes a redelivery, and returns how often in a row the message's lease ran out. */
   readonly lastEnds: { redelivered(lease: Lease): number };
   /** Starts reading up to `limit` message offsets of a group from its stored index. */
@@ -77,6 +79,8 @@ export interface DispatchHost {
   granted(waiter: Waiter, grants: readonly Grant[]): void;
   /** Drops or dead-letters messages whose time to live is over. */
   expire(dispatcher: GroupDispatcher, messages: readonly EndingMessage[]): void;
+  /** Removes a requeued offset that holds no message of the group (miscounts.ts). */
+  forgetPhantom(dispatcher: GroupDispatcher, offset: number): void;
   /** Reports that the oldest messages were checked for expiry. The first remaining one expires at `deadline`. */
   headChecked(dispatcher: GroupDispatcher, deadline: number): void;
 }
@@ -117,6 +121,8 @@ export class GroupDispatcher {
   readonly waiters = new Map<number, Waiter>();
   /** Whether delivery waits for a purge, seek or similar operation on this group to commit. */
   held = false;
+  /** Whether delivery waits while tokens of an earlier leader are compared with their messages. */
+  isCheckingTokens = false;
   /** The offset of the last purge or seek. Lease tokens of earlier leaders for messages below it are stale. */
   purgedBelow = 0;
   /** The offset of the message whose deletion is appended but not committed. */
@@ -142,7 +148,7 @@ export class GroupDispatcher {
     const isEmpty = this.leases.size === 0 && this.waiters.size === 0 && this.ending.size === 0;
     // A new dispatcher would have to walk past all messages with a priority again.
     if (this.group.index?.order.byPriority.count) return false;
-    return isEmpty && this.#reading === undefined && this.#headCheck === undefined;
+    return isEmpty && !this.isReading && this.#headCheck === undefined;
   }
 
   get isCheckingHead(): boolean {
@@ -150,7 +156,7 @@ export class GroupDispatcher {
   }
 
   get isReading(): boolean {
-    return this.#reading !== undefined;
+    return this.#reading !== undefined || this.isCheckingTokens;
   }
 
   get ready(): number {
@@ -294,7 +300,7 @@ export class GroupDispatcher {
     else {
       const check = this.#headCheck!;
       const free = reading.picked.filter(({ offset }) => this.#isFree(offset));
-      const { taken, unread } = this.#match(free, rows);
+      const { taken, unread } = this.#match(free, rows, host);
       for (const candidate of unread) check.backlog.putBack(candidate);
       this.#noteHeadDeadline(check, this.#endOverdue(taken, host, now), host);
     }
@@ -305,7 +311,7 @@ export class GroupDispatcher {
 
   #deliver(picked: readonly Choice[], rows: readonly ReadRow[], host: DispatchHost, now: number): void {
     const free = picked.filter(({ offset }) => this.#isDeliverable(offset));
-    const { taken, unread } = this.#match(free, rows);
+    const { taken, unread } = this.#match(free, rows, host);
     if (unread.length > 0 && isReordered(picked)) {
       // The read hit its byte limit. It has the oldest messages instead of the first ones, so it is repeated for fewer.
       for (const candidate of free.splice(rows.length)) this.#putBack(candidate);
@@ -350,12 +356,12 @@ export class GroupDispatcher {
   /** The number of messages that the limits of the group allow to be delivered now. */
   #allowance(host: DispatchHost): number {
     const { paused, maxLeased = limits.leasedMax } = this.group.definition;
-    if (this.held || host.isHandingOver || paused) return 0;
+    if (this.held || this.isCheckingTokens || host.isHandingOver || paused) return 0;
     return Math.min(maxLeased - this.leases.size, host.rateLimits.allowance(this.group, host.now));
   }
 
   /** Pairs picked messages with the log entries read for them. `unread` has those beyond the read's byte limit. */
-  #match(picked: readonly Choice[], rows: readonly ReadRow[]): { taken: Taken[]; unread: Choice[] } {
+  #match(picked: readonly Choice[], rows: readonly ReadRow[], host: DispatchHost) {
     const taken: Taken[] = [];
     const unread: Choice[] = [];
     const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
@@ -366,20 +372,18 @@ export class GroupDispatcher {
         byOffset ??= new Map(rows.map((one) => [one.offset, one]));
         row = byOffset.get(candidate.offset);
       }
-      if (row !== undefined) taken.push(this.#decode(candidate, row));
-      else {
+      if (row === undefined) {
         assert(candidate.offset > readUntil, `message ${candidate.offset} of group ${this.group.id} has no row`);
         unread.push(candidate);
+        continue;
       }
+      const { message, timestamp } = Entry.decode(row.bytes);
+      const isOurs = message && (this.group.isSubscription || message.stream === this.group.id);
+      if (isOurs) taken.push({ candidate, message, publishedAt: timestamp });
+      else if (this.group.returned.has(candidate.offset)) host.forgetPhantom(this, candidate.offset);
+      else fail(`row ${candidate.offset} is no message of group ${this.group.id}`);
     }
     return { taken, unread };
-  }
-
-  #decode(candidate: Candidate, row: ReadRow): Taken {
-    const { message, timestamp } = Entry.decode(row.bytes);
-    const isOurs = this.group.isSubscription || message?.stream === this.group.id;
-    if (message == null || !isOurs) fail(`row ${candidate.offset} is no message of group ${this.group.id}`);
-    return { candidate, message, publishedAt: timestamp };
   }
 
   /** Expires the overdue messages and returns the others. */
@@ -453,7 +457,7 @@ export class GroupDispatcher {
       size: messageSize(message),
       attempt: (returned?.attempts ?? 0) + 1,
       leaderEpoch: host.leaderEpoch,
-      nonce: host.nextNonce(),
+      nonce: leaseNonce(this.group.definition, publishedAt, host.countLease()),
       consumer: waiter.consumer,
       user: waiter.user,
       token: waiter.token,

@@ -1,8 +1,8 @@
 import { type SipKey, sipHash } from './sip-hash.ts';
 
 /**
- * The contents of a lease token: all that an ack or nack needs, so a later leader can accept it without reading the
- * log. A SipHash MAC prevents forgery, and is cheap enough for 60,000 tokens a second.
+ * The contents of a lease token: all that an ack or nack needs, so a later leader can accept it. A
+ * SipHash MAC prevents forgery, and is cheap enough for 60,000 tokens a second.
  */
 export interface LeaseClaim {
   readonly group: number;
@@ -12,7 +12,7 @@ export interface LeaseClaim {
   readonly size: number;
   readonly attempt: number;
   readonly leaderEpoch: number;
-  /** A number that tells this lease from all others of the same leader epoch. */
+  /** A number that tells this lease from all others, and binds it to its message. See lease-nonce.ts. */
   readonly nonce: number;
 }
 

@@ -15,6 +15,16 @@ import { GroupHandOver } from './group-hand-over.ts';
 import { GroupSets } from './group-sets.ts';
 import type { OrderIndex } from './indexed-messages.ts';
 import { EndedIntervals, IntervalSet } from './interval-set.ts';
+import {
+  type Amount,
+  endInOrderIndex,
+  estimateLive,
+  fitsCounts,
+  fitsIntervals,
+  hasLiveMessage,
+  liveAmountOf,
+  openParts,
+} from './miscounts.ts';
 
 /**
  * A subscription's running seek (group-seek.ts). It skips a message if offset < `from` or timestamp < `time`, and
@@ -86,6 +96,8 @@ export class DeliveryGroup {
   movedAt = 0;
   /** The log offset of the last redrive of dead letters. Used to refuse lease tokens that may predate it. */
   redrivenAt = 0;
+  /** The offset of the entry that contradicted this state (miscounts.ts), or 0 if the counts are exact. */
+  miscountedAt = 0;
   readonly handOver = new GroupHandOver();
   /** The keys, priorities and own retry options of the messages. Undefined until a message needs one of them. */
   index: OrderIndex | undefined;
@@ -236,25 +248,32 @@ export class DeliveryGroup {
    */
   settle(entry: ISettled, entryOffset: number): void {
     const outcome = entry.outcome ?? Outcome.OUTCOME_UNSPECIFIED;
-    const intervals = entry.intervals ?? [];
+    const live = liveAmountOf(this, entry);
+    const intervals = this.#fitted(entry, fitsCounts(this, live), entryOffset);
+    if (intervals === undefined) return;
     for (let i = 0; i < intervals.length; i += 2) this.#endInterval(intervals[i]!, intervals[i + 1]!, outcome);
-    let deadCount = 0;
-    let deadBytes = 0;
+    if (this.miscountedAt > 0) endInOrderIndex(this, entry);
     for (const offset of entry.exceptions ?? []) {
-      const { wasDead, size } = this.#endException(offset, outcome);
-      if (wasDead) {
-        deadCount += 1;
-        deadBytes += size;
-      }
+      // An entry without a count removes an offset that is no message. Its row may belong to another queue.
+      if (entry.count) this.#endException(offset, outcome);
+      else this.#takeOut(offset, false);
     }
-    const count = entry.count ?? 0;
-    this.#count(outcome, count);
+    this.#count(outcome, entry.count ?? 0);
     if (outcome === Outcome.DEAD) this.#addDeadLetters(entry, entryOffset);
-    this.#removeLive(count - deadCount, (entry.bytes ?? 0) - deadBytes);
+    this.#removeLive(live, entryOffset);
+  }
+
+  /** The intervals of an entry, as far as they fit the state. Undefined if the entry must be ignored (miscounts.ts). */
+  #fitted({ intervals }: ISettled | IReturned, areCountsRight: boolean, entryOffset: number) {
+    if (this.miscountedAt > 0) return openParts(this, intervals ?? []);
+    if (areCountsRight && fitsIntervals(this, intervals ?? [])) return intervals ?? [];
+    this.miscountedAt = entryOffset;
+    return undefined;
   }
 
   giveBack(entry: IReturned, entryOffset: number): void {
-    const intervals = entry.intervals ?? [];
+    const intervals = this.#fitted(entry, true, entryOffset);
+    if (intervals === undefined) return;
     for (let i = 0; i < intervals.length; i += 2) {
       this.#settleInterval(intervals[i]!, intervals[i + 1]!);
       this.#observer.movedToExceptions(intervals[i]!, intervals[i + 1]!);
@@ -306,7 +325,7 @@ export class DeliveryGroup {
     this.#sets.retrying = undefined;
     this.index?.clear(this.dead.offsets());
     for (const [from, to] of this.#inLogOrder()) this.#recordEnd(from, to, outcome);
-    this.#removeLive(this.live, this.liveBytes);
+    this.#empty();
   }
 
   /** Accepts a message that a seek delivers again. It counts as a new message. */
@@ -376,7 +395,6 @@ export class DeliveryGroup {
 
   #endInterval(from: number, to: number, outcome: number): void {
     const start = Math.max(from, this.cursor);
-    assert(start < to, `[${from}, ${to}) of group ${this.id} has ended already`);
     this.#settleInterval(start, to);
     // The first match's interval may cover messages that a seek brought back from before `start`. They stay live.
     this.#sets.forgetDeadlines(Math.max(start, this.start), to);
@@ -396,14 +414,12 @@ export class DeliveryGroup {
     if (outcome !== Outcome.ACKED) this.#sets.recordEnd(offset, offset + 1, outcome);
   }
 
-  #endException(offset: number, outcome: number): { wasDead: boolean; size: number } {
-    const wasDead = this.dead.has(offset);
-    const kind = this.returned.has(offset) ? 'returned' : 'scheduled';
-    const { size } = wasDead ? this.#removeDead(offset) : this.#sets.remove(kind, offset);
+  #endException(offset: number, outcome: number): void {
+    if (this.dead.has(offset)) this.#removeDead(offset);
+    else this.#sets.remove(this.returned.has(offset) ? 'returned' : 'scheduled', offset);
     this.#sets.forgetDeadlines(offset, offset + 1);
     this.index?.end(offset, offset + 1, outcome === Outcome.DEAD);
     if (outcome !== Outcome.DEAD) this.#endMessage(offset, outcome);
-    return { wasDead, size };
   }
 
   #addDeadLetters(entry: ISettled, entryOffset: number): void {
@@ -413,12 +429,23 @@ export class DeliveryGroup {
     }
   }
 
-  #removeLive(count: number, bytes: number): void {
-    this.live -= count;
-    this.liveBytes -= bytes;
-    assert(this.live >= 0 && this.liveBytes >= 0, `group ${this.id} has less than nothing live`);
-    if (this.live > 0) return;
-    assert(this.liveBytes === 0, `group ${this.id} has bytes without messages`);
+  #removeLive({ count, bytes }: Amount, entryOffset: number): void {
+    const counted = this.live - count;
+    if (counted === 0 && hasLiveMessage(this)) this.miscountedAt ||= entryOffset;
+    this.live = this.miscountedAt > 0 ? estimateLive(this, counted) : counted;
+    // An estimate corrects the other counts too, so that they still add up.
+    if (this.live > counted) this.accepted += this.live - counted;
+    else this.acked += counted - this.live;
+    this.liveBytes = Math.max(0, this.liveBytes - bytes);
+    if (this.live === 0) this.#empty();
+  }
+
+  #empty(): void {
+    this.live = 0;
+    this.liveBytes = 0;
+    this.miscountedAt = 0;
+    // Only wrong entries leave live messages in the order index (miscounts.ts).
+    if (this.index?.order.live) this.index.clear(this.dead.offsets());
     this.settled.clear();
     this.#sets.expiries = undefined;
     this.cursor = this.nextMatchFrom;

@@ -28,6 +28,7 @@ export function encodeGroupState(group: DeliveryGroup, storedUntil: number, isHa
     handedOver: [...group.handOver.handedOver],
     adopted: [...group.handOver.adopted],
     recentDeliveries: [...group.handOver.recentDeliveries],
+    miscountedAt: group.miscountedAt || null,
     sealDefinedAt: group.seal?.definedAt ?? null,
     sealedAt: group.seal?.at ?? null,
   }).finish();
@@ -44,6 +45,7 @@ export function decodeGroupState(
   group.fillFrom = state.fillFrom === 0 ? undefined : state.fillFrom - 1;
   group.seek = seekOf(state);
   group.movedAt = state.seekUntil;
+  group.miscountedAt = state.miscountedAt;
   group.handOver.handedOver = state.handedOver;
   group.handOver.adopted = state.adopted;
   group.handOver.recentDeliveries = state.recentDeliveries;

@@ -99,6 +99,11 @@ export class IntervalSet extends Intervals {
     return index < 0 ? undefined : this.to(index);
   }
 
+  overlaps(from: number, to: number): boolean {
+    const index = this.firstEndingAfter(from);
+    return index < this.count && this.from(index) < to;
+  }
+
   /** The ranges within [from, to) that this set does not cover. All its intervals must lie within [from, to). */
   *gaps(from: number, to: number): Generator<readonly [from: number, to: number]> {
     let next = from;

@@ -1,4 +1,5 @@
 import type { Lease } from '../dispatch/group-dispatcher.ts';
+import { isSameLease } from '../dispatch/lease-nonce.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 
 /** Why a delivery failed. `lost`: the lease ran out. `postponed`: the consumer sent a temporary nack. */
@@ -42,9 +43,7 @@ export class LastEnds {
   /** The expired lease of this token, unless its message was delivered again. */
   expired(claim: LeaseClaim): Expired | undefined {
     const expired = this.#ends.get(keyOf(claim))?.expired;
-    return expired?.lease.nonce === claim.nonce && expired.lease.leaderEpoch === claim.leaderEpoch
-      ? expired
-      : undefined;
+    return expired && isSameLease(expired.lease, claim) ? expired : undefined;
   }
 
   /** Whether the message's last delivery ended with a temporary nack. */

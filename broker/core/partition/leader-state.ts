@@ -79,7 +79,7 @@ export class LeaderState implements DispatchHost {
   /** The time of the input being handled, in ms since 1970. It goes back only when the clock is set. */
   now = 0;
   #effects: PartitionEffect[] = [];
-  #nonce = 0;
+  #leaseCount: number | undefined;
 
   constructor(
     log: PartitionLog<GroupFold>,
@@ -99,9 +99,10 @@ export class LeaderState implements DispatchHost {
     return this.log.fold;
   }
 
-  nextNonce(): number {
-    this.#nonce += 1;
-    return this.#nonce;
+  countLease(): number {
+    // The count starts from the time, because a store that went back unnoticed repeats this epoch.
+    this.#leaseCount = (this.#leaseCount ?? Math.floor(this.now)) + 1;
+    return this.#leaseCount;
   }
 
   scan(group: number, from: number, limit: number, reader: Reader = 'dispatcher'): void {
@@ -142,6 +143,11 @@ export class LeaderState implements DispatchHost {
       },
     );
     return offset;
+  }
+
+  forgetPhantom(dispatcher: GroupDispatcher, offset: number): void {
+    const entry = { settled: { group: dispatcher.group.id, outcome: Outcome.DROPPED_DELETED, exceptions: [offset] } };
+    this.endUnleased(dispatcher, [{ offset, from: offset, size: 0, isReturned: true }], entry);
   }
 
   headChecked(dispatcher: GroupDispatcher, deadline: number): void {

@@ -92,7 +92,7 @@ export interface CopiedLetter {
 }
 
 /** The component that requested a read, and gets its result. */
-export type Reader = 'dispatcher' | 'overflow' | 'seek';
+export type Reader = 'dispatcher' | 'overflow' | 'seek' | 'tokens';
 
 /** Turns `{ a: Fields }` into the union of `{ type: 'a' } & Fields & Common`. */
 type Variants<ByType, Common = unknown> = {

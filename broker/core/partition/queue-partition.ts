@@ -18,6 +18,7 @@ import { ScheduleRuns } from '../schedule/schedule-runs.ts';
 import { Activity } from './activity.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './definitions.ts';
 import { DueMessages } from './due-messages.ts';
+import { EarlierTokens } from './earlier-tokens.ts';
 import { Expiry } from './expiry.ts';
 import { Filling } from './filling.ts';
 import { GroupOperations } from './group-operations.ts';
@@ -49,6 +50,7 @@ function createParts(leader: LeaderState, resumeDelivery: () => void) {
     publishing,
     runs: new ScheduleRuns(leader, overflow, publishing),
     receiving: new Receiving(leader),
+    tokens: new EarlierTokens(leader, (input) => settle(leader, input, publishing.isDiskFull)),
     requestOrder: publishing.order,
     operations: new GroupOperations(leader, seeking),
     inboxes,
@@ -181,7 +183,7 @@ export class QueuePartition {
     cancelReceive: (input) => this.#parts.receiving.cancel(input),
     settle: (input) => {
       this.activity.timeAcks(this.dispatcher(input.group), input.items, this.#leader.now);
-      settle(this.#leader, input, this.#parts.publishing.isDiskFull);
+      this.#parts.tokens.adoptAndSettle(input);
     },
     endLeases: (input) => endLeases(this.#leader, input),
     handOver: (input) => this.#parts.handOver.begin(input),
@@ -239,6 +241,11 @@ export class QueuePartition {
       if (input.type === 'scanned') this.#parts.seeking.scanned(input);
       return;
     }
+    if (input.reader === 'tokens') {
+      if (isScan) this.#parts.tokens.scanned(input);
+      else this.#parts.tokens.rowsRead(input);
+      return;
+    }
     if (input.reader === 'overflow') {
       if (isScan) this.#parts.overflow.scanned(input);
       else this.#parts.overflow.rowsRead(input);
@@ -261,6 +268,7 @@ export class QueuePartition {
   }
 
   #committed(offset: number, entry: IEntry): void {
+    this.#redeliverIfIgnored(offset, entry.settled ?? entry.returned);
     if (entry.message) {
       this.#messageCommitted(offset, entry.message, entry.timestamp ?? 0);
       if (this.#watched.size > 0) this.#reportToFeeds(offset, entry);
@@ -273,6 +281,12 @@ export class QueuePartition {
     else if (entry.sought) this.#filledCommitted(entry.sought.group, entry.sought.again);
     else if (entry.groupRemoved) this.#groupRemoved(entry.groupRemoved.id!);
     else if (entry.topicRemoved) this.activity.meters.delete(entry.topicRemoved.id!);
+  }
+
+  /** Lets the messages of an entry be delivered again if the fold has ignored it (miscounts.ts). */
+  #redeliverIfIgnored(offset: number, ending: ISettled | IReturned | null | undefined): void {
+    const dispatcher = ending ? this.dispatcher(ending.group ?? 0) : undefined;
+    if (dispatcher?.group.miscountedAt === offset) dispatcher.reset();
   }
 
   /** Reports a newly committed message to the live feeds that watch its queue, subscription or topic. */

@@ -2,11 +2,9 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { backoffMs } from '../backoff.ts';
 import type { GroupDispatcher, Lease } from '../dispatch/group-dispatcher.ts';
-import type { LeaseClaim } from '../dispatch/lease-token.ts';
+import { isSameLease } from '../dispatch/lease-nonce.ts';
 import { retryPauseMs } from '../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
-import { isRecoveryBetween } from '../recovery/cluster-history.ts';
-import { adoptLease } from './handing-over.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf, SettleAction, SettleItem, SettleOutcome } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -41,7 +39,7 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
   let first = leader.log.logEnd;
   let last = -1;
   const outcomes = items.map((item): SettleOutcome => {
-    const lease = findLease(leader, item, dispatcher, by);
+    const lease = findLease(item, dispatcher);
     if (lease === undefined) return { refused: 'stale_lease' };
     if (leader.isHandingOver && needsNoEntry(item)) return { refused: 'partition_unavailable' };
     if (lease.settling === undefined && isDiskFull && hasResult(item)) return noRoomForResult;
@@ -62,33 +60,18 @@ export function settle(leader: LeaderState, input: InputOf<'settle'>, isDiskFull
   const refused = (code: ErrorCode) =>
     outcomes.map((one, index) => ('refused' in one || needsNoEntry(items[index]!) ? one : { refused: code }));
   leader.pending.answer({
-    ...{ id, first, last },
+    id,
+    first,
+    last,
     committed: () => ({ type: 'settled', outcomes }),
     refused: (code) => ({ type: 'settled', outcomes: refused(code) }),
   });
 }
 
-/** Finds the lease for a token. Adopts a token of an earlier leader if nobody else holds its message. */
-function findLease(
-  leader: LeaderState,
-  { claim }: SettleItem,
-  dispatcher: GroupDispatcher,
-  user: string,
-): Lease | undefined {
-  const { group } = dispatcher;
-  if (claim === undefined || claim.group !== group.id) return undefined;
-  const known = dispatcher.leases.get(claim.offset);
-  if (known !== undefined) {
-    return known.nonce === claim.nonce && known.leaderEpoch === claim.leaderEpoch ? known : undefined;
-  }
-  if (claim.leaderEpoch >= leader.leaderEpoch || isStale(claim, dispatcher)) return undefined;
-  // After a recovery, the token's offset may belong to another message.
-  if (isRecoveryBetween(claim.leaderEpoch, leader.leaderEpoch)) return undefined;
-  if (group.attemptsOfLive(claim.offset) !== claim.attempt - 1) return undefined;
-  const isReturned = group.returned.has(claim.offset);
-  if (!isReturned && !group.isWaitingInOrder(claim.offset)) return undefined;
-  const deadline = leader.now + group.definition.leaseMs;
-  return adoptLease(leader, dispatcher, { ...claim, consumer: user, user, isReturned, deadline, outlivesNode: true });
+/** Finds the lease for a token. */
+function findLease({ claim }: SettleItem, { group, leases }: GroupDispatcher): Lease | undefined {
+  const known = claim?.group === group.id ? leases.get(claim.offset) : undefined;
+  return known && isSameLease(known, claim!) ? known : undefined;
 }
 
 function act(
@@ -245,14 +228,6 @@ function outcomeOf(action: SettleAction, lease: Lease, group: DeliveryGroup): Se
 
 function isDead({ lease, reason, isFree }: Omit<FailedLease, 'dueAt' | 'error'>, group: DeliveryGroup): boolean {
   return !isFree && (reason === 'rejected' || lease.attempt >= group.maxAttemptsOf(lease.offset));
-}
-
-/** Whether a purge, seek, deletion, expiry or redrive has invalidated a lease token from an earlier leader. */
-function isStale({ offset }: LeaseClaim, { group, purgedBelow, deleting, ending }: GroupDispatcher): boolean {
-  // A token does not show whether it predates a seek or redrive. It is refused then, because an extra delivery is
-  // better than a missing one.
-  if (offset < Math.max(purgedBelow, group.movedAt) || offset === deleting || ending.has(offset)) return true;
-  return offset < group.redrivenAt && group.returned.has(offset);
 }
 
 /**

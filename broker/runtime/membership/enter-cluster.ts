@@ -1,16 +1,12 @@
-import { crc32 } from 'node:zlib';
-import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { ClusterRecord, Coordinator, RegistrationOutcome } from '../../cluster/coordinator.ts';
 import type { ControllerSettings } from '../../core/controller/controller-view.ts';
-import { aloneHistory, type History } from '../../core/recovery/cluster-history.ts';
-import { blankNote } from '../../core/recovery/member-note.ts';
+import type { History } from '../../core/recovery/cluster-history.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { EventLog } from '../events/event-log.ts';
 import { type Admission, type ClusterPlace, RecordsDistrusted, storeOfAnotherNode } from '../recovery/admission.ts';
 import type { MemberStore } from '../recovery/member-store.ts';
-import { replicasOf, StoreNote } from '../store/store-notes.ts';
 import { type After, type Clock, pause } from '../time/clock.ts';
 import { adoptedRecords } from './stored-cluster.ts';
 
@@ -43,6 +39,8 @@ export interface NodeBasics {
   readonly clock: Clock;
   /** Throws unless the operator has given `code`, to start a member of a cluster as a single node. */
   readonly acceptAlone?: ((reason: string, code: string) => void) | undefined;
+  /** Whether the operator has accepted a single node's failed store, which may have lost entries. */
+  readonly isStoreAccepted?: boolean | undefined;
 }
 
 /**
@@ -114,30 +112,4 @@ export async function enterCluster(
     } else if (liveNodes() >= expectNodes) await create(newCluster(), new Map());
     else await news();
   }
-}
-
-/**
- * Lets a store run as a single node. A member's store needs the operator's word, unless it is a backup. Afterwards its
- * old cluster refuses it.
- */
-export async function leaveCluster(identity: StorageIdentity, { storage, acceptAlone }: NodeBasics): Promise<void> {
-  const stored = StoreNote.ofMember(storage);
-  const note = (await stored.read(identity)) ?? (stored.isDamaged ? { ...blankNote, place: '' } : undefined);
-  if (note?.place === undefined) return;
-  const code = crc32(`${note.storageId} ${note.bootSequence}`).toString(16).padStart(8, '0');
-  const cluster = note.place === '' ? 'a cluster' : `the cluster at ${note.place}`;
-  const reason = `This store is a member of ${cluster}, and cannot return there once it has run alone`;
-  if (!note.isBackup) acceptAlone?.(reason, code);
-  await stored.write({ ...blankNote, history: aloneHistory });
-}
-
-/**
- * Throws if the store has log entries but no catalog, which `storage copy` copies last. Only for a single node, which
- * has no peer to fetch the catalog from.
- */
-export function refuseUnfinishedCopy(identity: StorageIdentity): void {
-  const partitions = replicasOf(identity);
-  const isThere = partitions.some(({ partition, end }) => partition === catalogPartition && end > 0);
-  if (isThere || partitions.every(({ end }) => end === 0)) return;
-  throw new StorageError('invalid', 'The store is a copy that was not finished: run chasqui storage copy again.');
 }

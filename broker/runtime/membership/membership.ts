@@ -26,18 +26,12 @@ import { replaceDoubtful } from '../recovery/replace-doubtful.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, pause, withinTime } from '../time/clock.ts';
 import { ClockDoubt, ClockError, type PeerClock, reasonAgainstClock } from '../time/compare-clocks.ts';
-import {
-  type ClusterOptions,
-  enterCluster,
-  leaveCluster,
-  type NodeBasics,
-  refuseUnfinishedCopy,
-  registerNode,
-} from './enter-cluster.ts';
+import { type ClusterOptions, enterCluster, type NodeBasics, registerNode } from './enter-cluster.ts';
 import { Leaders } from './leaders.ts';
 import { moveLeader } from './move-leader.ts';
 import { type ClusterDescription, type NodeDescription, nodeReport } from './node-description.ts';
 import { PeerCalls } from './peer-calls.ts';
+import { prepareToRunAlone } from './start-alone.ts';
 
 export interface MembershipOptions extends NodeBasics {
   readonly hosted: HostedPartitions;
@@ -136,8 +130,9 @@ export class Membership {
   }
 
   /** Registers this node with the coordinator. A cluster node then waits until the cluster has formed. */
-  async join(identity: StorageIdentity): Promise<void> {
+  async join(opened: StorageIdentity): Promise<void> {
     const { name, coordinator: newCoordinator, partitions, cluster, storage } = this.#options;
+    const identity = cluster === undefined ? await prepareToRunAlone(opened, this.#options) : opened;
     this.#storageId = identity.storageId;
     this.process = identity.boots.at(-1)!;
     this.#coordinator = newCoordinator(name, identity, partitions);
@@ -148,8 +143,6 @@ export class Membership {
   }
 
   async #joinAlone(identity: StorageIdentity): Promise<boolean> {
-    refuseUnfinishedCopy(identity);
-    await leaveCluster(identity, this.#options);
     await this.#register(identity, identity.storageId, () => this.#options.storage.renewStorageId());
     return true;
   }

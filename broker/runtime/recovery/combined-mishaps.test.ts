@@ -16,7 +16,7 @@ import {
   reportOf,
   viewOf,
 } from '../../core/recovery/test/reports.ts';
-import { refuseUnfinishedCopy } from '../membership/enter-cluster.ts';
+import { refuseUnfinishedCopy } from '../membership/start-alone.ts';
 import { StoreNote } from '../store/store-notes.ts';
 import { Admission, type AdmissionTools } from './admission.ts';
 import { MemberStore } from './member-store.ts';

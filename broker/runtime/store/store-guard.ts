@@ -64,6 +64,11 @@ export class StoreGuard {
     }
   }
 
+  /** Whether the operator has accepted a suspect store with `--accept-storage`. */
+  get isAccepted(): boolean {
+    return this.#isAccepted;
+  }
+
   /** A function that deletes the record of the last process's store failure. Undefined if there is none. */
   get forgetFailure(): (() => Promise<void>) | undefined {
     if (!this.#note?.hasFailedInCluster) return undefined;

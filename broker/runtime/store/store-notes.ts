@@ -47,6 +47,11 @@ export class StoreNote<T> {
     return new StoreNote(storage, firstNotePartition + 2);
   }
 
+  /** Whether the store was put back from a copy, and no single node has started on it since. */
+  static ofGoingBack(storage: StorageAdapter): StoreNote<boolean> {
+    return new StoreNote(storage, firstNotePartition + 4);
+  }
+
   /** Reads the newest readable version. Call it once, before the first write. */
   async read({ partitions }: StorageIdentity): Promise<T | undefined> {
     let newest: T | undefined;
@@ -106,4 +111,10 @@ export async function markAsBackup(storage: StorageAdapter, identity: StorageIde
   const stored = StoreNote.ofMember(storage);
   const note = (await stored.read(identity)) ?? blankNote;
   if (note.place !== undefined) await stored.write({ ...note, isBackup: true, token: undefined });
+}
+
+/** Marks a store that was put back from a copy. A single node then begins a new history on it. */
+export async function markAsGoneBack(storage: StorageAdapter, identity: StorageIdentity): Promise<void> {
+  const stored = StoreNote.ofGoingBack(storage);
+  if (replicasOf(identity).length > 0 && !(await stored.read(identity))) await stored.write(true);
 }

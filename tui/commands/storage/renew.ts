@@ -9,10 +9,10 @@ type Renewed = RenewedStore & { readonly store: string };
 
 export const renew = defineCommand({
   name: 'storage renew',
-  summary: 'Tell a cluster that the store of a stopped node was restored from a copy',
+  summary: 'Mark the store of a stopped node as restored from a copy',
   details: [
     'A copy may lack messages that the node confirmed later. The store gets a new id, so no other node relies on it. The node fetches its partitions again, and keeps any that no other node has.',
-    'A single node does not need this.',
+    'A single node then refuses the leases from before.',
   ].join('\n'),
   arguments: {},
   options: anyStoreOptions,

@@ -1,0 +1,180 @@
+import { Entry } from '../../../proto/log-messages.ts';
+import { scanLimit } from '../dispatch/backlog-reader.ts';
+import type { GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
+import { isNonceOf } from '../dispatch/lease-nonce.ts';
+import type { LeaseClaim } from '../dispatch/lease-token.ts';
+import { messageSize } from '../group/group-fold.ts';
+import type { MatchRun } from '../group/known-matches.ts';
+import { isRecoveryBetween } from '../recovery/cluster-history.ts';
+import { adoptLease } from './handing-over.ts';
+import type { LeaderState } from './leader-state.ts';
+import type { InputOf } from './partition-input.ts';
+import { PartitionPart } from './partition-part.ts';
+
+/** The check of one request's tokens. */
+interface Check {
+  readonly input: InputOf<'settle'>;
+  readonly dispatcher: GroupDispatcher;
+  /** The offsets whose place in the group's index is not known yet, ascending. */
+  unlocated: number[];
+  /** The end of the stored index when its running scan began. */
+  scanEnd: number;
+  /** Offset → the offset after the group's previous message. */
+  readonly from: Map<number, number>;
+  /** The offsets whose log entry is not read yet, ascending. */
+  unread: number[];
+  readonly stored: Map<number, { readonly size: number; readonly publishedAt: number }>;
+}
+
+/**
+ * Adopts the leases of earlier leaders whose tokens a request names. The store may have gone back in time since, so each
+ * token is first compared with the group's index and with the stored message. Delivery waits meanwhile.
+ */
+export class EarlierTokens extends PartitionPart {
+  readonly #settle: (input: InputOf<'settle'>) => void;
+  /** The running check of each group, and the requests that wait behind it. */
+  readonly #groups = new Map<number, { readonly check: Check; readonly waiting: InputOf<'settle'>[] }>();
+
+  /** `settle` handles a request once its leases are adopted, as far as their tokens allow. */
+  constructor(leader: LeaderState, settle: (input: InputOf<'settle'>) => void) {
+    super(leader);
+    this.#settle = settle;
+  }
+
+  adoptAndSettle(input: InputOf<'settle'>): void {
+    const { leader } = this;
+    const isEarlier = input.items.some(({ claim }) => claim !== undefined && claim.leaderEpoch < leader.leaderEpoch);
+    const group = isEarlier ? leader.liveGroup(input.group) : undefined;
+    const dispatcher = group && leader.dispatcherOf(group);
+    const claims = dispatcher ? this.#adoptable(input, dispatcher) : [];
+    const running = this.#groups.get(input.group);
+    if (dispatcher === undefined || claims.length === 0) this.#settle(input);
+    else if (running) running.waiting.push(input);
+    else this.#begin(input, dispatcher, claims);
+  }
+
+  scanned({ group, run }: InputOf<'scanned'>): void {
+    const { check } = this.#groups.get(group)!;
+    if (run === undefined) check.unlocated = check.unlocated.filter((offset) => offset >= check.scanEnd);
+    else locate(check, run);
+    this.#continue(check);
+  }
+
+  rowsRead({ group, rows }: InputOf<'rowsRead'>): void {
+    const { check } = this.#groups.get(group)!;
+    remember(check, rows);
+    this.#continue(check);
+  }
+
+  override stepDown(): void {
+    for (const { check, waiting } of this.#groups.values()) {
+      for (const { id } of [check.input, ...waiting]) this.leader.refuse(id, 'partition_unavailable');
+    }
+    this.#groups.clear();
+  }
+
+  #begin(input: InputOf<'settle'>, dispatcher: GroupDispatcher, claims: readonly LeaseClaim[]): void {
+    const unread = [...new Set(claims.map(({ offset }) => offset))].sort((a, b) => a - b);
+    const unlocated = unread.filter((offset) => !dispatcher.group.returned.has(offset));
+    const check: Check = { input, dispatcher, unlocated, scanEnd: 0, from: new Map(), unread, stored: new Map() };
+    this.#groups.set(input.group, { check, waiting: [] });
+    dispatcher.isCheckingTokens = true;
+    this.#continue(check);
+  }
+
+  /** Starts the check's next read, or finishes it. */
+  #continue(check: Check): void {
+    const { group } = check.input;
+    const { matches } = this.leader.fold;
+    while (check.unlocated.length > 0) {
+      const first = check.unlocated[0]!;
+      const run = matches.after(group, first, scanLimit);
+      if (run === 'stored') {
+        check.scanEnd = matches.storedUntil(group);
+        this.leader.scan(group, first, scanLimit, 'tokens');
+        return;
+      }
+      if (run === undefined) check.unlocated = [];
+      else locate(check, run);
+    }
+    if (check.unread.length > 0) this.leader.rows(group, check.unread, false, 'tokens');
+    else this.#finish(check);
+  }
+
+  #finish(check: Check): void {
+    const { input, dispatcher } = check;
+    const { waiting } = this.#groups.get(input.group)!;
+    this.#groups.delete(input.group);
+    // The state may have changed during the reads.
+    if (this.leader.liveGroup(input.group)) {
+      for (const claim of this.#adoptable(input, dispatcher)) this.#adopt(claim, check);
+    }
+    // The messages of the waiting requests must not be delivered in between.
+    this.#settle(input);
+    for (const next of waiting) this.adoptAndSettle(next);
+    if (this.#groups.has(input.group)) return;
+    dispatcher.isCheckingTokens = false;
+    if (this.leader.dispatchers.get(input.group) !== dispatcher) return;
+    dispatcher.pump(this.leader);
+    this.leader.dropIfIdle(dispatcher);
+  }
+
+  /** Adopts the lease of a token that was issued for the message which is now at its offset. */
+  #adopt(claim: LeaseClaim, check: Check): void {
+    const { dispatcher, input } = check;
+    const { definition, returned } = dispatcher.group;
+    const { offset, leaderEpoch } = claim;
+    const isReturned = returned.has(offset);
+    const from = isReturned ? offset : check.from.get(offset);
+    const stored = check.stored.get(offset);
+    if (from === undefined || stored?.size !== claim.size || dispatcher.leases.has(offset)) return;
+    // A token without a stamp is at least not older than its message.
+    const isOwn =
+      isNonceOf(claim.nonce, definition, stored.publishedAt) ?? this.leader.log.epochs.at(offset) <= leaderEpoch;
+    if (!isOwn) return;
+    const holder = { consumer: input.by, user: input.by, outlivesNode: true };
+    const deadline = this.leader.now + definition.leaseMs;
+    adoptLease(this.leader, dispatcher, { ...claim, ...holder, from, isReturned, deadline });
+  }
+
+  /** The request's tokens of earlier leaders that fit the state of their offset, which nobody else holds. */
+  #adoptable({ items }: InputOf<'settle'>, dispatcher: GroupDispatcher): LeaseClaim[] {
+    const { leaderEpoch } = this.leader;
+    const { group } = dispatcher;
+    return items.flatMap(({ claim }) => {
+      if (claim?.group !== group.id || dispatcher.isTaken(claim.offset) || isStale(claim, dispatcher)) return [];
+      if (claim.leaderEpoch >= leaderEpoch || isRecoveryBetween(claim.leaderEpoch, leaderEpoch)) return [];
+      const isReady = group.returned.has(claim.offset) || group.isWaitingInOrder(claim.offset);
+      return isReady && group.attemptsOfLive(claim.offset) === claim.attempt - 1 ? claim : [];
+    });
+  }
+}
+
+/** Looks up the check's offsets in a run of the index. An offset that the run passes over is no message of the group. */
+function locate(check: Check, { from, offsets }: MatchRun): void {
+  const wanted = new Set(check.unlocated);
+  let previousEnd = from;
+  for (const offset of offsets) {
+    if (wanted.has(offset)) check.from.set(offset, previousEnd);
+    previousEnd = offset + 1;
+  }
+  check.unlocated = check.unlocated.filter((offset) => offset >= previousEnd);
+}
+
+/** Notes the messages among the rows. A read may end early, and skips the entries that were deleted. */
+function remember(check: Check, rows: readonly ReadRow[]): void {
+  for (const { offset, bytes } of rows) {
+    const { message, timestamp } = Entry.decode(bytes);
+    if (message) check.stored.set(offset, { size: messageSize(message), publishedAt: timestamp });
+  }
+  const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
+  check.unread = check.unread.filter((offset) => offset > readUntil);
+}
+
+/** Whether a purge, seek, deletion or redrive has invalidated a lease token from an earlier leader. */
+function isStale({ offset }: LeaseClaim, { group, purgedBelow, deleting }: GroupDispatcher): boolean {
+  // A token does not show whether it predates a seek or redrive. It is refused then, because an extra delivery is
+  // better than a missing one.
+  if (offset < Math.max(purgedBelow, group.movedAt) || offset === deleting) return true;
+  return offset < group.redrivenAt && group.returned.has(offset);
+}

@@ -2,15 +2,18 @@ import type { RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
 import { lostPartitions } from '../../core/recovery/plan-recovery.ts';
 import { RecoveryRefusal } from '../../core/recovery/survey-stores.ts';
 import { carryOut, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';
+import { markAsBackup } from '../../runtime/store/store-notes.ts';
 import type { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
 import { type CommittedHistory, isSameRow, said } from './checks/committed-history.ts';
 import type { Ledger } from './checks/ledger.ts';
+import { Survivor } from './clients/survivor.ts';
 import type { Profile } from './profile.ts';
 import type { Random } from './random.ts';
+import type { DiskCopy } from './simulated-disk.ts';
 import { homePath, type SimulatedNode } from './simulated-node.ts';
 import type { VirtualTime } from './virtual-time.ts';
-import type { Participant } from './world.ts';
+import type { Participant, World } from './world.ts';
 
 export const otherPath = '/chasqi';
 
@@ -23,7 +26,7 @@ export interface DisasterTargets {
   readonly history: CommittedHistory;
   readonly coordinators: ReadonlyMap<string, ModelCoordinator>;
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
-  readonly world: { readonly isEnding: boolean };
+  readonly world: World;
   isServing(): boolean;
   count(fault: string): void;
   note(line: string): void;
@@ -36,6 +39,8 @@ export class Disaster implements Participant {
   isUnderWay = false;
   /** Whether a loss was accepted. The models cannot follow that, so only the disks are checked from then on. */
   isLossy = false;
+  /** The number of times that a loss was accepted. */
+  losses = 0;
   /** The nodes that the operator cannot start. */
   readonly absent = new Set<SimulatedNode>();
   readonly #world: DisasterTargets;
@@ -44,8 +49,11 @@ export class Disaster implements Participant {
   /** The partitions that no plan has called unsafe. */
   readonly #safe: Set<number>;
   #attempts = 0;
+  readonly #restores: boolean;
 
-  constructor(world: DisasterTargets, random: Random) {
+  /** With `restores`, the mishap is that all stores go back to backups or disk images. */
+  constructor(world: DisasterTargets, random: Random, restores: boolean) {
+    this.#restores = restores;
     this.#world = world;
     this.#random = random;
     this.#home = world.coordinators.get(homePath)!;
@@ -53,7 +61,8 @@ export class Disaster implements Participant {
   }
 
   async run(): Promise<void> {
-    const { time, profile, world } = this.#world;
+    if (this.#restores) return this.#restoreUnderClients();
+    const { time, profile } = this.#world;
     await time.wait(this.#random.between(0, profile.durationMs / 2));
     const snapshot = this.#home.now;
     await time.wait(this.#random.between(0, profile.durationMs / 3));
@@ -63,10 +72,51 @@ export class Disaster implements Participant {
     this.isUnderWay = true;
     if (kind === 'all copies lost') this.#wipeInSyncCopies();
     else await this.#loseRecords(kind === 'ZooKeeper emptied' ? this.#home.empty : snapshot);
-    while (this.#world.ledger.anomalies.length === 0 && !(world.isEnding && this.#isOver)) {
-      await time.wait(this.#random.between(200, 3_000));
+    await this.#operateUntil(() => this.#world.world.isEnding);
+  }
+
+  /** Acts as the operator until `isDone` holds and the cluster serves. */
+  async #operateUntil(isDone: () => boolean): Promise<void> {
+    while (this.#world.ledger.anomalies.length === 0 && !(isDone() && this.#isOver)) {
+      await this.#world.time.wait(this.#random.between(200, 3_000));
       await this.#operate();
     }
+  }
+
+  /** Puts back backups of different moments, or images of one moment that also include ZooKeeper and go unnoticed. */
+  async #restoreUnderClients(): Promise<void> {
+    const { time, profile, world, nodes } = this.#world;
+    const random = this.#random;
+    const areImages = random.chance(0.5);
+    const copies = new Map<SimulatedNode, DiskCopy>();
+    await time.wait(random.between(0, profile.durationMs / 4));
+    // The other clients' ledger does not know the survivor's messages.
+    this.#world.ledger.isMuted = true;
+    this.isUnderWay = true;
+    const survivor = new Survivor(world, random.fork(), this, (what) => this.#world.count(what));
+    let hasSurvived = false;
+    void survivor.run().then(() => (hasSurvived = true));
+    await time.wait(random.between(500, 3_000));
+    const records = this.#home.now;
+    for (const node of nodes.values()) {
+      copies.set(node, areImages ? node.disk.copy() : await backUp(node));
+      if (!areImages) await time.wait(random.between(0, 500));
+    }
+    await time.wait(random.between(500, profile.durationMs / 4 + 500));
+    this.#happen(areImages ? 'images restored' : 'backups restored');
+    this.#acceptLoss([...this.#safe]);
+    for (const [node, copy] of copies) {
+      node.crash(false);
+      node.disk.replace(copy);
+      this.absent.add(node);
+    }
+    // The sessions of the old processes end first.
+    await time.wait(profile.coordinator.sessionTimeoutMs + 1_000);
+    this.absent.clear();
+    if (areImages) this.#home.restore(records);
+    else if (random.chance(0.5)) this.#home.restore(this.#home.empty);
+    await this.#operateUntil(() => hasSurvived);
+    await survivor.drain();
   }
 
   /** Checks the disks of an idle cluster: in-sync copies are equal, and safe partitions have lost nothing. */
@@ -214,6 +264,7 @@ export class Disaster implements Participant {
   #acceptLoss(partitions: readonly number[]): void {
     for (const partition of partitions) this.#safe.delete(partition);
     this.isLossy = true;
+    this.losses += 1;
     this.#world.ledger.isMuted = true;
   }
 
@@ -223,4 +274,11 @@ export class Disaster implements Participant {
     if (missing !== undefined)
       ledger.insist('lost', `partition ${partition} is called safe, and ${node} lacks ${said(missing)}`);
   }
+}
+
+async function backUp({ disk }: SimulatedNode): Promise<DiskCopy> {
+  const copy = disk.copy();
+  await markAsBackup(copy.store, await copy.store.open());
+  await copy.store.close();
+  return copy;
 }

@@ -5,6 +5,7 @@ import type { SimulationReport } from './simulation-types.ts';
 interface Options extends SeedOptions {
   readonly cluster: boolean;
   readonly disasters?: true;
+  readonly restores?: true;
   readonly retries?: true;
   readonly deadTo?: true;
 }
@@ -15,6 +16,10 @@ const values = seedCommand('simulate', 200)
   .option(
     '--disasters',
     'with --cluster: lose ZooKeeper, its path or all copies in every seed, not only in each fourth',
+  )
+  .option(
+    '--restores',
+    'with --cluster: restore all stores under living clients in every seed, not only in each twelfth',
   )
   .option('--retries', 'add a client that makes retrying and delayed messages ready early')
   .option('--dead-to', 'move dead letters to other queues')
@@ -70,6 +75,7 @@ function run(seed: number, options: { traceLines?: number } = {}): Promise<Simul
     ...(values.retries && { change: (drawn) => ({ ...drawn, retries: true }) }),
     deadTo: values.deadTo,
     ...(values.disasters && { disaster: true }),
+    ...(values.restores && { restores: true }),
   }).run();
 }
 
@@ -80,7 +86,7 @@ function add(report: SimulationReport): void {
     anomalies.set(kind, (anomalies.get(kind) ?? 0) + 1);
     console.log(`seed ${report.seed}: ${kind}: ${detail}`);
     console.log(
-      `  repeat: npm run simulate -- ${values.cluster ? '--cluster ' : ''}${values.disasters ? '--disasters ' : ''}${values.retries ? '--retries ' : ''}${values.deadTo ? '--dead-to ' : ''}--from ${report.seed} --seeds 1 --trace`,
+      `  repeat: npm run simulate -- ${values.cluster ? '--cluster ' : ''}${values.disasters ? '--disasters ' : ''}${values.restores ? '--restores ' : ''}${values.retries ? '--retries ' : ''}${values.deadTo ? '--dead-to ' : ''}--from ${report.seed} --seeds 1 --trace`,
     );
   }
 }

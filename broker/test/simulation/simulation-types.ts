@@ -21,6 +21,8 @@ export interface SimulationOptions {
   readonly cluster?: boolean;
   /** Whether a cluster meets a mishap that needs its operator. Default: in every fourth seed. */
   readonly disaster?: boolean;
+  /** Whether that mishap is a restore of all stores under living clients. Default: in every twelfth seed. */
+  readonly restores?: boolean;
   /** Adds a client that sets `deadTo`. It replaces the disasters, and changes the course of a seed. */
   readonly deadTo?: boolean | undefined;
   readonly change?: (drawn: Profile) => Profile;

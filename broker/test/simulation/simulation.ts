@@ -112,7 +112,8 @@ export class Simulation {
     this.#injector = new FaultInjector(this, this.#random.fork());
     this.world = this.#makeWorld();
     const { disaster = seed % 4 === 0 && options.change === undefined && !options.deadTo } = options;
-    this.disaster = cluster && disaster ? new Disaster(this, new Random(seed + 8)) : undefined;
+    const { restores = options.disaster === undefined && disaster && seed % 12 === 0 } = options;
+    this.disaster = cluster && (disaster || restores) ? new Disaster(this, new Random(seed + 8), restores) : undefined;
     this.#addClients();
     if (options.deadTo) this.#participants.push(new DeadToSetter(this, new Random(seed + 32)));
   }

@@ -434,7 +434,7 @@ test('an entry that settles more than there is counts nothing, and one about an 
   leader.carryOut({ kind: 'send', queue: 0, size: 3, delay: 0, ttl: 0, producer: 0 });
   const end = leader.log.length;
   const ack = { settled: { group: 1, outcome: Outcome.ACKED, intervals: [0, end], count: 1, bytes: 3 } };
-  const { live, acked, miscountedAt } = fold([...leader.log, ack, ack]).groups.get(1);
+  const { live, acked, miscountedAt } = fold([...leader.log, ack, ack]).groups.get(1)!;
   assert.equal([live, acked, miscountedAt], [0, 1, end + 1]);
   const exception = { settled: { group: 1, outcome: Outcome.ACKED, exceptions: [end - 1], count: 1, bytes: 3 } };
   assert.throws(() => fold([...leader.log, exception]), /is not scheduled/);

@@ -108,7 +108,7 @@ export class Survivor {
   }
 
   async #receive(): Promise<readonly Delivery[]> {
-    const request = { max: 100, waitMs: 0, consumer: queue };
+    const request = { max: 100, waitMs: 0, leaseMs: undefined, consumer: queue };
     const { signal } = new AbortController();
     const receive = (router: Router) => router.queues.receive(this.#world.actor, queue, request, signal);
     const deliveries = (await this.#try('receives', receive)) ?? [];

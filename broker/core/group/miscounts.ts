@@ -5,7 +5,19 @@
 // The fold ignores that entry, so its messages are delivered again. From then on the group is *miscounted*: its entries
 // are applied as far as they fit, and its counts are estimates until no message is left.
 import { type ISettled, Outcome } from '../../../proto/log-messages.ts';
-import type { DeliveryGroup } from './delivery-group.ts';
+import type { ExceptionSet } from './exception-set.ts';
+import type { OrderIndex } from './indexed-messages.ts';
+import type { IntervalSet } from './interval-set.ts';
+
+/** The parts of a `DeliveryGroup` that an entry must fit. */
+interface Group extends Readonly<Record<'live' | 'liveBytes' | 'cursor' | 'nextMatchFrom', number>> {
+  readonly returned: Pick<ExceptionSet, 'count'>;
+  readonly scheduled: Pick<ExceptionSet, 'count'>;
+  readonly dead: Pick<ExceptionSet, 'get'>;
+  readonly settled: IntervalSet;
+  readonly index: OrderIndex | undefined;
+  isWaitingInOrder(offset: number): boolean;
+}
 
 /** A number of messages, and their total size. */
 export interface Amount {
@@ -14,7 +26,7 @@ export interface Amount {
 }
 
 /** The live messages among those that an entry ends. The others are dead letters. */
-export function liveAmountOf({ dead }: DeliveryGroup, entry: ISettled): Amount {
+export function liveAmountOf({ dead }: Group, entry: ISettled): Amount {
   let count = entry.count ?? 0;
   let bytes = entry.bytes ?? 0;
   for (const offset of entry.exceptions ?? []) {
@@ -27,12 +39,12 @@ export function liveAmountOf({ dead }: DeliveryGroup, entry: ISettled): Amount {
 }
 
 /** Whether the group can lose these live messages, and have bytes left only if it has messages left. */
-export function fitsCounts({ live, liveBytes }: DeliveryGroup, { count, bytes }: Amount): boolean {
+export function fitsCounts({ live, liveBytes }: Group, { count, bytes }: Amount): boolean {
   return count < live ? bytes <= liveBytes : count === live && bytes === liveBytes;
 }
 
 /** Whether each of the intervals, given as flat pairs, reaches the cursor and has no part that has ended after it. */
-export function fitsIntervals({ cursor, settled }: DeliveryGroup, intervals: readonly number[]): boolean {
+export function fitsIntervals({ cursor, settled }: Group, intervals: readonly number[]): boolean {
   for (let i = 0; i < intervals.length; i += 2) {
     const from = Math.max(intervals[i]!, cursor);
     const to = intervals[i + 1]!;
@@ -42,7 +54,7 @@ export function fitsIntervals({ cursor, settled }: DeliveryGroup, intervals: rea
 }
 
 /** The parts of the intervals that have not ended yet, as flat pairs. */
-export function openParts({ cursor, settled, nextMatchFrom }: DeliveryGroup, intervals: readonly number[]): number[] {
+export function openParts({ cursor, settled, nextMatchFrom }: Group, intervals: readonly number[]): number[] {
   const gaps = [...settled.gaps(cursor, nextMatchFrom)];
   const parts: number[] = [];
   for (let i = 0; i < intervals.length; i += 2) {
@@ -56,18 +68,18 @@ export function openParts({ cursor, settled, nextMatchFrom }: DeliveryGroup, int
 }
 
 /** Ends an entry's whole intervals in the order index, which may still list messages of the parts that had ended. */
-export function endInOrderIndex({ index }: DeliveryGroup, { intervals, outcome }: ISettled): void {
+export function endInOrderIndex({ index }: Group, { intervals, outcome }: ISettled): void {
   const pairs = intervals ?? [];
   for (let i = 0; i < pairs.length; i += 2) index?.end(pairs[i]!, pairs[i + 1]!, outcome === Outcome.DEAD);
 }
 
 /** Whether the group is known to have a live message, whatever its counts say. */
-export function hasLiveMessage(group: DeliveryGroup): boolean {
+export function hasLiveMessage(group: Group): boolean {
   return group.returned.count + group.scheduled.count > 0 || group.isWaitingInOrder(group.nextMatchFrom - 1);
 }
 
 /** Estimates the live messages of a miscounted group. The result is 0 exactly if none can be left. */
-export function estimateLive(group: DeliveryGroup, counted: number): number {
+export function estimateLive(group: Group, counted: number): number {
   const { returned, scheduled, cursor, nextMatchFrom } = group;
   const least = returned.count + scheduled.count + (cursor < nextMatchFrom ? 1 : 0);
   return least === 0 ? 0 : Math.max(least, counted);

@@ -119,11 +119,11 @@ export const eventTable = {
   },
   certificate_expires: {
     level: 'warn',
-    text: 'The certificate {subject} in {file} {when}. New connections that need it fail from then on: replace it.',
+    text: 'The certificate {subject} in {file} is valid only until {validTo}. After that, new connections that need it fail: replace it.',
   },
   token_expires: {
     level: 'warn',
-    text: 'The token {name} of {user} {when}, and {dependent} depends on it. Replace it with a new token.',
+    text: 'The token {name} of {user} is valid only until {validTo}, and {dependent} depends on it. Replace it with a new token.',
   },
   signing_key_replaced: {
     level: 'warn',

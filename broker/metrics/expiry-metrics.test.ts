@@ -54,7 +54,7 @@ test('each certificate file shows its earliest end, a near end is an event, and 
     }
     const events = eventsOf(data, 'certificate_expires').filter((text) => text.includes(old.cert));
     assert.is(events.length, 1);
-    assert.match(events[0]!, `in ${old.cert} ends at ${new Date(oldEnd).toISOString().slice(0, 19)}Z.`);
+    assert.match(events[0]!, `in ${old.cert} is valid only until ${new Date(oldEnd).toISOString()}.`);
   }));
 
 test('the token of a webhook, a schedule and --dead-to shows its end without any name, and is an event', () =>
@@ -74,7 +74,7 @@ test('the token of a webhook, a schedule and --dead-to shows its end without any
     await (await startNode(testNodeSettings(data))).close();
     assert.match(
       eventsOf(data, 'token_expires')[0]!,
-      /The token secret-token of \w+ ends at .* secret-. depends on it/,
+      /The token secret-token of \w+ is valid only until .* secret-. depends on it/,
     );
   }));
 

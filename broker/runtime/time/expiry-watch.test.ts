@@ -33,7 +33,7 @@ test('an end is reported once at 30 days, 7 days and one day before it, and when
     days.filter((day) => eventsAt(day).length > 0),
     [30, 7, 1],
   );
-  assert.match(eventsAt(0).join(), 'The certificate CN=n1 in node.pem ended at 2030-01-31T00:00:00Z.');
+  assert.match(eventsAt(0).join(), 'The certificate CN=n1 in node.pem is valid only until 2030-01-31T00:00:00.000Z.');
   assert.equal(eventsAt(-1), []);
 });
 

@@ -54,23 +54,25 @@ export class ExpiryWatch {
   check(): void {
     const reported = new Set<string>();
     let count = 0;
-    const warn = (id: string, endsAt: number, note: (when: string, occurrence: string) => void) => {
+    const warn = (id: string, endsAt: number, note: (validTo: string, occurrence: string) => void) => {
       const days = warningDays.find((days) => endsAt - this.#clock.now() <= days * dayMs);
       if (days === undefined) return;
       const occurrence = `${id}:${endsAt}:${days}`;
       if (!this.#reported.has(occurrence) && !reported.has(occurrence)) {
         if (++count > eventsAtOnce) return;
-        note(`${days === 0 ? 'ended' : 'ends'} at ${new Date(endsAt).toISOString().replace('.000', '')}`, occurrence);
+        note(new Date(endsAt).toISOString(), occurrence);
       }
       reported.add(occurrence);
     };
     for (const { file, subject, endsAt } of this.certificates()) {
-      warn(file, endsAt, (when) => this.#events.note('certificate_expires', { subject, file, when }));
+      warn(file, endsAt, (validTo) => this.#events.note('certificate_expires', { subject, file, validTo }));
     }
     for (const { id, named, dependent, endsAt } of this.tokens()) {
       if (named === undefined) continue;
       // All nodes know the token, so they share one event.
-      warn(id, endsAt, (when, shared) => this.#events.note('token_expires', { ...named, when, dependent }, shared));
+      warn(id, endsAt, (validTo, shared) =>
+        this.#events.note('token_expires', { ...named, validTo, dependent }, shared),
+      );
     }
     this.#reported = reported;
   }

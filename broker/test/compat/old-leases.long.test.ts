@@ -1,0 +1,95 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { type Chasqui, connect } from '../../../tui/client/client.ts';
+import { startNode } from '../../main.ts';
+import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { adminToken } from '../rig/test-users.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
+import { testNodeSettings } from '../rig/with-node.ts';
+import { unpackRelease } from './releases.ts';
+
+const { program } = unpackRelease('e2a567f4');
+
+function storage(data: string, ...words: string[]): void {
+  execFileSync(process.execPath, [program, 'storage', ...words, '--data', data, '--config', 'none'], { stdio: 'pipe' });
+}
+
+async function asAdmin<T>(nodes: string, data: string, use: (admin: Chasqui) => Promise<T>): Promise<T> {
+  await using admin = await connect({ nodes, token: await adminToken(nodes, data), retryForMs: 0 });
+  return await use(admin);
+}
+
+/** Runs release 0.2.0 and kills it, so that it saves no leases. `use` also gets a promise of the node's last words. */
+async function withOldNode<T>(data: string, use: (admin: Chasqui, ended: Promise<string>) => Promise<T>): Promise<T> {
+  const options = ['--data', data, '--listen', 'http://127.0.0.1:0', '--partitions', '4', '--config', 'none', '--local-admin'];
+  const child = spawn(process.execPath, [program, 'serve', ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
+  let output = '';
+  child.stderr.on('data', (text) => (output += text));
+  const ended = once(child, 'close').then(() => output);
+  try {
+    await waitUntil('the old release serves', () => output.includes('"serving"'), { ...slowly, seen: () => output });
+    const { address } = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8'));
+    return await asAdmin(address, data, (admin) => use(admin, ended));
+  } finally {
+    child.kill('SIGKILL');
+    await ended;
+  }
+}
+
+async function withNewNode(data: string, use: (admin: Chasqui) => Promise<void>): Promise<void> {
+  const node = await startNode(testNodeSettings(data));
+  await asAdmin(node.addresses[0]!, data, use).finally(() => node.close());
+}
+
+const send = (admin: Chasqui, texts: string[]) => admin.queue('jobs').send(texts.map((payload) => ({ payload })));
+const receive = (admin: Chasqui) => admin.queues.messages.receive('jobs', { max: 9, waitMs: 0, leaseMs: 600_000 });
+const ack = (admin: Chasqui, held: readonly { lease: string }[]) =>
+  admin.queues.messages.settle('jobs', { ack: held.map(({ lease }) => lease) });
+
+test('a lease of release 0.2.0 is acked after a crash and the upgrade', () =>
+  withTemporaryFolder(async (data) => {
+    const held = await withOldNode(data, async (admin) => {
+      await admin.queues.create({ name: 'jobs' });
+      await send(admin, ['a', 'b']);
+      return receive(admin);
+    });
+    await withNewNode(data, async (admin) => {
+      await ack(admin, held);
+      assert.is((await admin.queue('jobs').info()).counts.acked, 2);
+    });
+  }));
+
+test('a store at which release 0.2.0 stops after an old ack opens, and the new messages are delivered', () =>
+  withTemporaryFolder(async (data) => {
+    const backup = join(data, 'backup.db');
+    const texts = ['new 1', 'new 2', 'new 3', 'new 4', 'new 5', 'new 6'];
+    const held = await withOldNode(data, async (admin) => {
+      await admin.queues.create({ name: 'jobs' });
+      await receive(admin);
+      storage(data, 'backup', backup);
+      await send(admin, Array(7).fill('a long job from before the restore'));
+      return receive(admin);
+    });
+    storage(data, 'restore', backup);
+    await withOldNode(data, async (admin, ended) => {
+      await send(admin, texts);
+      await ack(admin, held).catch(() => undefined);
+      assert.match(await ended, 'less than nothing live');
+    });
+    await withNewNode(data, async (admin) => {
+      const again = await receive(admin);
+      assert.equal(
+        again.map(({ payload }) => payload),
+        texts,
+      );
+      await ack(admin, again);
+      const { ready, acked } = (await admin.queue('jobs').info()).counts;
+      assert.equal([ready, acked], [0, texts.length]);
+    });
+  }));
+
+test.run();

@@ -36,6 +36,10 @@ export const eventTable = {
     level: 'warn',
     text: 'Partitions that were revived without this node: {partitions}. Its old copies may hold messages that the cluster lacks, and are kept as {file}.',
   },
+  counts_estimated: {
+    level: 'warn',
+    text: 'The log of {name} has a wrong settlement, as releases before 0.3.0 wrote after a restore. Its counts are estimates until it is empty.',
+  },
   log_cut: { level: 'warn', text: 'This node dropped {entries} entries of partition {partition}: {reason}.' },
   node_waits: { level: 'error', text: 'This node waits and serves nothing. {reason}' },
   store_set_aside: {
@@ -160,6 +164,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
 export function eventHelp(code: string): string | undefined {
   if (code === 'signing_key_replaced') return 'secrets.md#replace-the-signing-key';
   if (code === 'moved_letters_wait') return 'dead-letters.md#after-a-restore';
+  if (code === 'counts_estimated') return 'upgrading.md#a-store-that-stopped-after-a-restore';
   if (code === 'topic_created') return 'topics.md#automatic-topics';
   if (code === 'settings_changed') return 'cluster.md#settings';
   if (['deleted', 'purged', 'message_deleted'].includes(code)) return 'cluster.md#who-deleted-or-purged';

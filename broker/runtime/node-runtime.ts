@@ -348,6 +348,7 @@ export class NodeRuntime {
       refusing: this.#state === 'serving' ? refusingSends(this.#hosted, this.membership, this.freeBytes).copies : 0,
       fetched: this.#hosted.fetched,
       fetching: this.#hosted.fetching,
+      miscounted: this.#hosted.data.flatMap(({ log }) => [...log.fold.miscounted]),
     };
   }
 

@@ -9,7 +9,6 @@ import {
   type IGroupSealed,
   type ILeases,
   type IMessage,
-  type ISettled,
   type ITopicDefined,
   PartState,
   PurgeScope,
@@ -58,6 +57,8 @@ export class GroupFold implements Fold {
   reached: readonly DeliveryGroup[] = [];
   /** The offset of the newest entry that says that dead letters moved, or were sent again. 0 if there is none. */
   lastMove = 0;
+  /** The names of the groups that an entry has contradicted since this fold was loaded (miscounts.ts). */
+  readonly miscounted = new Set<string>();
   readonly senders = new SenderTables();
   readonly dedup = new DedupTable(limits.dedupIdsMax);
   packedIds: PackedDedupIds | undefined; // replaces `dedup` once a log entry has switched it on
@@ -84,8 +85,7 @@ export class GroupFold implements Fold {
 
   apply(offset: number, entry: IEntry): void {
     if (entry.message) this.#accept(offset, entry.message, entry.timestamp ?? 0);
-    else if (entry.settled) this.#settle(offset, entry.settled);
-    else if (entry.returned) this.#group(entry.returned.group).giveBack(entry.returned, offset);
+    else if (entry.settled || entry.returned) this.#settle(offset, entry);
     else if (entry.due) this.#group(entry.due.group).due(entry.due.offsets ?? []);
     else if (entry.redriven) this.#group(entry.redriven.group).redrive(entry.redriven, offset);
     else if (entry.purged) this.#purge(entry.purged.group, entry.purged.scope ?? PurgeScope.PURGE_WAITING);
@@ -96,9 +96,12 @@ export class GroupFold implements Fold {
     else this.#applyRare(offset, entry);
   }
 
-  #settle(offset: number, settled: ISettled): void {
-    this.#group(settled.group).settle(settled, offset);
-    if (settled.moved?.length) this.lastMove = offset;
+  #settle(offset: number, { settled, returned }: IEntry): void {
+    const group = this.#group((settled ?? returned)!.group);
+    if (settled) group.settle(settled, offset);
+    else group.giveBack(returned!, offset);
+    if (settled?.moved?.length) this.lastMove = offset;
+    if (group.miscountedAt === offset) this.miscounted.add(group.definition.name);
   }
 
   #applyRare(offset: number, entry: IEntry): void {

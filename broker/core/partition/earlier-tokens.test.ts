@@ -100,6 +100,15 @@ test('a token of release 0.2.0 does not settle a message from a later epoch', ()
   assert.equal(drain(leader), offsetsOf(old));
 });
 
+test('a token of release 0.2.0 does not settle a message of feature level 6', () => {
+  const old = new OneQueueLeader().lease(1);
+  const leader = goneBack({ drawMark: () => 7 });
+  leader.send({});
+  leader.restart();
+  assert.equal(settle(leader, leasesOf(old).map(withoutStamp)), ['stale_lease']);
+  assert.equal(drain(leader), offsetsOf(old));
+});
+
 test('no message is delivered while its token is checked, and a waiting receive goes on afterwards', () => {
   const leader = new OneQueueLeader();
   const [first, second] = leader.lease(2);

@@ -23,7 +23,14 @@ interface Check {
   readonly from: Map<number, number>;
   /** The offsets whose log entry is not read yet, ascending. */
   unread: number[];
-  readonly stored: Map<number, { readonly size: number; readonly publishedAt: number }>;
+  readonly stored: Map<number, StoredFacts>;
+}
+
+interface StoredFacts {
+  readonly size: number;
+  readonly publishedAt: number;
+  /** Whether the message is from feature level 6 or later, so that no older release can have leased it. */
+  readonly isMarked: boolean;
 }
 
 /**
@@ -128,10 +135,9 @@ export class EarlierTokens extends PartitionPart {
     const from = isReturned ? offset : check.from.get(offset);
     const stored = check.stored.get(offset);
     if (from === undefined || stored?.size !== claim.size || dispatcher.leases.has(offset)) return;
-    // A token without a stamp is at least not older than its message.
-    const isOwn =
-      isNonceOf(claim.nonce, definition, stored.publishedAt) ?? this.leader.log.epochs.at(offset) <= leaderEpoch;
-    if (!isOwn) return;
+    // A token of an older release has no stamp. It only cannot belong to a message that is newer than itself.
+    const isNewer = stored.isMarked || this.leader.log.epochs.at(offset) > leaderEpoch;
+    if (!(isNonceOf(claim.nonce, definition, stored.publishedAt) ?? !isNewer)) return;
     const holder = { consumer: input.by, user: input.by, outlivesNode: true };
     const deadline = this.leader.now + definition.leaseMs;
     adoptLease(this.leader, dispatcher, { ...claim, ...holder, from, isReturned, deadline });
@@ -165,7 +171,8 @@ function locate(check: Check, { from, offsets }: MatchRun): void {
 function remember(check: Check, rows: readonly ReadRow[]): void {
   for (const { offset, bytes } of rows) {
     const { message, timestamp } = Entry.decode(bytes);
-    if (message) check.stored.set(offset, { size: messageSize(message), publishedAt: timestamp });
+    if (!message) continue;
+    check.stored.set(offset, { size: messageSize(message), publishedAt: timestamp, isMarked: Boolean(message.mark) });
   }
   const readUntil = rows.at(-1)?.offset ?? Number.POSITIVE_INFINITY;
   check.unread = check.unread.filter((offset) => offset > readUntil);

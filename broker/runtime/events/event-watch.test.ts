@@ -14,6 +14,7 @@ const quiet: OwnState = {
   refusing: 0,
   fetched: 0,
   fetching: 0,
+  miscounted: [],
 };
 
 const registered = (name: string, run = 1): [string, RegisteredNode] => [

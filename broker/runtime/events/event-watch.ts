@@ -249,6 +249,8 @@ export interface OwnState {
   /** The number of partition snapshots fetched from other nodes since the process started. */
   readonly fetched: number;
   readonly fetching: number;
+  /** The queues and subscriptions whose log has contradicted their counts. */
+  readonly miscounted: readonly string[];
 }
 
 /** Returns a warning for each current problem of this node, such as a full disk or a wrong clock. */
@@ -274,6 +276,7 @@ class OwnWatch {
   /** A debounced flag for "sends are refused". The delay keeps an ordinary election from being reported. */
   readonly #refusing = new Condition(5_000);
   readonly #fetched = new Condition(2_000);
+  readonly #miscounted = new Set<string>();
   #fetchedBefore = 0;
 
   constructor(events: EventLog) {
@@ -304,6 +307,11 @@ class OwnWatch {
     const sends = this.#refusing.look(refusing > 0, now);
     if (sends === 'began') events.note('sends_refused', { partitions: refusing });
     if (sends === 'ended') events.note('sends_accepted', {});
+
+    for (const name of state.miscounted) {
+      if (!this.#miscounted.has(name)) events.note('counts_estimated', { name });
+      this.#miscounted.add(name);
+    }
 
     const partitions = fetched - this.#fetchedBefore;
     if (this.#fetched.look(partitions > 0 && fetching === 0, now) !== 'began') return;

@@ -19,13 +19,23 @@ function storage(data: string, ...words: string[]): void {
 }
 
 async function asAdmin<T>(nodes: string, data: string, use: (admin: Chasqui) => Promise<T>): Promise<T> {
-  await using admin = await connect({ nodes, token: await adminToken(nodes, data), retryForMs: 0 });
+  await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
   return await use(admin);
 }
 
 /** Runs release 0.2.0 and kills it, so that it saves no leases. `use` also gets a promise of the node's last words. */
 async function withOldNode<T>(data: string, use: (admin: Chasqui, ended: Promise<string>) => Promise<T>): Promise<T> {
-  const options = ['--data', data, '--listen', 'http://127.0.0.1:0', '--partitions', '4', '--config', 'none', '--local-admin'];
+  const options = [
+    '--data',
+    data,
+    '--listen',
+    'http://127.0.0.1:0',
+    '--partitions',
+    '4',
+    '--config',
+    'none',
+    '--local-admin',
+  ];
   const child = spawn(process.execPath, [program, 'serve', ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
   let output = '';
   child.stderr.on('data', (text) => (output += text));
@@ -47,8 +57,8 @@ async function withNewNode(data: string, use: (admin: Chasqui) => Promise<void>)
 
 const send = (admin: Chasqui, texts: string[]) => admin.queue('jobs').send(texts.map((payload) => ({ payload })));
 const receive = (admin: Chasqui) => admin.queues.messages.receive('jobs', { max: 9, waitMs: 0, leaseMs: 600_000 });
-const ack = (admin: Chasqui, held: readonly { lease: string }[]) =>
-  admin.queues.messages.settle('jobs', { ack: held.map(({ lease }) => lease) });
+const ack = (admin: Chasqui, held: readonly { lease: string }[], signal?: AbortSignal) =>
+  admin.queues.messages.settle('jobs', { ack: held.map(({ lease }) => lease) }, { signal });
 
 test('a lease of release 0.2.0 is acked after a crash and the upgrade', () =>
   withTemporaryFolder(async (data) => {
@@ -77,10 +87,16 @@ test('a store at which release 0.2.0 stops after an old ack opens, and the new m
     storage(data, 'restore', backup);
     await withOldNode(data, async (admin, ended) => {
       await send(admin, texts);
-      await ack(admin, held).catch(() => undefined);
+      const stop = new AbortController();
+      const acking = ack(admin, held, stop.signal).catch(() => undefined);
       assert.match(await ended, 'less than nothing live');
+      stop.abort();
+      await acking;
     });
     await withNewNode(data, async (admin) => {
+      const isReported = async () =>
+        (await admin.clusterEvents()).events.some(({ code }) => code === 'counts_estimated');
+      await waitUntil('the wrong ack is reported', isReported);
       const again = await receive(admin);
       assert.equal(
         again.map(({ payload }) => payload),

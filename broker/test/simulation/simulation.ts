@@ -190,6 +190,10 @@ export class Simulation {
 
   #look(): void {
     if (!this.disaster?.isLossy) this.#checker.look();
+    for (const { name, runtime } of this.nodes.values()) {
+      const [group] = runtime?.queueRunners.find(({ log }) => log.fold.miscounted.size > 0)?.log.fold.miscounted ?? [];
+      if (group !== undefined) this.ledger.insist('unfaithful log', `at ${name}, an entry contradicts ${group}`);
+    }
   }
 
   /** Advances time until `promise` settles. Returns undefined after a rejection or a timeout. */

@@ -13,8 +13,8 @@ export class OneQueueLeader extends TestLeader {
   #definitions = 0;
 
   constructor(options: Partial<GroupOptions & PartitionSizes> = {}) {
-    const { deadMax = 10, sliceMax, dedupRule, ...rest } = options;
-    super({ deadMax, ...(sliceMax && { sliceMax }), ...(dedupRule && { dedupRule }) });
+    const { deadMax = 10, sliceMax, dedupRule, drawMark, ...rest } = options;
+    super({ deadMax, ...(sliceMax && { sliceMax }), ...(dedupRule && { dedupRule }), ...(drawMark && { drawMark }) });
     this.define(rest);
   }
 

@@ -56,4 +56,14 @@ test('a partition that nobody leads in time is not available', async () => {
   assert.is(await answer, 'partition_unavailable');
 });
 
+test('a call that has waited across a revival does not reach the revived partition', async () => {
+  const { calls, leaders, node } = callsOfOneNode();
+  node.isServing = true;
+  leaders.heard(1, { version: 1, record: { leaderEpoch: 3 } as PartitionRecord });
+  const answer = calls.askLeader(1, call).catch(({ code }) => code);
+  leaders.heard(1, { version: 2, record: { leader: 'a', leaderEpoch: 1_000_001 } as PartitionRecord });
+  assert.is(await answer, 'partition_unavailable');
+  assert.is(await calls.askLeader(1, call), 7);
+});
+
 test.run();

@@ -21,6 +21,9 @@ export interface RegisteredNode {
 
 export type RegisteredNodes = ReadonlyMap<string, RegisteredNode>;
 
+/** The nodes that are not registered now, but once were, or were missing at a recovery. */
+export type AbsentNodes = ReadonlyMap<string, Pick<RegisteredNode, 'isDraining'>>;
+
 /** The node that is the controller. There is one at a time, and each successor has a higher `controllerEpoch`. */
 export interface ControllerSeat {
   readonly node: string;
@@ -65,7 +68,7 @@ export type CoordinatorEvent =
   | { readonly type: 'record'; readonly partition: number; readonly versioned: VersionedRecord }
   /** The event that partitions were created or replicas moved. The node must re-read which partitions it hosts. */
   | { readonly type: 'placement' }
-  | { readonly type: 'nodes'; readonly nodes: RegisteredNodes }
+  | { readonly type: 'nodes'; readonly nodes: RegisteredNodes; readonly absent?: AbsentNodes }
   /** The controller has changed. While there is none, every registered node tries to become it. */
   | { readonly type: 'controller'; readonly seat: ControllerSeat | undefined };
 
@@ -160,7 +163,8 @@ export interface RecoveryCalls {
   readReports(request: RecoveryRequest, answer: (reports: readonly StoreReport[]) => void): void;
   /**
    * Atomically writes a recovery and ends its request. It is refused if the request is gone or a record has changed. It
-   * locks out releases that do not check the history. A recovery of the whole cluster also ends all registrations.
+   * locks out releases that do not check the history. A recovery of the whole cluster also ends all registrations,
+   * and adds its missing nodes to the absent ones.
    */
   recover(change: RecoveryChange, answer: OnOutcome): void;
 }

@@ -17,6 +17,7 @@ function refusing(free: Readonly<Record<string, number | undefined>>, inSync: re
   const about = { address: 'http://127.0.0.1:1', version: '1', startedAt: 0 };
   const described: ClusterDescription = {
     ...{ coordinator: 'zookeeper', isReachable: true, controller: 'n1', copies: 3 },
+    absent: new Map(),
     nodes: ['n1', 'n2', 'n3'].map((name) => {
       const description = { ...about, freeBytes: free[name], led: name === 'n1' ? led : [] };
       return { name, isDraining: false, description: name in free ? description : undefined };

@@ -3,6 +3,7 @@ import { lacksDiskSpace } from '../../proto/limits.ts';
 import { catalogPartition } from '../../proto/partition-hash.ts';
 import type { StorageStats } from '../../storage-adapters/storage-adapter.ts';
 import { roomForEntries } from '../core/replica/room-for-entries.ts';
+import { missingNodes } from '../runtime/membership/missing-nodes.ts';
 import type { ClusterDescription, LedPartition } from '../runtime/membership/node-description.ts';
 
 export interface ClusterView {
@@ -13,7 +14,7 @@ export interface ClusterView {
   readonly coordinatorReachable: boolean;
   /** The node that assigns leaders. Undefined if there is none at the moment, or none is needed. */
   readonly controller: string | undefined;
-  /** The replication factor: the configured number of replicas per partition, or fewer if there are too few nodes. */
+  /** The replication factor: the configured number of replicas per partition, or fewer if the cluster has too few nodes. */
   readonly copies: number;
   /** The version number that decides which features and stored formats the cluster's nodes may use. */
   readonly featureLevel?: number;
@@ -114,13 +115,24 @@ function refusesSends({ partition, leader, inSync, minInSync }: Placement, nodes
   return lacksDiskSpace(roomForEntries(freeOf(leader), leader, { inSync: answering, minInSync }, freeOf));
 }
 
-/** Lists the registered nodes, and missing nodes that hold replicas, sorted by name. */
+/**
+ * Lists the registered nodes and the absent ones that hold replicas, sorted by name. While a partition has too few
+ * replicas, every missing node is listed.
+ */
 function nodesOf(described: ClusterDescription, partitions: readonly Placement[]): ClusterView['nodes'] {
   const registered = new Set(described.nodes.map(({ name }) => name));
   const named = partitions.flatMap(({ replicas }) => replicas);
+  if (partitions.some(({ replicas }) => replicas.length > 0 && replicas.length < described.copies)) {
+    named.push(...missingNodes(described.absent));
+  }
   const missing = [...new Set(named)].filter((name) => !registered.has(name));
   const leads = Map.groupBy(partitions, ({ leader }) => leader);
-  const gone = missing.map((name) => ({ name, isDraining: false, description: undefined }));
+  const gone = missing.map((name) => ({
+    name,
+    isDraining: false,
+    ...described.absent.get(name),
+    description: undefined,
+  }));
   const all = [...described.nodes, ...gone].sort((a, b) => (a.name < b.name ? -1 : 1));
   return all.map(({ name, isDraining, description }) => {
     const { address = '', version = '', startedAt, freeBytes } = description ?? {};

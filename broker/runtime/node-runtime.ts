@@ -173,7 +173,7 @@ export class NodeRuntime {
 
   get figures() {
     return {
-      ...partitionFigures(this.#hosted),
+      ...partitionFigures(this.#hosted, this.membership.wantedCopies),
       isReady: this.#state === 'serving',
       isCoordinatorReachable: this.membership.isReachable,
       refusingSends: refusingSends(this.#hosted, this.membership, this.freeBytes),

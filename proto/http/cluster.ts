@@ -15,6 +15,11 @@ export const Cluster = component('Cluster', {
   }),
   /** Number of data partitions. The SDK needs it to compute the partition of a queue. */
   partitionCount: Counter,
+  copies: optionalInteger({
+    minimum: 0,
+    description:
+      'Copies that each partition should have. A node that is down counts until it is drained. Absent from older nodes',
+  }),
   underReplicated: Type.Integer({ minimum: 0, description: 'Partitions that lack a copy in sync, or a leader' }),
   refusingSends: optionalInteger({
     minimum: 0,

@@ -174,6 +174,7 @@ const registration: readonly (readonly [string, Sentence])[] = [
       await until('it drains', () => b.sees('a')?.isDraining === true);
       first.coordinator.close();
       await until('it is gone', () => b.sees('a') === undefined);
+      assert.equal([...b.last('nodes')!.absent!], [['a', { isDraining: true }]]);
       await start('a').register({ storageId: 'store-of-a', bootSequence: 2, isNew: false });
       await until('it is back', () => b.sees('a') !== undefined);
       assert.is(b.sees('a')!.isDraining, true);

@@ -1,6 +1,6 @@
 import { levelTooNewText, supportedFeatureLevel } from '../../../proto/feature-level.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { RegisteredNode, RegisteredNodes } from '../coordinator.ts';
+import type { AbsentNodes, RegisteredNode, RegisteredNodes } from '../coordinator.ts';
 import { type Znode, ZooKeeperRefusal } from './znode.ts';
 import { decodeLive, decodeNode, decodeRecord, type NodeContents } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
@@ -14,7 +14,8 @@ export interface NodeReading {
   readonly live: ReadonlyMap<string, RegisteredNode>;
 }
 
-const nothingSaid: NodeContents = { store: undefined, process: undefined, isDraining: false };
+/** The content of a node that has no znode yet. */
+export const nothingSaid: NodeContents = { store: undefined, process: undefined, isDraining: false };
 
 /** Decodes a partition's leader and replicas. The version is the znode's plus 1, because 0 means "not stored yet". */
 export function versionedRecord(path: string, znode: Znode): VersionedRecord {
@@ -81,6 +82,11 @@ export function registeredNodes(readings: ReadonlyMap<string, NodeReading>): Reg
     if (newest !== undefined) nodes.set(name, newest);
   }
   return nodes;
+}
+
+export function absentNodes(readings: ReadonlyMap<string, NodeReading>, registered: RegisteredNodes): AbsentNodes {
+  const absent = [...readings].filter(([name]) => !registered.has(name));
+  return new Map(absent.map(([name, { contents }]) => [name, { isDraining: contents.isDraining }]));
 }
 
 function sessionNumber(incarnation: string): number {

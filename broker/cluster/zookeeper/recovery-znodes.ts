@@ -6,7 +6,7 @@ import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 import { nothing, placementChange, writeChange } from './cluster-changes.ts';
-import { readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
+import { nothingSaid, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
 import type { ZnodeChange } from './znode.ts';
 import { decodeAnnouncement, decodeCluster, decodeHistory, decodeRequest, encode } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
@@ -104,7 +104,7 @@ export class RecoveryZnodes {
 
   async recover(session: ZooKeeperSession, change: RecoveryChange): Promise<ProposalOutcome> {
     const paths = this.#paths;
-    const { request, cluster, history, records } = change;
+    const { request, cluster, history, records, missing } = change;
     const overwrite = async (path: string, data: Buffer) =>
       writeChange(path, data, (await session.read(path))?.version);
     const changes: ZnodeChange[] = [
@@ -116,19 +116,25 @@ export class RecoveryZnodes {
       placementChange(paths),
     ];
     if (request.partitions === undefined) {
-      changes.push(await overwrite(paths.cluster, encode(cluster)), ...(await this.#forgetNodes(session)));
+      changes.push(await overwrite(paths.cluster, encode(cluster)), ...(await this.#resetNodes(session, missing)));
     }
     const fence = Number((await session.read(paths.node(levelFence)))?.data.toString() ?? 0);
     changes.push(await overwrite(paths.node(levelFence), Buffer.from(String(Math.max(fence, recoveryFeatureLevel)))));
     return session.change(changes);
   }
 
-  /** Builds the changes that end every registration and the controller's term, and forget each node's last store. */
-  async #forgetNodes(session: ZooKeeperSession): Promise<ZnodeChange[]> {
+  /**
+   * Builds the changes that end every registration and the controller's term, and forget each node's last store. Each
+   * missing node gets a znode, so that the cluster still expects it.
+   */
+  async #resetNodes(session: ZooKeeperSession, missing: readonly string[]): Promise<ZnodeChange[]> {
     const paths = this.#paths;
     const changes: ZnodeChange[] = [{ type: 'set', path: paths.controllerEpoch, data: nothing }];
     if (await session.exists(paths.seat)) changes.push({ type: 'remove', path: paths.seat });
-    for (const [node, { version, contents, live }] of await readNodes(session, paths)) {
+    const known = await readNodes(session, paths);
+    const added = missing.filter((node) => !known.has(node) && isSegment(node));
+    changes.push(...added.map((node) => writeChange(paths.node(node), encode(nothingSaid))));
+    for (const [node, { version, contents, live }] of known) {
       const forgotten = { ...contents, store: undefined, process: undefined };
       changes.push(writeChange(paths.node(node), encode(forgotten), version));
       for (const incarnation of live.keys())

@@ -13,7 +13,7 @@ import type {
   RegistrationOutcome,
 } from '../coordinator.ts';
 import { clusterChanges, nothing, proposalChanges, seatChanges, seatRemoval, writeChange } from './cluster-changes.ts';
-import { readNodes, readOrAwait, readRecords, registeredNodes, versionedRecord } from './cluster-reads.ts';
+import { absentNodes, readNodes, readOrAwait, readRecords, registeredNodes, versionedRecord } from './cluster-reads.ts';
 import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
 import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
 import { RecoveryZnodes } from './recovery-znodes.ts';
@@ -251,7 +251,8 @@ export class ZooKeeperCoordinator implements Coordinator {
     const own = this.#incarnation;
     const readings = await readNodes(this.#session, this.#paths, changed);
     const nodes = registeredNodes(readings);
-    this.#tellIfNew('nodes', JSON.stringify([...nodes]), { type: 'nodes', nodes });
+    const absent = absentNodes(readings, nodes);
+    this.#tellIfNew('nodes', JSON.stringify([...nodes, ...absent]), { type: 'nodes', nodes, absent });
     // A read that began before this process registered proves nothing.
     if (own === undefined || own !== this.#incarnation || readings.get(this.#options.node)?.live.has(own)) return;
     // Another process replaced the registration, or an operator deleted it. Registering again in a new session shows

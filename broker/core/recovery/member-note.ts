@@ -20,6 +20,8 @@ export interface MemberNote {
   readonly records: Readonly<Record<number, VersionedRecord>>;
   /** Storage id → the boot sequence of its last registered process. It reveals an older copy of another store. */
   readonly boots: Readonly<Record<string, number>>;
+  /** The nodes that were absent and not drained. Those that hold no replica are in no record. */
+  readonly missingNodes?: readonly string[];
   /** The partitions whose copy may be damaged or incomplete, and has not been replaced yet. */
   readonly doubtful: readonly number[];
   /** Whether the store is a backup that no node of a cluster has opened yet. */

@@ -27,6 +27,8 @@ export interface RecoveryChange {
   readonly history: History;
   /** The new records, each with the version that it replaces. */
   readonly records: ReadonlyMap<number, VersionedRecord>;
+  /** The nodes that the cluster goes on expecting, also if no new record names them. */
+  readonly missing: readonly string[];
 }
 
 export interface RecoveryPlan {
@@ -93,7 +95,9 @@ export function planRecovery(
     : { ...before, revivals: [...before.revivals, revivalOf(request.id, survey, choices, leaderEpoch)] };
   const lacking = isWhole ? newerThanCatalog(choices) : [];
   const answered = stores.map(({ node }) => node);
-  return { answered, missing, partitions, lacking, change: { request, cluster, history, records } };
+  const expected = [...missing.map(({ node }) => node), ...stores.flatMap(({ note }) => note.missingNodes ?? [])];
+  const change = { request, cluster, history, records, missing: [...new Set(expected)] };
+  return { answered, missing, partitions, lacking, change };
 }
 
 /** Chooses a partition's winner and replicas. With `mayCut`, a store can be told to empty a damaged copy. */

@@ -4,7 +4,7 @@ import type { Membership } from '../membership/membership.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 
 /** The metrics of a node's partitions. Message counts cover only those that it leads. */
-export function partitionFigures(hosted: HostedPartitions) {
+export function partitionFigures(hosted: HostedPartitions, wantedCopies: number) {
   const { totals, data } = hosted;
   const led = hosted.all.filter(({ isServing }) => isServing);
   const records = hosted.all.flatMap(({ leading }) => leading?.view.record ?? []);
@@ -25,8 +25,9 @@ export function partitionFigures(hosted: HostedPartitions) {
   return {
     led: led.length,
     followed: hosted.all.length - led.length,
-    /** Partitions led here that have a replica out of sync, also if their leader cannot serve yet. */
-    lackingCopies: records.filter(({ replicas, inSync }) => inSync.length < replicas.length).length,
+    /** Partitions led here that have too few replicas or one out of sync, also if their leader cannot serve yet. */
+    lackingCopies: records.filter(({ replicas, inSync }) => inSync.length < Math.max(replicas.length, wantedCopies))
+      .length,
     messages,
     /** The size of the in-memory state of all replicas on this node. */
     fold,

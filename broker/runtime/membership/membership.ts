@@ -1,8 +1,8 @@
-import { firstFeatureLevel } from '../../../proto/feature-level.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import { ControllerDriver } from '../../cluster/controller-driver.ts';
 import type {
+  AbsentNodes,
   ClusterRecord,
   ControllerSeat,
   Coordinator,
@@ -14,7 +14,6 @@ import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Decision, NodeReport } from '../../core/controller/controller-view.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import { roomForEntries } from '../../core/replica/room-for-entries.ts';
 import type { EventLog } from '../events/event-log.ts';
@@ -26,8 +25,11 @@ import { replaceDoubtful } from '../recovery/replace-doubtful.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, pause, withinTime } from '../time/clock.ts';
 import { ClockDoubt, ClockError, type PeerClock, reasonAgainstClock } from '../time/compare-clocks.ts';
+import { setDraining } from './drain-node.ts';
 import { type ClusterOptions, enterCluster, type NodeBasics, registerNode } from './enter-cluster.ts';
+import { fenceOlderNodes, offeredLevels } from './feature-offers.ts';
 import { Leaders } from './leaders.ts';
+import { missingNodes, wantedCopies } from './missing-nodes.ts';
 import { moveLeader } from './move-leader.ts';
 import { type ClusterDescription, type NodeDescription, nodeReport } from './node-description.ts';
 import { PeerCalls } from './peer-calls.ts';
@@ -86,9 +88,10 @@ export class Membership {
   #storageId = '';
   #store: MemberStore | undefined;
   #nodes: RegisteredNodes = new Map();
+  #absent: AbsentNodes = new Map();
   #cluster: ClusterRecord | undefined;
-  /** Counts the leader moves requested at this node, to give each proposal to the coordinator a unique id. */
-  #leaderMoves = 0;
+  /** Counts the proposals that operators have caused at this node, to give each a unique id. */
+  #proposals = 0;
   readonly #clockDoubt = new ClockDoubt();
   #reportedAt = Number.NEGATIVE_INFINITY;
   #decidedAt = Number.NEGATIVE_INFINITY;
@@ -110,6 +113,10 @@ export class Membership {
 
   get nodes(): ReadonlyMap<string, { readonly address: string; readonly isDraining: boolean }> {
     return this.#nodes;
+  }
+
+  get wantedCopies(): number {
+    return wantedCopies(this.#cluster?.copies ?? 1, this.#nodes, this.#absent);
   }
 
   /** The cluster's id and partition count from the coordinator. The catalog of a new cluster must use the same. */
@@ -152,7 +159,11 @@ export class Membership {
     const { coordinator } = this;
     const store = await MemberStore.open(this.#options.storage, identity, cluster.forgetFailure !== undefined);
     await cluster.forgetFailure?.();
-    const known = { records: this.leaders.all, nodes: () => this.#nodes };
+    const known = {
+      records: this.leaders.all,
+      nodes: () => this.#nodes,
+      missingNodes: () => missingNodes(this.#absent),
+    };
     const admission = new Admission({
       ...this.#options,
       ...cluster,
@@ -248,52 +259,41 @@ export class Membership {
       return { name: node, isDraining, description: await this.calls.describe(node) };
     });
     const isDraining = this.#nodes.get(name)?.isDraining ?? false;
-    const staying = [...this.#nodes.values()].filter((node) => !node.isDraining).length;
     return {
       coordinator: this.isAlone ? 'standalone' : 'zookeeper',
       isReachable: this.isReachable,
       controller: this.#seat?.node,
       featureLevel: this.#options.hosted.catalog.log.fold.featureLevel,
-      copies: Math.min(this.#cluster?.copies ?? 1, staying),
+      copies: this.wantedCopies,
+      absent: this.#absent,
       nodes: [{ name, isDraining, description: own }, ...(await Promise.all(nodes))],
       remembered: (partition) => this.leaders.record(partition)?.record,
     };
   }
 
-  /**
-   * Asks every node for the feature level that it offers; undefined for a node that does not answer. A node that is down
-   * counts as long as a partition lists it as a replica: it must be able to come back with its data.
-   */
+  /** Asks every node for the feature level that it offers; undefined for a node that does not answer. */
   async featureLevels(): Promise<ReadonlyMap<string, number | undefined>> {
     const records = await this.#readAll();
-    if (records === undefined) throw coordinatorAway();
-    const replicas = [...records.values()].flatMap(({ record }) => record.replicas);
-    const nodes = [...new Set([this.#options.name, ...this.#nodes.keys(), ...replicas])].sort();
-    const offers = nodes.map(async (node) => {
-      const description = await this.calls.describe(node);
-      return [node, description && (description.featureLevel ?? firstFeatureLevel)] as const;
-    });
-    return new Map(await Promise.all(offers));
+    return offeredLevels([this.#options.name, ...this.#nodes.keys()], records, this.calls);
   }
 
-  /** Keeps nodes that do not understand this feature level out of the cluster, for good. */
-  async fenceOlderNodes(level: number): Promise<void> {
-    const { coordinator } = this;
-    if (coordinator.fenceOlderNodes === undefined) return;
-    const outcome = await new Promise((answer) => coordinator.fenceOlderNodes!(level, answer));
-    if (outcome !== 'done') throw coordinatorAway();
+  fenceOlderNodes(level: number): Promise<void> {
+    return fenceOlderNodes(this.coordinator, level);
   }
 
   /** Starts or cancels the drain of a node. Rejects with `BrokerError`. */
   async setDraining(node: string, isDraining: boolean): Promise<void> {
     if (this.isAlone) throw new BrokerError('node_alone');
-    if (!this.#nodes.has(node)) throw new BrokerError('node_not_found');
-    if (isDraining && this.#nodes.size === 1) throw new BrokerError('node_alone');
-    const { coordinator } = this;
-    const outcome = await new Promise<ProposalOutcome>((answer) => coordinator.setDraining(node, isDraining, answer));
-    if (outcome === 'refused') throw new BrokerError('node_not_found');
-    if (outcome === 'unknown') throw new BrokerError('outcome_unknown');
+    await setDraining(node, isDraining, {
+      nodes: this.#nodes,
+      absent: this.#absent,
+      coordinator: this.coordinator,
+      readAll: () => this.#readAll(),
+      nonce: this.#nonce,
+    });
   }
+
+  readonly #nonce = (): string => `${this.#incarnation}:moves:${this.#proposals++}`;
 
   /** Makes `node` the leader and the preferred replica of a partition. Rejects with `BrokerError`. */
   async moveLeader(partition: number, node: string): Promise<void> {
@@ -305,7 +305,7 @@ export class Membership {
       read: () => this.#read(partition),
       handOver: (leader) => this.calls.handOver(leader, partition),
       propose: (proposal) => new Promise((answer) => coordinator.propose(partition, proposal, answer)),
-      nonce: () => `${this.#incarnation}:moves:${this.#leaderMoves++}`,
+      nonce: this.#nonce,
     });
   }
 
@@ -471,6 +471,7 @@ export class Membership {
         break;
       case 'nodes':
         this.#nodes = event.nodes;
+        this.#absent = event.absent ?? new Map();
         this.#options.cluster?.network.know(new Map([...event.nodes].map(([node, { address }]) => [node, address])));
         break;
       case 'controller':
@@ -482,8 +483,4 @@ export class Membership {
     for (const wake of this.#waiting) wake();
     this.#waiting.clear();
   }
-}
-
-function coordinatorAway(): BrokerError {
-  return new BrokerError('catalog_unavailable', { detail: 'The feature level cannot rise until ZooKeeper answers.' });
 }

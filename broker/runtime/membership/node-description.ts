@@ -1,3 +1,4 @@
+import type { AbsentNodes } from '../../cluster/coordinator.ts';
 import type { NodeReport } from '../../core/controller/controller-view.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { EventPage } from '../events/event-log.ts';
@@ -45,8 +46,9 @@ export interface ClusterDescription {
   readonly isReachable: boolean;
   /** Name of the controller node. */
   readonly controller: string | undefined;
-  /** Replicas that a healthy partition has: the configured number, limited by the usable nodes. */
+  /** Replicas that a healthy partition has: the configured number, limited by the nodes that are not drained. */
   readonly copies: number;
+  readonly absent: AbsentNodes;
   readonly featureLevel?: number;
   /** Registered nodes. A node that does not answer has no description. */
   readonly nodes: readonly {

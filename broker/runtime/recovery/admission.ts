@@ -60,6 +60,7 @@ export interface AdmissionTools extends ClusterPlace {
   /** The newest record of each partition that this process has heard of. */
   readonly records: ReadonlyMap<number, VersionedRecord>;
   readonly nodes: () => RegisteredNodes;
+  readonly missingNodes: () => readonly string[];
   readonly events: Pick<EventLog, 'note'>;
   readonly after: After;
   readonly onFailure: (error: Error) => void;
@@ -191,13 +192,13 @@ export class Admission {
     return Object.fromEntries(newestRecords([Object.entries(this.#store.note.records), heard]));
   }
 
-  /** The newest records, and the last boot of each store that is registered or in sync. */
-  #knowledge(): Pick<MemberNote, 'records' | 'boots'> {
+  /** The newest records, the last boot of each store that is registered or in sync, and the missing nodes. */
+  #knowledge(): Pick<MemberNote, 'records' | 'boots' | 'missingNodes'> {
     const records = this.#records();
     const members = Object.values(records).flatMap(({ record }) => record.inSync.map(({ storageId }) => storageId));
     const kept = Object.entries(this.#store.note.boots).filter(([storageId]) => members.includes(storageId));
     const live = [...this.#tools.nodes().values()].map((node) => [node.storageId, bootSequenceOf(node)]);
-    return { records, boots: Object.fromEntries([...kept, ...live]) };
+    return { records, boots: Object.fromEntries([...kept, ...live]), missingNodes: this.#tools.missingNodes() };
   }
 
   #judged(): JudgedStore {

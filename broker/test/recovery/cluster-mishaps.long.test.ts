@@ -60,6 +60,7 @@ test('nodes wait at older records, go on when the newest are back, and refuse a 
     );
     await operator.ready(['n1', 'n2']);
     await operator.expectAll();
+    await expectMissing(operator, 'n3');
     const settled = await fetch(`${operator.node('n1').address}/v1/queues/q0/settle`, {
       method: 'POST',
       headers: { authorization: `Bearer ${operator.token}`, 'content-type': 'application/json' },
@@ -79,6 +80,22 @@ test('nodes wait at older records, go on when the newest are back, and refuse a 
     const codes = await eventCodes(operator);
     for (const code of ['cluster_founded', 'node_waits', 'cluster_recovered']) assert.ok(codes.includes(code), code);
   }));
+
+/** Fails unless the status lists this node as down, and every partition as lacking a copy, until it is drained. */
+async function expectMissing(operator: Operator, node: string): Promise<void> {
+  await using client = await operator.client();
+  const expect = (down: string, lacking: number) =>
+    waitUntil(`${lacking} partitions lack a copy`, async () => {
+      const { nodes, underReplicated } = await client.cluster();
+      return nodes.flatMap(({ name, live }) => (live ? [] : [name])).join() === down && underReplicated === lacking;
+    });
+  const { partitions } = await client.cluster();
+  await expect(node, partitions.length);
+  await client.drainNode(node);
+  await expect('', 0);
+  await client.undrainNode(node);
+  await expect(node, partitions.length);
+}
 
 test('a partition that lost all its copies is revived alone, and a node that returns keeps its old copy aside', () =>
   withOperator(async (operator) => {
@@ -128,12 +145,8 @@ test('a partition that lost all its copies is revived alone, and a node that ret
 async function readOldCopy(operator: Operator, node: string, queue: string): Promise<string[]> {
   const [, file] = /are kept as (\S+\.db)\./.exec(operator.node(node).output)!;
   assert.equal([filesOf(operator, node, /^old-copies/), statSync(file!).mode & 0o777], [[basename(file!)], 0o600]);
-  const [port] = await freePorts(1);
   await operator.follow('troubleshooting', 'A node returns after a revival', node, (step) =>
-    step
-      .replace(/old-copies-\w+\.db/, basename(file!))
-      .replace('7480', String(port))
-      .replace('browse orders', `browse ${queue}`),
+    step.replace(/old-copies-\w+\.db/, basename(file!)).replace('browse orders', `browse ${queue}`),
   );
   const lines = readFileSync(join(operator.folder, 'orders.jsonl'), 'utf8').trim().split('\n');
   return lines.map((line) => JSON.parse(line).payload).sort();

@@ -410,8 +410,14 @@ export class ModelCoordinatorClient implements Coordinator {
   }
 }
 
-function eventOf(topic: Topic, { records, nodes, seat }: CoordinatorState): CoordinatorEvent | undefined {
-  if (topic === 'nodes') return { type: 'nodes', nodes };
+function eventOf(
+  topic: Topic,
+  { records, nodes, known, draining, seat }: CoordinatorState,
+): CoordinatorEvent | undefined {
+  if (topic === 'nodes') {
+    const absent = [...known].filter((node) => !nodes.has(node));
+    return { type: 'nodes', nodes, absent: new Map(absent.map((node) => [node, { isDraining: draining.has(node) }])) };
+  }
   if (topic === 'controller') return { type: 'controller', seat };
   if (topic === 'placement' || topic === 'recovery') return { type: topic };
   const versioned = records.get(topic);

@@ -36,6 +36,8 @@ export interface CoordinatorState {
   readonly records: ReadonlyMap<number, VersionedRecord>;
   readonly nodes: RegisteredNodes;
   readonly stores: ReadonlyMap<string, RegisteredStore>;
+  /** The nodes that have ever registered, or were missing at a recovery. */
+  readonly known: ReadonlySet<string>;
   readonly draining: ReadonlySet<string>;
   readonly seat: ControllerSeat | undefined;
   readonly controllerEpoch: number;
@@ -90,6 +92,7 @@ export class ModelCoordinator {
         records: new Map(),
         nodes: new Map(),
         stores: new Map(),
+        known: new Set(),
         draining: new Set(),
         seat: undefined,
         controllerEpoch: 0,
@@ -244,13 +247,14 @@ export class ModelCoordinator {
 
   recover(change: RecoveryChange): 'done' | 'refused' {
     if (!this.accepts(change)) return 'refused';
-    const { request, cluster, history, records } = change;
+    const { request, cluster, history, records, missing } = change;
     this.#request = undefined;
     const { nodes, controllerEpoch } = this.now;
     const forgotten = {
       cluster,
       nodes: new Map(),
       stores: new Map(),
+      known: new Set([...this.now.known, ...missing]),
       seat: undefined,
       controllerEpoch: controllerEpoch + 1,
     };
@@ -263,14 +267,16 @@ export class ModelCoordinator {
   }
 
   /** Restores a backup of the coordinator's data, which ends every session. */
-  restore({ cluster, records, stores, draining, history, stamps }: CoordinatorState): void {
-    this.#change({ cluster, records, stores, draining, history, stamps }, []);
+  restore({ cluster, records, stores, known, draining, history, stamps }: CoordinatorState): void {
+    this.#change({ cluster, records, stores, known, draining, history, stamps }, []);
     this.#history = [this.now];
     for (const client of this.clients) client.expire();
   }
 
   #enter(node: string, live: RegisteredNode): void {
-    this.#change({ nodes: new Map(this.now.nodes).set(node, live) }, ['nodes']);
+    this.#change({ nodes: new Map(this.now.nodes).set(node, live), known: new Set(this.now.known).add(node) }, [
+      'nodes',
+    ]);
   }
 
   #change(changes: Partial<CoordinatorState>, topics: readonly Topic[]): void {

@@ -52,6 +52,11 @@ test('the status lists unhealthy and moving partitions, and counts the rest', ()
   ]);
 });
 
+test('the status lists a partition that has fewer copies than the cluster asks for', () => {
+  const shown = clusterText({ ...cluster, copies: 3 }, isWorthALine);
+  assert.match(shown, /^partition 0 {2}n1 leads in 1; n1, n2; 2 of 3 copies$/m);
+});
+
 test('the status can list every partition, and shows an unreachable coordinator', () => {
   const shown = clusterText({ ...cluster, coordinatorReachable: false }, () => true);
   assert.match(shown, /^partition 0 {2}n1 leads in 1; n1, n2$/m);

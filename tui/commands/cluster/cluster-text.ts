@@ -6,7 +6,7 @@ type Node = Cluster['nodes'][number];
 type Partition = Cluster['partitions'][number];
 
 /** Formats the cluster's status, with one line for each partition that `listed` accepts. */
-export function clusterText(cluster: Cluster, listed: (partition: Partition) => boolean): string {
+export function clusterText(cluster: Cluster, listed: (partition: Partition, cluster: Cluster) => boolean): string {
   const { id, coordinator, coordinatorReachable, controller, nodes, partitions, storage } = cluster;
   const reach = coordinatorReachable
     ? ''
@@ -18,14 +18,16 @@ export function clusterText(cluster: Cluster, listed: (partition: Partition) => 
     ['features', featureLevelText(cluster)],
     ...nodes.map((node) => [`node ${node.name}`, nodeText(node)] as const),
     ['partitions', partitionsText(cluster)],
-    ...partitions.filter(listed).map((one) => [`partition ${one.partition}`, partitionText(one)] as const),
+    ...partitions
+      .filter((one) => listed(one, cluster))
+      .map((one) => [`partition ${one.partition}`, partitionText(one, cluster)] as const),
     ['storage', storageText(storage)],
     ...Object.entries(storage.durability).map(([name, value]) => [name, value] as const),
   ]);
 }
 
-export function isWorthALine({ leader, replicas, target }: Partition): boolean {
-  return leader === '' || target !== undefined || replicas.some(({ inSync }) => !inSync);
+export function isWorthALine({ leader, replicas, target }: Partition, { copies = 0 }: Cluster): boolean {
+  return leader === '' || target !== undefined || replicas.length < copies || replicas.some(({ inSync }) => !inSync);
 }
 
 /**
@@ -42,7 +44,7 @@ function featureLevelText({ featureLevel, nodes }: Cluster): string | undefined 
 
 function nodeText({ address, version, startedAt, live, draining, leads, replicas, freeBytes }: Node): string {
   const load = `leads ${leads} of ${countText(replicas, 'partition')}`;
-  if (!live) return `down: it does not answer, ${load}`;
+  if (!live) return `down: it does not answer, ${load}${draining ? ', drains' : ''}`;
   const room = freeBytes === undefined ? '' : `, ${bytesText(freeBytes)} free`;
   return `${address}, version ${version}, since ${startedAt}, ${load}${room}${draining ? ', drains' : ''}`;
 }
@@ -59,14 +61,15 @@ function partitionsText({ partitionCount, partitions, underReplicated, refusingS
   return `${partitionCount} and the catalog; ${facts.join(', ')}`;
 }
 
-function partitionText({ leader, leaderEpoch, replicas, target }: Partition): string {
+function partitionText({ leader, leaderEpoch, replicas, target }: Partition, { copies: wanted = 0 }: Cluster): string {
   const led = leader === '' ? 'no leader' : `${leader} leads in ${leaderEpoch}`;
   const copies = replicas.map(({ node, inSync, lag }) => {
     if (inSync) return node;
     return `${node} (${lag === undefined ? 'not in sync' : `${lag} behind`})`;
   });
+  const lacking = replicas.length > 0 && replicas.length < wanted ? `; ${replicas.length} of ${wanted} copies` : '';
   const move = target === undefined ? '' : `, moves to ${target.join(', ')}`;
-  return `${led}; ${copies.join(', ') || 'no copies known'}${move}`;
+  return `${led}; ${copies.join(', ') || 'no copies known'}${move}${lacking}`;
 }
 
 function storageText({ kind, bytes, freeBytes, full }: Cluster['storage']): string {

@@ -86,7 +86,7 @@ export const clusterRoutes = [
     ...drainFacts,
     summary: 'Drain a node',
     description:
-      'Other nodes take over as leaders at once, and leases stay valid. After a minute the replicas move away too. Draining lasts until it is cancelled, even across restarts. Watch it with `GET /v1/cluster`.',
+      'Other nodes take over as leaders at once, and leases stay valid. After a minute the replicas move away too. Draining lasts until it is cancelled, even across restarts. Draining a node that is down tells the cluster to stop expecting it. Watch it with `GET /v1/cluster`.',
     answers: { 204: { description: 'The node is draining' } },
     handle: ({ router }, { identity, params }) => router.setDraining(identity, params.name, true),
   }),
@@ -122,11 +122,11 @@ export const clusterRoutes = [
   }),
 ];
 
-function toClusterJson({ nodes, partitions, copies, storage, ...view }: ClusterView) {
+function toClusterJson({ nodes, partitions, storage, ...view }: ClusterView) {
   return {
     ...view,
     partitionCount: partitions.filter(({ partition }) => partition !== catalogPartition).length,
-    underReplicated: partitions.filter((one) => isUnderReplicated(one, copies)).length,
+    underReplicated: partitions.filter((one) => isUnderReplicated(one, view.copies)).length,
     refusingSends: partitions.filter((one) => one.refusesSends).length,
     nodes: nodes.map(withInstants),
     partitions: partitions.map(toPartitionJson),

@@ -66,6 +66,11 @@ function withStatus(cluster: Cluster, body: Parameters<typeof withScreen>[1], se
 test('a healthy cluster looks as recorded', () =>
   withStatus(clusterOf(3, 32), (ui) => ui.expectFrames('cluster', ['60x16', '80x24', '120x40', '200x60'])));
 
+test('partitions with fewer copies than the cluster asks for are missing a copy', () => {
+  const problemsWith = (copies: number) => clusterProblems({ ...clusterOf(3, 2), copies }).map(({ short }) => short);
+  assert.equal([problemsWith(3), problemsWith(4)], [[], ['3 partitions missing a copy']]);
+});
+
 test('a troubled cluster looks as recorded, and explains each node and partition', () =>
   withStatus(troubled(), async (ui) => {
     assert.match(await ui.press('j<enter>'), /Catching up +2: 7 \(3 behind\), 8 \(1,204,000 behind\)/);

@@ -31,7 +31,7 @@ export function troubleOf(cluster: Cluster, { leader, minInSync, replicas, targe
   const healthy = replicas.filter(({ inSync, node }) => inSync && isLive(cluster, node)).length;
   if (leader === '') return 'without a leader';
   if (healthy < minInSync) return 'with too few copies';
-  if (healthy < (target ?? replicas).length) return 'missing a copy';
+  if (healthy < Math.max((target ?? replicas).length, cluster.copies ?? 0)) return 'missing a copy';
   return target === undefined ? undefined : 'moving';
 }
 

@@ -295,6 +295,7 @@ async function openCoordination(
     cluster: {
       ...{ network, address: network.address, expectNodes, place: cluster.coordinator },
       ...{ forgetFailure: guard?.forgetFailure, onWaiting: waitingPages.show },
+      given: cluster.given,
       keepAside: (storage, partitions) => keepCopiesAside(storage, partitions, settings.data, new Date(clock.now())),
       newCluster: () => ({ id: randomUUID(), partitions: initialPartitions(settings), copies, minInSync }),
     },

@@ -24,6 +24,10 @@ export const eventTable = {
     text: 'The feature level is now {featureLevel}. Releases that do not understand it can no longer run on this data.',
   },
   cluster_founded: { level: 'info', text: 'This node founded the cluster from {source}.' },
+  option_ignored: {
+    level: 'warn',
+    text: 'This node ignores {option} {wanted}. The cluster was founded with {used}, and that cannot be changed.',
+  },
   cluster_recovered: {
     level: 'warn',
     text: "The cluster's records were rebuilt from {stores} stores. Leases from before are stale.",
@@ -166,7 +170,7 @@ export function eventHelp(code: string): string | undefined {
   if (code === 'moved_letters_wait') return 'dead-letters.md#after-a-restore';
   if (code === 'counts_estimated') return 'upgrading.md#a-store-that-stopped-after-a-restore';
   if (code === 'topic_created') return 'topics.md#automatic-topics';
-  if (code === 'settings_changed') return 'cluster.md#settings';
+  if (code === 'settings_changed' || code === 'option_ignored') return 'cluster.md#settings';
   if (['deleted', 'purged', 'message_deleted'].includes(code)) return 'cluster.md#who-deleted-or-purged';
   const section = Object.keys(helpSections).find((name) => helpSections[name]!.includes(code as EventCode));
   return section && `troubleshooting.md#${section}`;

@@ -9,7 +9,11 @@ import { firstNotePartition, markAsBackup, markAsGoneBack } from '../runtime/sto
 import { withExistingStore } from './stopped-store.ts';
 
 /** A copy of a member's store is marked as a backup: no cluster relies on it, and it may start alone. */
-const edit = { from: firstNotePartition, run: (draft: string) => withExistingStore(`sqlite:${draft}`, markAsBackup) };
+const backupEdit = (now: number | undefined) => ({
+  from: firstNotePartition,
+  run: (draft: string) =>
+    withExistingStore(`sqlite:${draft}`, (storage, identity) => markAsBackup(storage, identity, now)),
+});
 
 /** A restored store is also marked as gone back in time. */
 const restoreEdit = {
@@ -25,12 +29,12 @@ const inDatabase = (advice: string) => invalid(`The store is in a database serve
 
 /**
  * Backs up a store, which may be in use, to an SQLite file and returns its size in bytes. Rejects with `invalid` if the
- * store is missing or is in a database server, which has its own backup tools.
+ * store is missing or is in a database server, which has its own backup tools. A member's backup gets the date `now`.
  */
-export async function backUpStore(store: string, to: string, options: BackupOptions): Promise<number> {
+export async function backUpStore(store: string, to: string, options: BackupOptions, now?: Date): Promise<number> {
   const [, file] = /^sqlite:(.*)$/.exec(store) ?? [];
   if (file === undefined) throw inDatabase('back it up with pg_dump, mysqldump or mariadb-dump');
-  await backUpSqlite(file, to, { ...options, edit });
+  await backUpSqlite(file, to, { ...options, edit: backupEdit(now?.getTime()) });
   return statSync(to).size;
 }
 

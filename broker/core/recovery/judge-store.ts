@@ -1,15 +1,16 @@
+import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { compareLogs, type LogReport } from '../controller/elect-leader.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { RegisteredStore } from '../replica/store-identity.ts';
 import type { ClusterRecord, History, Revival } from './cluster-history.ts';
-import type { MemberNote } from './member-note.ts';
+import { isRestored, type MemberNote } from './member-note.ts';
 
 /**
  * The reason why a node may not use the coordinator's records.
  * - `missing`: there is no cluster, and the store was a member of one.
  * - `older`: the store has seen newer records.
  * - `foreign`: the records belong to another cluster.
- * - `leftOut`: the store belongs to another history of this cluster.
+ * - `leftOut`: the store belongs to another history of this cluster, or was restored from before a revival.
  * - `othersWait`: there is no cluster, and members of one wait for it.
  * - `recovering`: an operator has asked all nodes to stop and report.
  */
@@ -92,7 +93,15 @@ function judgeRecords(store: JudgedStore, view: CoordinatorView): Verdict {
     return note.history.recoveries > history.recoveries ? 'older' : 'leftOut';
   }
   if (hasSeenNewerRecords(store, view)) return 'older';
-  return oldCopiesOf(store, history.revivals).length > 0 ? 'keepAside' : 'join';
+  if (oldCopiesOf(store, history.revivals).length === 0) return 'join';
+  // If the whole cluster was restored, its recovery may need these copies.
+  return isRestored({ ...store, copies: logs }) && isLost(catalogPartition, view) ? 'leftOut' : 'keepAside';
+}
+
+/** Whether a partition has no registered in-sync copy, and so cannot get a leader. */
+export function isLost(partition: number, { records, nodes }: CoordinatorView): boolean {
+  const { inSync } = records.get(partition)?.record ?? {};
+  return inSync?.every(({ node, storageId }) => nodes.get(node)?.storageId !== storageId) ?? false;
 }
 
 function hasSeenNewerRecords({ note, logs }: JudgedStore, { records, stamps }: CoordinatorView): boolean {

@@ -26,6 +26,8 @@ export interface MemberNote {
   readonly doubtful: readonly number[];
   /** Whether the store is a backup that no node of a cluster has opened yet. */
   readonly isBackup: boolean;
+  /** When the backup was made, in ms since 1970. It is kept until the store's copies are replaced or chosen. */
+  readonly backupAt?: number | undefined;
   /** A random id of the store's content, made for its first report to a recovery. Joining a cluster clears it. */
   readonly token: string | undefined;
 }
@@ -35,6 +37,24 @@ export const blankNote: MemberNote = {
   ...{ place: undefined, cluster: undefined, history: firstHistory, node: '', storageId: '', bootSequence: 0 },
   ...{ stamp: 0, records: {}, boots: {}, doubtful: [], isBackup: false, token: undefined },
 };
+
+/**
+ * Whether a store was restored or has failed, and still has only the copies from then. The answer stays the same when
+ * its node registers under the new storage id.
+ */
+export function isRestored(store: {
+  readonly storageId: string;
+  readonly note: MemberNote;
+  readonly copies: readonly { readonly partition: number; readonly end: number }[];
+}): boolean {
+  const { storageId, doubtful } = store.note;
+  // A store of an older release has no note to compare with.
+  if (storageId === '') return false;
+  const held = store.copies.filter(({ end }) => end > 0);
+  return (
+    storageId !== store.storageId || (held.length > 0 && held.every(({ partition }) => doubtful.includes(partition)))
+  );
+}
 
 /** Returns the record with the highest epoch and version of each partition. */
 export function newestRecords(

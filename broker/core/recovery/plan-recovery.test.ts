@@ -83,13 +83,46 @@ test('a wiped, restored or replaced store counts as missing', () => {
   const replaced = { ...reportOf('b', [], { storageId: 'b-new' }), storageId: 'b-new' };
   for (const b of [emptyReportOf('b'), restored, replaced]) {
     assert.equal(risksOf(plan(reportOf('a'), b, reportOf('c'))), allSafe);
-    assert.equal(risksOf(plan(reportOf('a'), b)), new Array(3).fill(onlyOn('b, c')));
+    assert.equal(risksOf(plan(reportOf('a'), b)), new Array(3).fill(onlyOn('c')));
   }
+});
+
+test('the plan after a restore is the same before and after the nodes have registered with their new stores', () => {
+  const note = { doubtful: [0, 1, 2], backupAt: 7 };
+  const copies = [copyOf(0, 10, { 1: 0 }, { committed: 9 }), holding(1, { definitions: [queue(9)], catalogSeen: 9 })];
+  const planWith = (storageIdOf: (node: string) => string) =>
+    plan(
+      ...nodes.map((node) => ({
+        ...reportOf(node, copies, { ...note, storageId: storageIdOf(node) }),
+        storageId: `${node}-new`,
+      })),
+    );
+  const before = planWith((node) => `${node}-store`);
+  assert.equal(
+    planWith((node) => `${node}-new`),
+    before,
+  );
+  assert.equal(before.missing[0], { node: 'a', why: 'was restored, or has failed', backupAt: 7 });
+  assert.equal(risksOf(before), new Array(3).fill('a, b, c may no longer have the newest confirmed messages'));
+});
+
+test('stores from before the last recovery begin a later history, and no partition is safe', () => {
+  const records = recordMap(everywhere(recordOn(['a', 'd'], { leaderEpoch: 2_000_001, minInSync: 2 })));
+  const view = viewOf({ cluster, history: historyOf('h2', { recoveries: 2 }), records });
+  const made = planRecovery(
+    { id: 'r' },
+    view,
+    nodes.map((node) => reportOf(node)),
+    noFacts,
+  );
+  assert.equal([made.change.history.recoveries, epochsOf(made)[0]], [3, 3_000_000]);
+  assert.equal(made.missing, [{ node: 'd', why: 'did not answer' }]);
+  for (const risk of risksOf(made)) assert.match(risk ?? 'safe', 'from before the last recovery');
 });
 
 test('a damaged or doubtful copy counts as missing only in its own partition', () => {
   for (const b of [reportOf('b', [damaged(1)]), reportOf('b', [], { doubtful: [1] })]) {
-    assert.equal(risksOf(plan(reportOf('a'), b)), [undefined, onlyOn('b, c'), undefined]);
+    assert.equal(risksOf(plan(reportOf('a'), b)), [undefined, onlyOn('c'), undefined]);
   }
 });
 
@@ -165,11 +198,12 @@ test('the catalog never starts empty', () => {
   }
 });
 
-test('the plan names the definitions in each partition', () => {
-  const made = plan(reportOf('a', [holding(0, { definitions: [queue(3, 1), queue(4, 1, 2)] })]));
+test('the plan names the definitions and MQTT sessions in each partition', () => {
+  const sessions = [{ id: 5, kind: 'MQTT session', name: 'ana/lamp', partitions: [2] }];
+  const made = plan(reportOf('a', [holding(0, { definitions: [queue(3, 1), queue(4, 1, 2)], sessions })]));
   assert.equal(
     made.partitions.map(({ definitions }) => definitions.map(({ name }) => name)),
-    [[], ['q3', 'q4'], ['q4']],
+    [[], ['q3', 'q4'], ['q4', 'ana/lamp']],
   );
 });
 

@@ -3,7 +3,8 @@ import { placedOf } from '../controller/wanted-replicas.ts';
 import { isMember, type PartitionRecord, type VersionedRecord } from '../replica/partition-record.ts';
 import { commonEnd, hasAllCommitted, rankCopies } from './choose-copy.ts';
 import { type CatalogExtension, type ClusterRecord, type History, recoveryEpochAbove } from './cluster-history.ts';
-import type { CoordinatorView, RecoveryRequest } from './judge-store.ts';
+import { type CoordinatorView, isLost, type RecoveryRequest } from './judge-store.ts';
+import { isRestored } from './member-note.ts';
 import type { CopyReport, ReportedDefinition, StoreReport } from './store-report.ts';
 import { type MissingNode, type OperatorFacts, RecoveryRefusal, type Survey, surveyStores } from './survey-stores.ts';
 
@@ -16,7 +17,7 @@ export interface PartitionPlan {
   readonly isEmpty: boolean;
   /** The reason why confirmed messages may be lost. Undefined if the partition is safe. */
   readonly risk: string | undefined;
-  /** The queues, topics, subscriptions and schedules in the partition. */
+  /** The queues, topics, subscriptions, schedules and MQTT sessions in the partition. */
   readonly definitions: readonly ReportedDefinition[];
 }
 
@@ -53,10 +54,8 @@ interface Choice {
 }
 
 /** The partitions that have no registered in-sync copy, and so cannot get a leader. */
-export function lostPartitions({ records, nodes }: CoordinatorView): number[] {
-  const isLost = ({ inSync }: PartitionRecord) =>
-    inSync.every(({ node, storageId }) => nodes.get(node)?.storageId !== storageId);
-  return [...records].flatMap(([partition, { record }]) => (isLost(record) ? [partition] : [])).sort((a, b) => a - b);
+export function lostPartitions(view: CoordinatorView): number[] {
+  return [...view.records.keys()].filter((partition) => isLost(partition, view)).sort((a, b) => a - b);
 }
 
 /** Plans a recovery from the stores' reports (docs/replication.md, rules 34 to 39). Throws `RecoveryRefusal`. */
@@ -76,7 +75,8 @@ export function planRecovery(
   }
   const choices = numbers.map((partition) => choose(partition, survey, isWhole));
   const leaderEpoch = recoveryEpochAbove(highestEpoch(view, survey));
-  const known = catalog.winner?.content?.definitions ?? [];
+  const { definitions = [], sessions = [] } = catalog.winner?.content ?? {};
+  const known = [...definitions, ...sessions];
   const partitions = choices.map((choice) => ({
     partition: choice.partition,
     node: choice.replicas[0]!.node,
@@ -91,7 +91,7 @@ export function planRecovery(
     }),
   );
   const history = isWhole
-    ? newHistory(request.id, survey, choices, leaderEpoch)
+    ? newHistory(request.id, view, survey, choices, leaderEpoch)
     : { ...before, revivals: [...before.revivals, revivalOf(request.id, survey, choices, leaderEpoch)] };
   const lacking = isWhole ? newerThanCatalog(choices) : [];
   const answered = stores.map(({ node }) => node);
@@ -125,6 +125,7 @@ function riskOf({ partition, copies, winner }: Choice, survey: Survey, view: Coo
   const { stores, records, cluster, missing } = survey;
   if (winner === undefined && copies.length > 0)
     return 'every copy is damaged and will be deleted, so keep a copy of the stores';
+  if (survey.goesBack) return 'these stores are from before the last recovery, and lack all later messages';
   const isDamaged = (store: StoreReport) => copies.some((copy) => copy.store === store && copy.content === undefined);
   const unsound = stores.filter((store) => isDamaged(store) || store.note.doubtful.includes(partition));
   const absent = [...missing, ...unsound].map(({ node }) => node);
@@ -132,16 +133,24 @@ function riskOf({ partition, copies, winner }: Choice, survey: Survey, view: Coo
     (record?.inSync ?? [])
       .filter((member) => absent.includes(member.node) || !isMember(stores, member))
       .map(({ node }) => node);
-  const onlyOn = (nodes: string[]) => `confirmed messages may be only on ${[...new Set(nodes)].sort().join(', ')}`;
   const newest = records.get(partition)?.record;
   const lost = [...new Set([...absent, ...lostMembers(newest)])];
   if (lost.length >= (newest ? Math.min(newest.minInSync, newest.inSync.length) : cluster.minInSync))
-    return onlyOn(lost);
+    return lossOn(lost, missing);
   // Nodes that could not tell that the coordinator's records are outdated may have confirmed messages under them.
   const current = view.records.get(partition)?.record;
-  if (current !== undefined && lostMembers(current).length >= current.minInSync) return onlyOn(lostMembers(current));
+  if (current !== undefined && lostMembers(current).length >= current.minInSync)
+    return lossOn(lostMembers(current), missing);
   const isComplete = winner === undefined || hasAllCommitted(winner, copies);
   return isComplete ? undefined : 'no intact copy has all messages that the others have confirmed';
+}
+
+/** Describes the loss of these nodes' copies. Only a node whose store takes no part may still have the messages. */
+function lossOn(nodes: readonly string[], missing: readonly MissingNode[]): string {
+  const isAway = ({ why }: MissingNode) => why === 'did not answer' || why === 'belongs to another history';
+  const away = missing.filter((one) => isAway(one) && nodes.includes(one.node)).map(({ node }) => node);
+  if (away.length > 0) return `confirmed messages may be only on ${away.join(', ')}`;
+  return `${nodes.toSorted().join(', ')} may no longer have the newest confirmed messages`;
 }
 
 function highestEpoch(view: CoordinatorView, { stores, records }: Survey): number {
@@ -163,7 +172,13 @@ function recordOf({ partition, replicas }: Choice, { cluster, records }: Survey,
   return record;
 }
 
-function newHistory(id: string, survey: Survey, choices: readonly Choice[], leaderEpoch: number): History {
+function newHistory(
+  id: string,
+  view: CoordinatorView,
+  survey: Survey,
+  choices: readonly Choice[],
+  leaderEpoch: number,
+): History {
   const stores = survey.stores.flatMap((store) => {
     const cuts = choices.flatMap(({ partition, copies, winner }) => {
       const own = copies.find((copy) => copy.store === store);
@@ -174,7 +189,8 @@ function newHistory(id: string, survey: Survey, choices: readonly Choice[], lead
     const { token } = store.note;
     return token === undefined ? [] : [{ token, cuts, catalog }];
   });
-  return { id, recoveries: survey.history.recoveries + 1, stores, revivals: survey.unfinished };
+  const recoveries = Math.max(survey.history.recoveries, view.history.recoveries) + 1;
+  return { id, recoveries, stores, revivals: survey.unfinished };
 }
 
 function revivalOf(id: string, { stores }: Survey, choices: readonly Choice[], leaderEpoch: number) {
@@ -207,7 +223,7 @@ function newerThanCatalog([first, ...data]: readonly Choice[]): ReportedDefiniti
   const catalog = first!.winner!;
   const known = new Map(catalog.content!.definitions.map((one) => [one.id, one]));
   // A backup's uncommitted entries may have been replaced later. Then an id below its end can be new too.
-  const certainEnd = catalog.store.storageId === catalog.store.note.storageId ? catalog.end : catalog.committed;
+  const certainEnd = catalog.store.note.storageId === '' || isRestored(catalog.store) ? catalog.committed : catalog.end;
   const isLacking = ({ id, kind, name }: ReportedDefinition) =>
     known.has(id) ? known.get(id)!.kind !== kind || known.get(id)!.name !== name : id >= certainEnd;
   const all = data.flatMap(({ winner }) => winner?.content?.definitions ?? []);

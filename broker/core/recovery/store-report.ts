@@ -29,13 +29,15 @@ export interface ReportedEpoch extends LeaderEpochStart {
 /** The result of applying all entries of a copy. */
 export interface CopyContent {
   readonly definitions: readonly ReportedDefinition[];
+  /** In the catalog: the MQTT sessions that queue messages. Older releases leave them out. */
+  readonly sessions?: readonly ReportedDefinition[];
   /** In a data partition: the catalog offset up to which its definitions are complete. */
   readonly catalogApplied: number;
   /** In a data partition: the highest catalog offset that its state refers to. */
   readonly catalogSeen: number;
 }
 
-/** A queue, topic, subscription or schedule. */
+/** A queue, topic, subscription, schedule or MQTT session. */
 export interface ReportedDefinition {
   readonly id: number;
   readonly kind: string;

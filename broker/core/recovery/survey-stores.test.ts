@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { aloneHistory } from './cluster-history.ts';
 import type { StoreReport } from './store-report.ts';
 import { surveyStores } from './survey-stores.ts';
 import {
@@ -83,13 +84,15 @@ test('a store that missed a revival takes part without its old copy', () => {
   const logs = [{ partition: 1, lastEpoch: 1, end: 10 }];
   const revivals = [{ id: 'r', leaderEpoch: 1_000_000, stores: ['a-store'], logs }];
   const history = historyOf('', { recoveries: 0, revivals });
-  const found = survey(reportOf('c', [copyOf(1, 11)]), reportOf('b'), reportOf('a', [], { history }));
+  const continued = reportOf('a', [copyOf(1, 12, { 1: 0, 1000001: 10 })], { history });
+  const found = survey(reportOf('c', [copyOf(1, 11)]), reportOf('b'), continued);
   assert.equal([found.missing, found.unfinished], [[], revivals]);
   assert.equal(
     found.stores.map(({ copies }) => copies.map(({ partition }) => partition).join()),
     ['0,1,2', '0,1,2', '0,2'],
   );
-  assert.equal(survey(reportOf('b'), reportOf('a', [], { history })).unfinished, []);
+  assert.equal(survey(reportOf('b'), continued).unfinished, []);
+  assert.equal(survey(reportOf('c', [copyOf(1, 11)]), reportOf('a', [], { history })).unfinished, []);
 });
 
 test('the operator must name the nodes of stores of an older release', () => {
@@ -100,9 +103,18 @@ test('the operator must name the nodes of stores of an older release', () => {
   assert.equal(found.cluster, { id: 'c1', partitions: 2, copies: 2, minInSync: 1 });
 });
 
-test('a recovery is refused when no store of the cluster has reported', () => {
-  assert.throws(() => survey(), /No store of this cluster has reported/);
-  assert.throws(() => survey(emptyReportOf('a')), /No store of this cluster has reported/);
+test('a recovery is refused when no store of the cluster has reported, and names what each node has', () => {
+  const alone = reportOf('b', [], { place: undefined, history: aloneHistory });
+  const reports = [emptyReportOf('a'), alone, { ...reportOf('c'), cluster: { id: 'c2', partitions: 2 } }];
+  assert.throws(
+    () => surveyStores(viewOf({ cluster }), reports, noFacts),
+    /a is empty, b has run as a single node, c belongs to another cluster\./,
+  );
+});
+
+test('a revival never takes stores of another history', () => {
+  const view = viewOf({ cluster, history: historyOf('h1'), request: { id: 'r', partitions: [1] } });
+  assert.throws(() => surveyStores(view, [reportOf('a')], noFacts), /a belongs to another history/);
 });
 
 test('members of two clusters are refused, unless the coordinator names the cluster', () => {

@@ -1,7 +1,7 @@
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { ClusterRecord, History, Revival } from './cluster-history.ts';
 import { type CoordinatorView, oldCopiesOf } from './judge-store.ts';
-import { newestRecords } from './member-note.ts';
+import { isRestored, newestRecords } from './member-note.ts';
 import type { StoreReport } from './store-report.ts';
 
 /** A recovery cannot go ahead. The message tells the operator why, and what to do. */
@@ -19,13 +19,17 @@ export interface OperatorFacts extends Pick<ClusterRecord, 'copies' | 'minInSync
 export interface MissingNode {
   readonly node: string;
   readonly why: 'did not answer' | 'is empty' | 'belongs to another history' | 'was restored, or has failed';
+  /** When the backup of a restored store was made, in ms since 1970, if that is known. */
+  readonly backupAt?: number;
 }
 
 /** The stores that can take part in a recovery, and their combined knowledge of the cluster. */
 export interface Survey {
   readonly cluster: ClusterRecord;
-  /** The newest history of the cluster. */
+  /** The newest history of which a store has reported. */
   readonly history: History;
+  /** Whether the coordinator has a later history, of which no store has reported. */
+  readonly goesBack: boolean;
   /** The reports of that history, by node name. Restored stores are among them, although they count as missing. */
   readonly stores: readonly StoreReport[];
   /** The revivals for which a store must still keep old copies aside. `stores` leaves these copies out. */
@@ -40,19 +44,16 @@ export function surveyStores(view: CoordinatorView, reports: readonly StoreRepor
   const ofCluster = reportsOfCluster(view, reports);
   const history = newestHistory(view, ofCluster);
   const isOfHistory = ({ note }: StoreReport) => note.history.id === history.id;
-  // A store that reported to the last recovery, but has not adopted it yet, is unchanged since.
-  const isAdmitted = ({ note }: StoreReport) => history.stores.some(({ token }) => token === note.token);
-  const taking = ofCluster
-    .filter((store) => isOfHistory(store) || isAdmitted(store))
-    .sort((a, b) => (a.node < b.node ? -1 : 1));
-  const unfinished = history.revivals.filter((revival) => taking.some((store) => oldIn(store, [revival]).length > 0));
+  const goesBack =
+    view.cluster !== undefined && history.id !== view.history.id && history.recoveries <= view.history.recoveries;
+  const taking = ofCluster.filter((store) => takesPart(store, history)).sort((a, b) => (a.node < b.node ? -1 : 1));
+  if (taking.length === 0) throw noUsableStore(reports, ofCluster);
+  const revivals = isWhole(view) ? history.revivals.map((one) => continuedIn(taking, one)) : history.revivals;
+  const unfinished = revivals.filter((revival) => taking.some((store) => oldIn(store, [revival]).length > 0));
   const stores = taking.map((store) => {
     const old = oldIn(store, unfinished);
     return { ...store, copies: store.copies.filter(({ partition }) => !old.includes(partition)) };
   });
-  if (stores.length === 0) {
-    throw new RecoveryRefusal('No store of this cluster has reported. Start its nodes, or restore their backups.');
-  }
   const ofNotes = stores.filter(isOfHistory).map(({ note }) => Object.entries(note.records));
   const records = newestRecords([...ofNotes, view.history.id === history.id ? view.records : []]);
   if (records.size === 0 && given.nodes.length === 0) {
@@ -60,13 +61,39 @@ export function surveyStores(view: CoordinatorView, reports: readonly StoreRepor
   }
   const { id, partitions } = stores[0]!.cluster!;
   const { copies, minInSync } = view.cluster ?? stores.find(({ note }) => note.cluster)?.note.cluster ?? given;
-  const missing = [...new Set([...nodesIn(records), ...given.nodes, ...ofCluster.map(({ node }) => node)])]
+  const members = [...nodesIn(records), ...(goesBack ? nodesIn(view.records) : [])];
+  const missing = [...new Set([...members, ...given.nodes, ...ofCluster.map(({ node }) => node)])]
     .sort()
     .flatMap((node) => {
       const why = whyMissing(node, reports, stores, view);
-      return why === undefined ? [] : [{ node, why }];
+      const { backupAt } = stores.find((store) => store.node === node)?.note ?? {};
+      return why === undefined ? [] : [{ node, why, ...(backupAt !== undefined && { backupAt }) }];
     });
-  return { cluster: { id, partitions, copies, minInSync }, history, stores, unfinished, records, missing };
+  return { cluster: { id, partitions, copies, minInSync }, history, goesBack, stores, unfinished, records, missing };
+}
+
+/** A store that reported to a history's recovery, but has not adopted it yet, is unchanged since and takes part too. */
+function takesPart({ note }: StoreReport, history: History): boolean {
+  return note.history.id === history.id || history.stores.some(({ token }) => token === note.token);
+}
+
+function noUsableStore(reports: readonly StoreReport[], ofCluster: readonly StoreReport[]): RecoveryRefusal {
+  const seen = reports.map((report) => {
+    const { node, cluster, note } = report;
+    if (cluster === undefined) return `${node} is empty`;
+    if (note.place === undefined) return `${node} has run as a single node`;
+    return `${node} belongs to another ${ofCluster.includes(report) ? 'history' : 'cluster'}`;
+  });
+  const advice = "Start the nodes that have the cluster's data, or restore backups with chasqui storage restore";
+  return new RecoveryRefusal(`No store that has reported can take part: ${seen.join(', ')}. ${advice}.`);
+}
+
+const isWhole = ({ request }: CoordinatorView) => request?.partitions === undefined;
+
+/** Narrows a revival to the partitions of which a store has a later log. In the others, an old copy is the best one. */
+function continuedIn(stores: readonly StoreReport[], revival: Revival): Revival {
+  const later = stores.flatMap(({ copies }) => copies.filter(({ lastEpoch }) => lastEpoch >= revival.leaderEpoch));
+  return { ...revival, logs: revival.logs.filter((log) => later.some(({ partition }) => partition === log.partition)) };
 }
 
 const oldIn = ({ storageId, copies }: StoreReport, revivals: readonly Revival[]) =>
@@ -90,12 +117,16 @@ function reportsOfCluster(view: CoordinatorView, reports: readonly StoreReport[]
   return reports.filter(({ cluster }) => cluster !== undefined && ids.has(cluster.id));
 }
 
-/** The history with the most recoveries. Among equals, the coordinator's comes first, then the one with most stores. */
+/**
+ * The history with the most recoveries. Among equals, the coordinator's comes first, then the one with most stores. A
+ * recovery of the whole cluster passes over the coordinator's history if no store of it has reported.
+ */
 function newestHistory(view: CoordinatorView, reports: readonly StoreReport[]): History {
   const ofMembers = reports.filter(({ note }) => note.place !== undefined).map(({ note }) => note.history);
   const isCurrent = ({ id }: History) => Number(view.cluster !== undefined && id === view.history.id);
   const stores = ({ id }: History) => ofMembers.filter((history) => history.id === id).length;
-  const sorted = [...(view.cluster === undefined ? [] : [view.history]), ...ofMembers].sort(
+  const isLeft = isWhole(view) && !reports.some((store) => takesPart(store, view.history));
+  const sorted = [...(view.cluster === undefined || isLeft ? [] : [view.history]), ...ofMembers].sort(
     (a, b) =>
       b.recoveries - a.recoveries ||
       isCurrent(b) - isCurrent(a) ||
@@ -119,7 +150,6 @@ function whyMissing(
   const known = view.stores.get(name);
   const registered = known?.storageId === storageId ? known : undefined;
   const boots = [registered?.bootSequence ?? 0, ...stores.map((other) => other.note.boots[storageId] ?? 0)];
-  // A store of an older release has no note to compare with.
-  const isReplaced = note.storageId !== '' && (storageId !== note.storageId || Math.max(...boots) > note.bootSequence);
-  return isReplaced || registered?.isPoisoned ? 'was restored, or has failed' : undefined;
+  const isOlderCopy = note.storageId !== '' && Math.max(...boots) > note.bootSequence;
+  return isRestored(report) || isOlderCopy || registered?.isPoisoned ? 'was restored, or has failed' : undefined;
 }

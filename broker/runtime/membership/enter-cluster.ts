@@ -16,6 +16,8 @@ export interface ClusterOptions extends ClusterPlace {
   readonly expectNodes: number;
   /** Returns the settings for a new cluster. */
   readonly newCluster: () => ClusterRecord;
+  /** The settings for a new cluster that the operator gave, without defaults. */
+  readonly given?: Readonly<Record<'copies' | 'minInSync', number | undefined>> | undefined;
   /** Settings for when this node is the controller; only tests change them. */
   readonly controller?: ControllerSettings | undefined;
   /** Set if the last process stopped because its store failed. Called once the store has a new id. */
@@ -94,16 +96,23 @@ export interface JoiningNode {
  */
 export async function enterCluster(
   entry: JoiningNode,
-  { expectNodes, newCluster }: ClusterOptions,
+  { expectNodes, newCluster, given }: ClusterOptions,
 ): Promise<ClusterRecord> {
   const { name, store, admission, coordinator, events, liveNodes, news } = entry;
   const create = async (cluster: ClusterRecord, records: Map<number, PartitionRecord>, history?: History) => {
     const outcome = await new Promise((resolve) => coordinator.createCluster(cluster, records, resolve, history));
     if (outcome === 'done') events.note('cluster_founded', { source: history ? 'its own store' : 'empty stores' });
   };
+  const noteIgnored = (option: string, wanted: number | undefined, used: number) => {
+    if (wanted !== undefined && wanted !== used) events.note('option_ignored', { option, wanted, used });
+  };
   for (;;) {
     const cluster = await new Promise<ClusterRecord | undefined>((resolve) => coordinator.readCluster(resolve));
-    if (cluster !== undefined) return cluster;
+    if (cluster !== undefined) {
+      noteIgnored('--copies', given?.copies, cluster.copies);
+      noteIgnored('--min-in-sync', given?.minInSync, cluster.minInSync);
+      return cluster;
+    }
     if (store.note.place !== undefined) throw new RecordsDistrusted();
     if (store.replicas.length > 0 && store.cluster !== undefined) {
       const adopted = { ...newCluster(), id: store.cluster.id, partitions: store.cluster.partitions };

@@ -1,3 +1,4 @@
+import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { CoordinatorEvent, RecoveryCalls, RegisteredNode, RegisteredNodes } from '../../cluster/coordinator.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
@@ -5,13 +6,14 @@ import { aloneHistory, firstHistory, type History } from '../../core/recovery/cl
 import {
   type Announcement,
   type CoordinatorView,
+  isLost,
   type JudgedStore,
   judgeStore,
   oldCopiesOf,
   type Verdict,
   type WaitReason,
 } from '../../core/recovery/judge-store.ts';
-import { type MemberNote, newestRecords } from '../../core/recovery/member-note.ts';
+import { isRestored, type MemberNote, newestRecords } from '../../core/recovery/member-note.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { reasonForNewStorageId } from '../../core/replica/store-identity.ts';
@@ -22,7 +24,7 @@ import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, pause, withinTime } from '../time/clock.ts';
 import type { MemberStore } from './member-store.ts';
 import { reportCopy } from './report-store.ts';
-import { fullText, notKeptText, waitText } from './wait-text.ts';
+import { catalogText, fullText, notKeptText, restoredText, waitText } from './wait-text.ts';
 
 /** Pause between two looks of a waiting node at the coordinator. */
 const lookMs = 500;
@@ -114,6 +116,7 @@ export class Admission {
         this.waiting = undefined;
         await this.#refuseTwin(view);
         await this.#mark(view);
+        if (this.#awaitsCatalog(view)) this.#tools.onWaiting?.(catalogText);
         return;
       }
       const { note } = store;
@@ -221,6 +224,13 @@ export class Admission {
     if (isOvertaken) this.#store.note = { ...note, history, stamp: 0, records: {} };
   }
 
+  /** Whether the node cannot start until another node leads the catalog, which may never happen. */
+  #awaitsCatalog(view: CoordinatorView): boolean {
+    const { note, replicas } = this.#store;
+    if (note.doubtful.includes(catalogPartition)) return true;
+    return replicas.length === 0 && isLost(catalogPartition, view);
+  }
+
   /** Refuses a clone of a running node. Its registration would replace that of the original, which would then stop. */
   async #refuseTwin({ cluster, history, nodes }: CoordinatorView): Promise<void> {
     const { name, address, network } = this.#tools;
@@ -251,7 +261,7 @@ export class Admission {
     store.cluster = cluster;
     const own = { node, storageId: store.storageId, bootSequence: identity.bootSequence, stamp: stamps.get(node) ?? 0 };
     const known = { place, cluster, history, records: Object.fromEntries(records), token: undefined };
-    const saved = store.save({ ...own, ...known, ...(doubtful && { doubtful }) });
+    const saved = store.save({ ...own, ...known, ...(doubtful && { doubtful, backupAt: undefined }) });
     await (doubtful === undefined ? saved.catch(ignoreFullDisk) : saved);
   }
 
@@ -293,12 +303,14 @@ export class Admission {
 
   async #wait(reason: WaitReason, view: CoordinatorView): Promise<void> {
     const { place } = this.#tools;
-    const { note, cluster } = this.#store;
+    const { storageId, note, cluster, logs: copies } = this.#store;
     if (reason === 'foreign' && note.place === undefined) {
       throw new StorageError('in_use', `The store belongs to cluster ${cluster?.id}, and this is ${view.cluster?.id}.`);
     }
     const isStillFull = this.waiting === fullText && view.request !== undefined;
-    await this.#announce(view, reason, () => isStillFull || this.#say(waitText(reason, place, note.place)));
+    const ofRestored = isRestored({ storageId, note, copies }) ? restoredText(reason, place, note.place) : undefined;
+    const sentence = ofRestored ?? waitText(reason, place, note.place);
+    await this.#announce(view, reason, () => isStillFull || this.#say(sentence));
   }
 
   #say(sentence: string): void {

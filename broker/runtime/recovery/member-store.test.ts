@@ -175,6 +175,15 @@ test("a copy's report lists its definitions, and the checksum of each epoch's fi
   assert.equal([end, epochs.map(({ crc }) => crc)], [4, [crc32(encodeEntries(catalog)[0]!)]]);
 });
 
+test("the catalog's report lists the MQTT sessions that queue messages", async () => {
+  const connect = (client: string): IEntry => ({ clientAttached: { user: 'ana', client, expiryMs: 1_000 } });
+  const added = [{ filter: 't/#', qos: 1, routes: ['t/#'] }];
+  const subscribe = { clientSubscribed: { session: 4, epoch: 4, added } };
+  const store = await storeWith([...catalog, connect('lamp'), connect('idle'), subscribe]);
+  const { content } = await reportCopy(store, store.replicas[0]!);
+  assert.equal(content!.sessions, [{ id: 4, kind: 'MQTT session', name: 'ana/lamp', partitions: [1] }]);
+});
+
 test('a copy that is damaged or lacks entries is reported without content, so a recovery cannot choose it', async () => {
   const store = await memberStore();
   const state = store.replicas[1]!;

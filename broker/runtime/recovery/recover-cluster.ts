@@ -1,7 +1,7 @@
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import type { RecoveryCalls } from '../../cluster/coordinator.ts';
 import { type CoordinatorView, isAccepted, judgeStore, type RecoveryRequest } from '../../core/recovery/judge-store.ts';
-import { newestRecords } from '../../core/recovery/member-note.ts';
+import { isRestored, newestRecords } from '../../core/recovery/member-note.ts';
 import { lostPartitions, planRecovery, type RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import { nodesIn, type OperatorFacts, RecoveryRefusal } from '../../core/recovery/survey-stores.ts';
@@ -39,8 +39,12 @@ export async function prepareRecovery(options: RecoveryOptions): Promise<Recover
   if (request === undefined) return undefined;
   const outcome = await new Promise((resolve) => calls.request(request, resolve));
   if (outcome !== 'done') throw new RecoveryRefusal('Another recovery is beginning. Wait until it has ended.');
-  say(request.partitions ? 'The nodes check their copies.' : 'The nodes stop confirming, and check their stores.');
+  const work = request.partitions
+    ? 'The nodes check their copies.'
+    : 'The nodes stop confirming, and check their stores.';
+  say(before.nodes.size + before.announcements.length > 0 ? work : `${nobodyText(before, options)}.`);
   const reports = await collectReports(request, options);
+  if (reports.length === 0) throw noReports(await inspect(calls), options);
   await refuseLiveCluster(reports, options);
   const view = await inspect(calls);
   const lost = lostPartitions(view);
@@ -63,6 +67,22 @@ export async function carryOut({ change }: RecoveryPlan, calls: RecoveryCalls): 
 
 function inspect(calls: RecoveryCalls): Promise<CoordinatorView> {
   return new Promise((resolve) => calls.inspect(resolve));
+}
+
+function nobodyText({ cluster }: CoordinatorView, { place }: RecoveryOptions): string {
+  if (cluster === undefined) return `ZooKeeper has no cluster at ${place}, and no node waits there`;
+  return `No node of the cluster at ${place} runs`;
+}
+
+function noReports(view: CoordinatorView, options: RecoveryOptions): RecoveryRefusal {
+  const silent = [...view.nodes.keys()].sort().join(', ');
+  if (silent !== '') {
+    return new RecoveryRefusal(
+      `No node at ${options.place} has reported. Restart ${silent}, and run the command again.`,
+    );
+  }
+  const advice = view.cluster ? 'Start its nodes' : 'Correct --coordinator, or start the nodes with this one';
+  return new RecoveryRefusal(`${nobodyText(view, options)}. ${advice}, and run the command again.`);
 }
 
 function requestFor(view: CoordinatorView, { id, partitions: wanted }: RecoveryOptions): RecoveryRequest | undefined {
@@ -126,7 +146,11 @@ async function refuseLiveCluster(reports: readonly StoreReport[], options: Recov
       storageId === note.storageId && isAccepted(judgeStore({ storageId, note, clusterId: cluster?.id, logs }, view));
     if (stores.length === 0 || (view.nodes.size === 0 && !stores.every(fits))) continue;
     const nodes = stores.map(({ node }) => node).join(', ');
+    if (stores.some(isRestored)) throw new RecoveryRefusal(besideLiveText(place, nodes));
     const state = view.nodes.size > 0 ? 'is running' : 'is intact';
     throw new RecoveryRefusal(`The cluster ${state} at ${place}. Start ${nodes} with that --coordinator.`);
   }
 }
+
+const besideLiveText = (place: string, nodes: string) =>
+  `The cluster is running at ${place}, and the restored stores of ${nodes} still have its secret. For a trial, give them a new secret and a new path: see docs/cluster.md#try-a-restore. To replace that cluster, stop its nodes first.`;

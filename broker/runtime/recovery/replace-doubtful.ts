@@ -39,7 +39,8 @@ export async function replaceDoubtful(partition: number, tools: DoubtTools): Pro
     await pause(after, askAgainMs);
   }
   // If the disk is full, a later write of the note catches up.
-  await store.save({ doubtful: store.note.doubtful.filter((other) => other !== partition) }).catch(ignoreFullDisk);
+  const doubtful = store.note.doubtful.filter((other) => other !== partition);
+  await store.save({ doubtful, ...(end > 0 && { backupAt: undefined }) }).catch(ignoreFullDisk);
 }
 
 async function isLedElsewhere(partition: number, { record }: VersionedRecord, { name, calls }: DoubtTools) {

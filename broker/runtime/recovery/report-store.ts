@@ -51,7 +51,10 @@ function contentOfCatalog(fold: CatalogFold): CopyContent {
         : placesOf(record, (name) => fold.topics.get(name), count);
     return { id: record.id, kind: record.kind, name: record.name, partitions };
   });
-  return { definitions, catalogApplied: 0, catalogSeen: 0 };
+  const sessions = [...fold.clients.values()]
+    .filter(({ partitions }) => partitions.length > 0)
+    .map(({ id, name, partitions }) => ({ id, kind: 'MQTT session', name, partitions }));
+  return { definitions, sessions, catalogApplied: 0, catalogSeen: 0 };
 }
 
 function contentOfPartition({ groups, topics, schedules, inboxes, catalogApplied }: GroupFold): CopyContent {

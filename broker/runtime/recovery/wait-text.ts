@@ -11,6 +11,20 @@ export function notKeptText(partitions: readonly number[], failure: string): str
   return `This store has old copies of revived partitions (${partitions.join(', ')}), and cannot keep them in a file in the data folder. ${failure.replace(/\.?$/, '.')} The node tries again. ${keepAside}`;
 }
 
+export const catalogText =
+  'This store was restored, is empty or has failed, so the node waits for a leader of the catalog. If no node has a sound store, as after a restore of the whole cluster, start all nodes and run chasqui cluster recover.';
+
+/** The line for a restored store where the usual advice would harm, or undefined. */
+export function restoredText(reason: WaitReason, place: string, joinedAt: string | undefined): string | undefined {
+  const whole = 'To restore the whole cluster, start all nodes and run chasqui cluster recover.';
+  if (reason === 'leftOut') {
+    return `The cluster at ${place} went on without this store, which was restored or has failed. ${whole} Only if other nodes still serve the cluster: stop this node, run chasqui storage set-aside, and start it again.`;
+  }
+  if (reason !== 'missing') return undefined;
+  const repair = `Only to repair one node of the cluster that runs at ${joinedAt}, correct --coordinator.`;
+  return `ZooKeeper has no cluster at ${place}, and this store was restored, or has failed. ${whole}${joinedAt && joinedAt !== place ? ` ${repair}` : ''}`;
+}
+
 /** The one line that tells the operator why a node waits at the coordinator `place`, and what to do. */
 export function waitText(reason: WaitReason, place: string, joinedAt: string | undefined): string {
   const member = `a member of one${joinedAt && joinedAt !== place ? `, which it joined at ${joinedAt}` : ''}`;

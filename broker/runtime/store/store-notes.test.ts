@@ -112,6 +112,15 @@ test("a backup of a member's store is marked, and loses its token", async () => 
   assert.equal([value?.isBackup, value?.token, value?.storageId], [true, undefined, 'a-store']);
 });
 
+test('a copy of a backup keeps the date of that backup, also if it has none', async () => {
+  for (const date of [5, undefined]) {
+    const storage = new MemoryStorageAdapter();
+    await (await reopen(storage)).note.write(noteOf('a'));
+    for (const now of [date, 9]) await markAsBackup(storage, (await reopen(storage)).identity, now);
+    assert.is((await reopen(storage)).value?.backupAt, date);
+  }
+});
+
 test('a backup of a store that is no member stays as it is', async () => {
   for (const count of [0, 1]) {
     const storage = await storeWithVersions(count);

@@ -107,10 +107,12 @@ export class StoreNote<T> {
 }
 
 /** Marks a copy of a member's store as a backup. A store that is no member stays as it is. */
-export async function markAsBackup(storage: StorageAdapter, identity: StorageIdentity): Promise<void> {
+export async function markAsBackup(storage: StorageAdapter, identity: StorageIdentity, now?: number): Promise<void> {
   const stored = StoreNote.ofMember(storage);
   const note = (await stored.read(identity)) ?? blankNote;
-  if (note.place !== undefined) await stored.write({ ...note, isBackup: true, token: undefined });
+  // A copy of a backup is as old as that backup.
+  const backupAt = note.backupAt ?? (note.isBackup ? undefined : now);
+  if (note.place !== undefined) await stored.write({ ...note, isBackup: true, backupAt, token: undefined });
 }
 
 /** Marks a store that was put back from a copy. A single node then begins a new history on it. */

@@ -67,7 +67,7 @@ test('the commented-out settings of the example are the defaults', async () => {
       const { peerListen } = settings.cluster!;
       assert.is(settings.cluster!.peerAdvertise, peerListen);
       assert.is(settings.partitions, limits.partitionsDefault);
-      const files = { secret: '', tls: undefined };
+      const files = { secret: '', tls: undefined, given: undefined };
       const without = { tls: undefined, adminPasswordFile: undefined };
       const cluster = { ...settings.cluster!, peerAdvertise: undefined, ...files };
       assert.equal(

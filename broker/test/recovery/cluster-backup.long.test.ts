@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
@@ -48,8 +49,8 @@ test('five nodes that were backed up under load are restored elsewhere with ever
       for (const node of operator.nodes.values()) await node.waits(/no cluster/);
       const [plan] = (await operator.recover('--dry-run')).rows;
       assert.equal(
-        [plan.answered, plan.safe, plan.missing[0]],
-        [operator.names, false, { node: 'n1', why: 'was restored, or has failed' }],
+        [plan.answered, plan.safe, plan.missing[0].why],
+        [operator.names, false, 'was restored, or has failed'],
       );
       assert.equal((await operator.recover('--accept-loss', plan.code)).rows[1], { recovered: true });
       await operator.ready();
@@ -75,5 +76,70 @@ test('five nodes that were backed up under load are restored elsewhere with ever
       await operator.expectAll();
     });
   }));
+
+test('backups are tried beside their running cluster, and then restored twice with its ZooKeeper', () =>
+  withOperator(async (operator) => {
+    await operator.found(3, '--partitions', '2');
+    await operator.send(3);
+    const begunAt = Date.now();
+    for (const node of operator.names)
+      await operator.chasqui('storage', 'backup', '--data', operator.data(node), `${node}.db`);
+    const endedAt = Date.now();
+    const backedUp = new Map([...operator.confirmed].map(([queue, payloads]) => [queue, [...payloads]]));
+    await operator.send(1);
+
+    await refusedWithSameSecret(operator);
+    await operator.follow('cluster', 'Try a restore', 'n1', (step) =>
+      step.replace(/zookeeper:\S+/, operator.ensemble.url('/chasqui-trial')).replace('browse orders', 'browse q0'),
+    );
+    const lines = readFileSync(join(operator.folder, 'orders.jsonl'), 'utf8').trim().split('\n');
+    assert.equal(lines.map((line) => JSON.parse(line).payload).sort(), backedUp.get('q0')!.toSorted());
+    for (const { output } of operator.nodes.values()) assert.not.match(output, /node_waits|cluster_recovered/);
+    await operator.expectAll();
+
+    for (const reason of [/waits for a leader of the catalog/, /without this store, which was restored/]) {
+      const backupAt = Date.parse((await restoreAll(operator, reason)).missing[0].backupAt);
+      assert.ok(begunAt <= backupAt && backupAt <= endedAt);
+      for (const [queue, payloads] of backedUp) operator.confirmed.set(queue, [...payloads]);
+      await operator.send(1);
+      await operator.expectAll();
+    }
+    assert.match(operator.node('n1').output, 'This node ignores --copies 2. The cluster was founded with 3');
+    assert.not.match(operator.node('n1').output, 'ignores --min-in-sync');
+  }));
+
+/** A trial that has a path of its own, but the cluster's secret, is sent to the manual and not into the cluster. */
+async function refusedWithSameSecret(operator: Operator): Promise<void> {
+  const place = operator.ensemble.url('/first-trial');
+  const recover = () => operator.recover('--coordinator', place, '--wait', '0s');
+  const { errors } = await recover();
+  assert.match(errors, `no cluster at ${place}, and no node waits there. Correct --coordinator, or start the nodes`);
+  assert.not.match(errors, 'stop confirming');
+  await operator.chasqui('storage', 'restore', '--data', operator.data('copy'), 'n1.db');
+  const copy = await operator.launch('copy', '--node', 'n1', '--coordinator', place);
+  await copy.waits(/was restored.*To restore the whole cluster/);
+  assert.match((await recover()).errors, /restored stores of n1 still have its secret.*cluster\.md#try-a-restore/);
+  await copy.ended('SIGKILL');
+  operator.nodes.delete('copy');
+}
+
+/** Restores all nodes, and begins the recovery while they start. Returns its plan. */
+async function restoreAll(operator: Operator, reason: RegExp) {
+  await operator.stop(operator.names);
+  for (const node of operator.names)
+    await operator.chasqui('storage', 'restore', '--data', operator.data(node), `${node}.db`);
+  await (await operator.launch('n1', '--copies', '2', '--min-in-sync', '2')).waits(reason);
+  const refusing = operator.recover('--wait', '2m');
+  await operator.node('n1').waits(/chasqui cluster recover runs|went on without this store/);
+  for (const node of ['n2', 'n3']) await operator.launch(node);
+  const { rows, errors } = await refusing;
+  const [plan] = rows;
+  assert.match(errors, `confirmed messages. Accept the loss with --accept-loss ${plan.code}.`);
+  for (const node of operator.nodes.values()) await node.waits(reason);
+  assert.equal((await operator.recover('--accept-loss', plan.code)).rows, [plan, { recovered: true }]);
+  await operator.ready();
+  await operator.inSync();
+  return plan;
+}
 
 test.run();

@@ -3,6 +3,7 @@ import { partitionOfQueue } from '../../../proto/partition-hash.ts';
 import type { RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
 import type { Router } from '../../router/router.ts';
 import { carryOut, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';
+import { markAsBackup } from '../../runtime/store/store-notes.ts';
 import { ModelCoordinatorClient } from '../replication/model-coordinator-client.ts';
 import { type CalmShape, calmCluster } from '../simulation/scenarios/calm-cluster.ts';
 import { homePath, type SimulatedNode } from '../simulation/simulated-node.ts';
@@ -85,6 +86,16 @@ export class SimulatedCluster extends Simulation {
     return this.node(name).runtime?.membership.admission?.waiting ?? '';
   }
 
+  /** Backs up every node. Returns a function that kills all nodes and restores their backups. */
+  async backUp(): Promise<() => Promise<void>> {
+    const backups = [...this.nodes.values()].map((node) => ({ node, disk: node.disk.copy() }));
+    for (const { disk } of backups) await markAsBackup(disk.store, await disk.store.open(), this.time.now);
+    return async () => {
+      await this.kill(...this.nodes.keys());
+      for (const { node, disk } of backups) node.disk.replace(disk);
+    };
+  }
+
   /** Takes all data from the coordinator. */
   emptyCoordinator(): void {
     this.coordinator.restore(this.coordinator.empty);
@@ -118,6 +129,7 @@ export class SimulatedCluster extends Simulation {
     });
     planned.catch(() => {});
     await this.until('the recovery ends', () => isOver, running);
+    for (const node of this.nodes.values()) node.mendSession();
     return planned;
   }
 }

@@ -4,6 +4,7 @@ import { defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { duration, flag, repeated, text as textOption } from '../option.ts';
+import { safeText } from '../print/safe-text.ts';
 import { countText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
 import { unlessRefused } from '../serve/run-node.ts';
@@ -54,8 +55,7 @@ export const recover = defineCommand({
     yield row;
     if (options.dryRun) return;
     if (row.code !== undefined && options.acceptLoss !== row.code) {
-      const advice = `Start the missing nodes, or accept that with --accept-loss ${row.code}.`;
-      throw new CommandError('not_confirmed', `Nothing was changed: this plan may lose confirmed messages. ${advice}`);
+      throw new CommandError('not_confirmed', unacceptedText(row, options.acceptLoss));
     }
     await context.confirm();
     await unlessRefused(session.carryOut(plan));
@@ -70,6 +70,13 @@ function partitionOf(typed: string): number {
   throw usageError(`--partition: "${typed}" is not the number of a partition.`);
 }
 
+function unacceptedText({ missing, code }: Plan, given: string | undefined): string {
+  const silent = missing.filter(({ why }) => why === 'did not answer').map(({ node }) => node);
+  const other = given === undefined ? '' : ' The code that you gave belongs to another plan.';
+  const accept = silent.length > 0 ? `Start ${silent.join(', ')}, or accept the loss` : 'Accept the loss';
+  return `Nothing was changed: this plan may lose confirmed messages.${other} ${accept} with --accept-loss ${code}.`;
+}
+
 function planRow({ answered, missing, partitions, lacking, change }: RecoveryPlan) {
   const named = (definitions: RecoveryPlan['lacking']) => definitions.map(({ kind, name }) => ({ kind, name }));
   const atRisk = partitions.flatMap(({ partition, risk, isEmpty }) =>
@@ -81,7 +88,9 @@ function planRow({ answered, missing, partitions, lacking, change }: RecoveryPla
   return {
     scope: change.request.partitions === undefined ? 'cluster' : 'partitions',
     answered,
-    missing,
+    missing: missing.map(({ node, why, backupAt }) => {
+      return { node, why, backupAt: backupAt === undefined ? undefined : new Date(backupAt).toISOString() };
+    }),
     partitions: partitions.map(({ partition, node, isEmpty, risk, definitions }) => {
       return { partition, node, empty: isEmpty, safe: risk === undefined, risk, holds: named(definitions) };
     }),
@@ -104,7 +113,7 @@ function planText({ scope, answered, missing, partitions, lacking, nodesNeeded, 
   const atRisk = partitions.filter((one) => !one.safe);
   const lines = atRisk.flatMap(({ partition, node, empty, risk, holds }) => [
     `Partition ${partition} ${empty ? 'starts empty' : `continues from ${node}`}: ${risk}.`,
-    `  ${partition === 0 ? 'the catalog: users, rights and all definitions' : namesText(holds)}`,
+    `  ${partition === 0 ? 'the catalog: users, rights, MQTT sessions and all definitions' : namesText(holds)}`,
   ]);
   if (lacking.length > 0)
     lines.push('Newer than the catalog, and deleted with their messages:', `  ${namesText(lacking)}`);
@@ -117,7 +126,7 @@ function planText({ scope, answered, missing, partitions, lacking, nodesNeeded, 
         scope === 'cluster' ? "rebuild ZooKeeper's records" : `revive ${countText(partitions.length, 'partition')}`,
       ],
       ['answered', answered.join(', ')],
-      ['missing', missing.map(({ node, why }) => `${node} ${why}`).join('; ') || 'none'],
+      ...missingRows(missing),
       ['safe', `${partitions.length - atRisk.length} of ${countText(partitions.length, 'partition')}`],
     ]),
     ...lines,
@@ -126,8 +135,18 @@ function planText({ scope, answered, missing, partitions, lacking, nodesNeeded, 
   ].join('\n');
 }
 
+/** Gives each restored backup a row with its date. The other missing nodes share one row. */
+function missingRows(missing: Plan['missing']): [string, string][] {
+  const others = missing.filter(({ backupAt }) => backupAt === undefined).map(({ node, why }) => `${node} ${why}`);
+  const rows = missing.flatMap(({ node, backupAt }): [string, string][] =>
+    backupAt === undefined ? [] : [['restored', `${node} from a backup of ${backupAt}`]],
+  );
+  if (others.length > 0 || rows.length === 0) rows.push(['missing', others.join('; ') || 'none']);
+  return rows;
+}
+
 function namesText(all: Plan['lacking']): string {
-  const names = all.slice(0, namesMax).map(({ kind, name }) => `${kind} ${name}`);
+  const names = all.slice(0, namesMax).map(({ kind, name }) => `${kind} ${safeText(name)}`);
   if (all.length > namesMax) names.push(`and ${all.length - namesMax} more; --json lists all`);
-  return names.join(', ') || 'no queue or topic';
+  return names.join(', ') || 'no queue, topic or MQTT session';
 }

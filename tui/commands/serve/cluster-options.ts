@@ -49,6 +49,9 @@ export function clusterSettings(
     peerAdvertise: given.peerAdvertise,
     secret: secretOf(given.clusterSecretFile, env[secretVariable]),
     ...{ expectNodes, copies, minInSync },
+    ...((given.copies ?? given.minInSync) !== undefined && {
+      given: { copies: given.copies, minInSync: given.minInSync },
+    }),
     tls: tlsOf(given),
   };
 }

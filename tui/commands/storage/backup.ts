@@ -40,7 +40,7 @@ export const backup = defineCommand({
     const { backUpStore } = await import('../../../broker/offline/backups.ts');
     using progress = new ProgressLine(context);
     const onProgress = (done: number, of: number) => progress.show(done, of, file);
-    const bytes = await unlessRefused(backUpStore(store, file, { signal: context.signal, onProgress }));
+    const bytes = await unlessRefused(backUpStore(store, file, { signal: context.signal, onProgress }, new Date()));
     return { store: withoutPassword(store), file, bytes };
   },
 });

@@ -42,7 +42,7 @@ export type MessageEnd = Static<typeof MessageEnd>;
 export const MessageEnds = component('MessageEnds', {
   ends: Type.Array(Type.Ref('MessageEnd')),
   refused: Type.Array(exact({ id: Type.String(), error: Type.Ref('ItemError') })),
-  marks: Type.Optional(
+  digests: Type.Optional(
     Type.Record(Type.String(), Type.String(), {
       description:
         'A short text for each message, by id. If it changes, a restore or recovery has lost the message, and its id names another',
@@ -52,5 +52,5 @@ export const MessageEnds = component('MessageEnds', {
 export type MessageEnds = {
   ends: MessageEnd[];
   refused: { id: string; error: { code: string; detail?: string } }[];
-  marks?: Record<string, string>;
+  digests?: Record<string, string>;
 };

@@ -85,9 +85,9 @@ test('a waiting call gets the result when the message is acked, and a later call
     const { answer } = await queue.waitFor([first, second]);
     await queue.ack({ result: { sum: 3 } });
     const end = { id: first, state: 'acked', contentType: 'application/json', result: { sum: 3 } };
-    const { marks, ...ended } = await answer;
+    const { digests, ...ended } = await answer;
     assert.equal(ended, { ends: [end], refused: [] });
-    assert.equal(Object.keys(marks).sort(), [first, second]);
+    assert.equal(Object.keys(digests).sort(), [first, second]);
     assert.equal(await queue.end(first), end);
   }));
 

@@ -49,11 +49,11 @@ async function shownTo(directory: Directory, actor: Actor, partition: number, re
     if (typeof end === 'object') ends.push({ id, ...end });
     else refused.push({ id, error: end === 'result_gone' ? { code: end } : notFound });
   }
-  const marked = reports.filter((report) => report.origin?.mark && !isHidden(report));
-  const marks = Object.fromEntries(
-    marked.map(({ offset, origin }) => [formatMessageId(partition, offset), origin!.mark!]),
+  const known = reports.filter((report) => report.origin?.digest && !isHidden(report));
+  const digests = Object.fromEntries(
+    known.map(({ offset, origin }) => [formatMessageId(partition, offset), origin!.digest!]),
   );
-  return { ends, refused, marks } satisfies Ends;
+  return { ends, refused, digests } satisfies Ends;
 }
 
 /**

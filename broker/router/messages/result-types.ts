@@ -18,6 +18,6 @@ export interface Ends {
     readonly id: string;
     readonly error: { readonly code: ErrorCode; readonly detail?: string };
   }[];
-  /** The marks of the messages that the caller may know of, by id. */
-  readonly marks?: Readonly<Record<string, string>>;
+  /** The digests of the messages that the caller may know of, by id. */
+  readonly digests?: Readonly<Record<string, string>>;
 }

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
-import { markOfNumbered, markOfTime } from '../../../proto/message-mark.ts';
+import { digestOfNumbered, digestOfTime } from '../../../proto/message-digest.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { EndSearch, endOfOutcome } from './end-search.ts';
 import { type AwaitedMessage, EndWaits, isLive } from './end-waits.ts';
@@ -70,8 +70,8 @@ async function identify(source: QuerySource, memory: LeaderMemory, offsets: read
 function askedOf(offset: number, { message, timestamp }: IEntry): Asked {
   if (!message || message.address) return { offset, isPruned: false };
   const { stream, publishedBy, tokenHash, producer, sequence, oneShot } = message;
-  const mark = producer && !oneShot ? markOfNumbered(producer, sequence ?? 0) : markOfTime(timestamp ?? 0);
-  const origin = { queue: stream ?? 0, sender: publishedBy ?? '', tokenHash: tokenHash ?? 0, mark };
+  const digest = producer && !oneShot ? digestOfNumbered(producer, sequence ?? 0) : digestOfTime(timestamp ?? 0);
+  const origin = { queue: stream ?? 0, sender: publishedBy ?? '', tokenHash: tokenHash ?? 0, digest };
   return { offset, origin, endsFrom: offset + 1 };
 }
 

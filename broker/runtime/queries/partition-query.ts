@@ -330,7 +330,7 @@ export interface MessageOrigin {
   readonly sender: string;
   readonly tokenHash: number;
   /** Tells the message from another with its id. Absent if the message was pruned, and from release 0.2.0. */
-  readonly mark?: string;
+  readonly digest?: string;
 }
 
 /** The answer about one message's end. `pending` also stands for a result that did not fit into the answer. */

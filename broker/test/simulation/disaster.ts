@@ -125,7 +125,7 @@ export class Disaster implements Participant {
     for (const [partition, { record }] of this.#home.now.records) {
       const [first = [], ...others] = record.inSync.map(({ node }) => nodes.get(node)!.disk.log(partition));
       const differing = others.flatMap((log) =>
-        first.filter((row) => log[row.offset] && !isSameRow(row, log[row.offset]!)),
+        first.filter((row) => row && log[row.offset] && !isSameRow(row, log[row.offset]!)),
       );
       if (differing.length > 0)
         ledger.insist('diverged', `partition ${partition} has ${said(differing[0]!)} only once`);

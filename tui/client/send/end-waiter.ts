@@ -15,16 +15,16 @@ export interface WaitOptions {
 }
 
 /** The options of a wait for a message that this client has just sent. */
-export interface MarkedWait extends WaitOptions {
-  readonly mark?: string | undefined;
+export interface DigestWait extends WaitOptions {
+  readonly digest?: string | undefined;
 }
 
 /** A poll without callers stops after this time. Stopping at once would close a connection that the next wait needs. */
 const idleMs = 200;
 
 interface Caller {
-  /** The mark of the awaited message, from its sender or else from the first answer. Nodes before 0.3.0 give none. */
-  mark: string | undefined;
+  /** The digest of the awaited message, from its sender or else from the first answer. Nodes before 0.3.0 give none. */
+  digest: string | undefined;
   resolve(end: MessageEnd): void;
   reject(error: unknown): void;
 }
@@ -46,7 +46,7 @@ export class EndWaiter {
   }
 
   /** Resolves when the message has ended. Its result is always in `resultBase64`. */
-  wait(id: string, { signal, timeoutMs = Number.POSITIVE_INFINITY, mark }: MarkedWait = {}): Promise<MessageEnd> {
+  wait(id: string, { signal, timeoutMs = Number.POSITIVE_INFINITY, digest }: DigestWait = {}): Promise<MessageEnd> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       if (this.#options.signal.aborted) throw closedError();
@@ -59,7 +59,7 @@ export class EndWaiter {
           poll.remove(id, caller);
           settle(value);
         };
-      const caller = { mark, resolve: withCleanup(resolve), reject: withCleanup(reject) };
+      const caller = { digest, resolve: withCleanup(resolve), reject: withCleanup(reject) };
       const abort = () => caller.reject(signal!.reason);
       const stopTimer = Number.isFinite(timeoutMs) ? after(timeoutMs, () => caller.reject(timedOut(id))) : undefined;
       signal?.addEventListener('abort', abort, { once: true });
@@ -105,8 +105,8 @@ class SharedPoll {
   readonly #onStop: () => void;
   readonly #retries: RetryBudget;
   #isPlanned = false;
-  /** Whether the next call must not wait, because a caller lacks its mark. */
-  #needsMarks = false;
+  /** Whether the next call must not wait, because a caller lacks its digest. */
+  #needsDigests = false;
   #cancelStop = () => {};
 
   constructor(calls: AuthorizedCalls, partition: number, options: RetryBudgetOptions, onStop: () => void) {
@@ -123,7 +123,7 @@ class SharedPoll {
   add(id: string, caller: Caller): void {
     this.#cancelStop();
     this.#callers.set(id, (this.#callers.get(id) ?? new Set()).add(caller));
-    this.#needsMarks ||= caller.mark === undefined;
+    this.#needsDigests ||= caller.digest === undefined;
     this.#plan();
   }
 
@@ -149,7 +149,7 @@ class SharedPoll {
     soon(() => {
       this.#isPlanned = false;
       const ids = [...this.#callers.keys()];
-      const isCovered = !this.#needsMarks && [...this.#open].some((asked) => ids.every((id) => asked.has(id)));
+      const isCovered = !this.#needsDigests && [...this.#open].some((asked) => ids.every((id) => asked.has(id)));
       if (ids.length > 0 && !isCovered && this.#open.size < 2) void this.#call(ids);
     });
   }
@@ -157,18 +157,18 @@ class SharedPoll {
   async #call(ids: string[]): Promise<void> {
     const asked = new Set(ids);
     this.#open.add(asked);
-    const isForMarks = this.#needsMarks;
-    this.#needsMarks = false;
+    const isForDigests = this.#needsDigests;
+    this.#needsDigests = false;
     try {
-      const { ends, refused, marks = {} } = await this.#ask(ids, isForMarks ? 0 : limits.waitMsDefault);
+      const { ends, refused, digests = {} } = await this.#ask(ids, isForDigests ? 0 : limits.waitMsDefault);
       this.#retries.answered();
-      for (const [id, mark] of Object.entries(marks)) this.#compare(id, mark);
+      for (const [id, digest] of Object.entries(digests)) this.#compare(id, digest);
       for (const end of ends) for (const caller of this.#callers.get(end.id) ?? []) caller.resolve(end);
       for (const { id, error } of refused) {
         for (const caller of this.#callers.get(id) ?? []) caller.reject(errorOfItem(error, `message ${id}`));
       }
     } catch (error) {
-      this.#needsMarks ||= isForMarks;
+      this.#needsDigests ||= isForDigests;
       if (!this.#signal.aborted) await this.#retries.pauseAfter(error).catch((final) => this.stop(final));
     }
     this.#open.delete(asked);
@@ -176,10 +176,10 @@ class SharedPoll {
   }
 
   /** Rejects the callers that wait for an earlier message with this id. */
-  #compare(id: string, mark: string): void {
+  #compare(id: string, digest: string): void {
     for (const caller of this.#callers.get(id) ?? []) {
-      caller.mark ??= mark;
-      if (caller.mark !== mark) caller.reject(replaced(id));
+      caller.digest ??= digest;
+      if (caller.digest !== digest) caller.reject(replaced(id));
     }
   }
 

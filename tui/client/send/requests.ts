@@ -4,9 +4,9 @@ import { ChasquiError } from '../chasqui-error.ts';
 import type { Messages } from '../resources/messages.ts';
 import { type EndedMessage, endText } from '../resources/results.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import type { MarkedWait } from './end-waiter.ts';
+import type { DigestWait } from './end-waiter.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
-import { marks } from './unsent.ts';
+import { digests } from './unsent.ts';
 
 export interface SendAndWaitOptions extends CallOptions {
   /** Waits until the message is acked, dead, expired or dropped. */
@@ -28,7 +28,7 @@ export async function withEnds(
   const sent = await sending;
   const options = { signal, timeoutMs: until - performance.now() };
   const withEnd = async (receipt: Receipt) => {
-    const wait: MarkedWait = { ...options, mark: marks.get(receipt) };
+    const wait: DigestWait = { ...options, digest: digests.get(receipt) };
     return { ...receipt, ...(await messages.ended(receipt.id, wait)) };
   };
   return Array.isArray(sent) ? Promise.all(sent.map(withEnd)) : withEnd(sent);

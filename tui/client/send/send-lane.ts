@@ -3,7 +3,7 @@ import { openRequestsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import type { Receipt, Refused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { markOfNumbered } from '../../../proto/message-mark.ts';
+import { digestOfNumbered } from '../../../proto/message-digest.ts';
 import { packedBatchType } from '../../../proto/packed-batch.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import type { Messages, SendAnswer } from '../resources/messages.ts';
@@ -23,7 +23,7 @@ import {
   unknownOutcome,
   waitedTooLong,
 } from './send-errors.ts';
-import { batchSize, forgetPlace, marks, partitionOf, type Route, type Unsent } from './unsent.ts';
+import { batchSize, digests, forgetPlace, partitionOf, type Route, type Unsent } from './unsent.ts';
 
 export interface SendLaneOptions {
   /** Fetches the cluster's feature level, and its number of partitions, which never changes. */
@@ -425,7 +425,7 @@ export class SendLane {
   #resolve({ producerId }: OpenRequest, item: Unsent, receipt: Receipt): void {
     if (item.done) return;
     // The receipt of a duplicate may name another producer's message with the same dedup id.
-    if (item.isAwaited && !receipt.duplicate) marks.set(receipt, markOfNumbered(producerId, item.sequence));
+    if (item.isAwaited && !receipt.duplicate) digests.set(receipt, digestOfNumbered(producerId, item.sequence));
     item.resolve(receipt);
     this.#done(item);
   }

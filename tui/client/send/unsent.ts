@@ -25,7 +25,7 @@ export interface Unsent extends EncodedMessage {
   /** When the program called send for this message, in `performance.now()` ms. */
   readonly since: number;
   readonly requestId: string | undefined;
-  /** Whether the sender will wait for the message's end, and so needs its mark. */
+  /** Whether the sender will wait for the message's end, and so needs its digest. */
   readonly isAwaited: boolean;
   readonly resolve: (receipt: Receipt) => void;
   readonly reject: (error: unknown) => void;
@@ -41,8 +41,8 @@ export interface Unsent extends EncodedMessage {
   done: boolean;
 }
 
-/** The marks of the awaited messages, by their receipts. */
-export const marks = new WeakMap<Receipt, string>();
+/** The digests of the awaited messages, by their receipts. */
+export const digests = new WeakMap<Receipt, string>();
 
 export function forgetPlace(topic: Route): void {
   topic.spread = undefined;

@@ -109,6 +109,12 @@ function rowText(row: Row): string {
     : 'Nothing to recover: ZooKeeper has the cluster, and every partition has an in-sync copy on a registered node.';
 }
 
+/** The limits of work that spans two partitions, when they continue from different moments. */
+const movesText = [
+  'Dead letters that moved between two backups are sent again, unless they have left the history of their source.',
+  'Messages that "queue move" moved between two backups may be in neither queue.',
+];
+
 function planText({ scope, answered, missing, partitions, lacking, nodesNeeded, safe, code }: Plan): string {
   const atRisk = partitions.filter((one) => !one.safe);
   const lines = atRisk.flatMap(({ partition, node, empty, risk, holds }) => [
@@ -117,6 +123,7 @@ function planText({ scope, answered, missing, partitions, lacking, nodesNeeded, 
   ]);
   if (lacking.length > 0)
     lines.push('Newer than the catalog, and deleted with their messages:', `  ${namesText(lacking)}`);
+  if (scope === 'cluster' && !safe && answered.length > 1) lines.push(...movesText);
   if (nodesNeeded > 0)
     lines.push(`Nothing is served until you add ${countText(nodesNeeded, 'node')}. Empty ones will do.`);
   return [

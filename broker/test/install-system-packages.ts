@@ -22,7 +22,7 @@ interface SystemPackage {
 /** These tests compile a library that simulates power cuts. */
 const powerTests = /power.*\.long\.test\.ts$/;
 const zookeeperTests =
-  /zookeeper|cluster|failover|upgrade|overview|replace-key|integration\/results|rolling|forwarded|forgotten|refused-starts/;
+  /zookeeper|cluster|failover|upgrade|overview|replace-key|rolling|forwarded|forgotten|refused-starts|seams/;
 const mariadbTests = /(?:mariadb|database|cluster-faults)[^/]*\.test\.ts$/;
 const mysqlTests = /(?:dialects\/mysql|integration\/databases)[^/]*\.test\.ts$/;
 const browserTests = /(?:in-browser|mqtt\/snippets)[^/]*\.test\.ts$/;

@@ -1,0 +1,148 @@
+import { cpSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
+import { onOneNode, onTwoNodes, partitionsLedBy } from './brokers.ts';
+import type { Kept } from './cell.ts';
+import type { RunningRows } from './running-rows.ts';
+import { runCommand } from './stage.ts';
+
+/** A mishap that all rows go through. */
+interface Column {
+  readonly keeps: Kept;
+  run(rows: RunningRows): Promise<void>;
+}
+
+export const columns = {
+  'clean restart': { keeps: 'leases', run: (rows) => restart(rows, 'SIGTERM') },
+  'kill -9': { keeps: 'messages', run: (rows) => restart(rows, 'SIGKILL') },
+  restore: { keeps: 'nothing', run: restore },
+  'old image': { keeps: 'nothing', run: (rows) => putBackImage(rows, 'later') },
+  'repeated epoch': { keeps: 'nothing', run: (rows) => putBackImage(rows, 'same') },
+  'dead leader': { keeps: 'messages', run: killLeader },
+  'drained leader': { keeps: 'leases', run: drainLeader },
+  revival: { keeps: 'nothing', run: revive },
+  'full quota': { keeps: 'leases', run: fillQuota },
+  'ended token': { keeps: 'messages', run: endToken },
+} as const satisfies Record<string, Column>;
+
+export type ColumnName = keyof typeof columns;
+
+function restart(rows: RunningRows, signal: NodeJS.Signals): Promise<void> {
+  return onOneNode(rows, async ({ node, start }) => {
+    await rows.hold();
+    await node.kill(signal);
+    await start();
+    await rows.goOn();
+  });
+}
+
+function restore(rows: RunningRows): Promise<void> {
+  return onOneNode(rows, async ({ node, start }) => {
+    const backup = join(node.data, 'backup.db');
+    await runCommand(['storage', 'backup', '--data', node.data, backup]);
+    await rows.hold();
+    await node.kill('SIGKILL');
+    await runCommand(['storage', 'restore', '--data', node.data, backup]);
+    await start();
+    await rows.goOn();
+  });
+}
+
+/** Puts an old copy of the data folder back, which the node cannot notice. `epoch` compares its next epoch with the old leases'. */
+function putBackImage(rows: RunningRows, epoch: 'same' | 'later'): Promise<void> {
+  return withTemporaryFolder((image) =>
+    onOneNode(rows, async ({ node, start }) => {
+      // A frozen node gives the image of one moment. A killed one begins the next epoch twice: now, and on the image.
+      if (epoch === 'same') await node.kill('SIGKILL');
+      else process.kill(node.pid, 'SIGSTOP');
+      cpSync(node.data, image, { recursive: true });
+      if (epoch === 'same') await start();
+      else process.kill(node.pid, 'SIGCONT');
+      await rows.hold();
+      await node.kill('SIGKILL');
+      rmSync(node.data, { recursive: true });
+      cpSync(image, node.data, { recursive: true });
+      await start();
+      await rows.goOn();
+    }),
+  );
+}
+
+function killLeader(rows: RunningRows): Promise<void> {
+  return onTwoNodes(rows, 2, async ({ operator, struck, takenOver }) => {
+    await rows.hold();
+    const led = await partitionsLedBy(operator, struck);
+    await operator.stop([struck], 'SIGKILL');
+    await takenOver(led);
+    await rows.goOn();
+  });
+}
+
+function drainLeader(rows: RunningRows): Promise<void> {
+  return onTwoNodes(rows, 2, async ({ stage, operator, adminToken, struck, takenOver }) => {
+    await rows.hold();
+    const led = await partitionsLedBy(operator, struck);
+    await using admin = await stage.connect({ token: adminToken });
+    await admin.drainNode(struck);
+    await takenOver(led);
+    await rows.goOn();
+  });
+}
+
+/** Revives the rows' partitions empty, but not one more partition of the missing node. Then that node returns with its disk. */
+function revive(rows: RunningRows): Promise<void> {
+  return onTwoNodes(rows, 1, async ({ stage, operator, struck, start, takenOver }) => {
+    await using client = await stage.connect();
+    const other = await client.queues.create({ name: stage.newName() });
+    operator.confirmed.set(other.name, []);
+    await operator.send(3, [other.name]);
+    await rows.hold();
+    const lost = (await partitionsLedBy(operator, struck)).filter((partition) => partition !== other.partition);
+    await operator.stop([struck], 'SIGKILL');
+
+    const chosen = lost.flatMap((partition) => ['--partition', String(partition)]);
+    // The command refuses until ZooKeeper has missed the node, and while the controller reacts to that.
+    const recover = async () => {
+      const { rows: plans, errors: refusal } = await operator.recover(...chosen, '--dry-run');
+      assert.ok(plans.length > 0, refusal);
+      const { exitCode, errors } = await operator.recover(...chosen, '--accept-loss', plans[0].code);
+      assert.is(exitCode, 0, errors);
+      return true;
+    };
+    await waitUntil('the partitions are revived', recover, { ...slowly, everyMs: 1_000 });
+    await takenOver(lost);
+    await rows.goOn();
+
+    await start();
+    await operator.expectAll([other.name]);
+    await rows.sendMore('after the missing node has returned');
+  });
+}
+
+function fillQuota(rows: RunningRows): Promise<void> {
+  return onOneNode(rows, async ({ stage, node }) => {
+    await using admin = await stage.connect({ token: node.adminToken });
+    await using client = await stage.connect();
+    const filler = client.queue((await client.queues.create({ name: stage.newName('spared') })).name);
+    const refusal = () => filler.send({ payload: 'filler' }).then(() => undefined, String);
+    await rows.hold();
+    await admin.users.update('ana', { maxBytes: 1 });
+    await waitUntil('the quota is full', refusal);
+    await rows.each('at the full quota', (cell, clients) => cell.sendRefused(clients, /quota/i));
+    await rows.letGo();
+    await admin.users.update('ana', { maxBytes: 0 });
+    await waitUntil('the quota is removed', async () => (await refusal()) === undefined);
+    await rows.sendMore('after the quota was removed');
+  });
+}
+
+function endToken(rows: RunningRows): Promise<void> {
+  return onOneNode(rows, async ({ stage }) => {
+    await rows.hold();
+    await stage.replaceToken();
+    await rows.each('with the new token', (_, clients) => clients.renew?.());
+    await rows.goOn();
+  });
+}

@@ -1,0 +1,47 @@
+import * as assert from 'uvu/assert';
+import { startHoldingWorker } from '../holding-worker.ts';
+import { idsOf, messagesOf, type Payload, type Row, roundSize } from '../row.ts';
+
+export const plainQueue: Row = {
+  name: 'plain queue',
+  async open(cell) {
+    const queue = await cell.createQueue();
+    return { ...startHoldingWorker(cell, queue), send: (payloads) => queue.send(messagesOf(payloads)).then(idsOf) };
+  },
+};
+
+const keys = roundSize / 2;
+
+export const orderedQueue: Row = {
+  name: 'ordered queue',
+  async open(cell) {
+    const queue = await cell.createQueue({ ordered: 'key' });
+    const done: { key: string | undefined; n: number }[] = [];
+    return {
+      ...startHoldingWorker(cell, queue, {
+        concurrency: keys,
+        onDone: (message) => done.push({ key: message.key, n: message.json().n }),
+      }),
+      send: (payloads) => queue.send(payloads.map((payload, at) => ({ payload, key: `k${at % keys}` }))).then(idsOf),
+      check() {
+        for (const [key, jobs] of Map.groupBy(done, (job) => job.key)) {
+          const numbers = jobs.map(({ n }) => n);
+          assert.equal(numbers, numbers.toSorted(), `the jobs of the key ${key} ran in the order ${numbers}`);
+        }
+      },
+    };
+  },
+};
+
+export const subscription: Row = {
+  name: 'subscription',
+  async open(cell) {
+    const { name } = await cell.client.topics.create({ name: cell.stage.newName(), partitions: 1 });
+    const group = cell.client.subscription<Payload>(name);
+    await group.put({ filter: `${name}/#` });
+    return {
+      ...startHoldingWorker(cell, group),
+      send: (payloads) => cell.client.topic(name).publish('news', messagesOf(payloads)).then(idsOf),
+    };
+  },
+};

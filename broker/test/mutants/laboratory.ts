@@ -30,7 +30,9 @@ export class Laboratory {
   constructor(folder: string) {
     this.#folder = folder;
     this.#compileCache = join(folder, 'dist/.compile-cache');
-    const paths = globSync('{broker,storage-adapters,tui/client/receive}/**/*.ts', { cwd: folder }).filter(ships);
+    const paths = globSync('{broker,storage-adapters,proto,tui/client,tui/commands/queue}/**/*.ts', {
+      cwd: folder,
+    }).filter(ships);
     this.#sources = new Map(paths.map((path) => [path, readFileSync(join(folder, path), 'utf8')]));
   }
 
@@ -71,6 +73,7 @@ export class Laboratory {
   /** With `seed`, a simulator runs only that seed. */
   async run(killer: Killer, seed?: number): Promise<Kill | undefined> {
     if ('test' in killer) return this.#test(killer.test);
+    if ('seams' in killer) return this.#test('seams/seams.long', { SEAMS: killer.seams });
     return seed === undefined ? this.#simulate(killer, 1) : this.#simulate({ ...killer, seeds: 1 }, seed);
   }
 
@@ -90,12 +93,14 @@ export class Laboratory {
     throw new Error(`The simulator exited with ${status} and reported no anomaly:\n${output.slice(-2_000)}`);
   }
 
-  async #test(fragment: string): Promise<Kill | undefined> {
+  async #test(fragment: string, variables: Record<string, string> = {}): Promise<Kill | undefined> {
     const files = listTestFiles(this.#folder).filter(({ source }) => source.includes(fragment));
     if (files.length === 0) throw new Error(`No test file matches ${fragment}. Update \`killer\` in the table.`);
     for (const { source, program } of files) {
       const { failure, output } = await runTestFile(join(this.#folder, program), {
         limitMs,
+        root: this.#folder,
+        variables,
         compileCache: this.#compileCache,
       });
       if (failure === undefined) continue;

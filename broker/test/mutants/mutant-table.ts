@@ -1,4 +1,5 @@
 import { featureMutants } from './feature-mutants.ts';
+import { goingBackMutants } from './going-back-mutants.ts';
 import type { Mutant } from './mutant.ts';
 
 /** The bugs that `npm run mutants` injects. They show that the checks behind the broker's guarantees can fail. */
@@ -268,4 +269,5 @@ export const mutants: readonly Mutant[] = [
     killer: { simulator: 'replicas' },
   },
   ...featureMutants,
+  ...goingBackMutants,
 ];

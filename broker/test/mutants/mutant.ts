@@ -1,4 +1,5 @@
 import type { ReplicaProfileName } from '../replication/replica-profile.ts';
+import type { ColumnName } from '../seams/columns.ts';
 
 /** A deliberate bug, and the check that must detect it. */
 export interface Mutant {
@@ -17,8 +18,8 @@ export interface SimulatorRun {
   readonly profile?: ReplicaProfileName;
 }
 
-/** A simulator, or the test files whose paths contain `test`. */
-export type Killer = SimulatorRun | { readonly test: string };
+/** A simulator, the test files whose paths contain `test`, or a column of the table of seams. */
+export type Killer = SimulatorRun | { readonly test: string } | { readonly seams: ColumnName };
 
 /** Path → source text. */
 export type Sources = ReadonlyMap<string, string>;

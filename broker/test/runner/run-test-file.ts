@@ -31,6 +31,10 @@ export interface RunOptions {
   /** Folder in which all Node processes of a run share their compiled code. */
   readonly compileCache?: string;
   readonly signal?: AbortSignal;
+  /** The repository in which the file runs. Default: the current folder. */
+  readonly root?: string;
+  /** Further environment variables. */
+  readonly variables?: Readonly<Record<string, string>>;
 }
 
 interface Ended {
@@ -93,9 +97,10 @@ async function runToItsEnd(programs: readonly string[], folder: string, options:
     process.execPath,
     [...garbageOptions, ...preloads, ...(programs.length > 1 ? [runInTurn] : []), ...programs],
     {
+      cwd: options.root,
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...testEnvironment(folder, mark), NODE_COMPILE_CACHE: options.compileCache },
+      env: { ...testEnvironment(folder, mark), ...options.variables, NODE_COMPILE_CACHE: options.compileCache },
     },
   );
   const { limitMs, exitMs = patienceMs, leftoversMs = 30_000 } = options;

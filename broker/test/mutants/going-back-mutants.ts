@@ -1,0 +1,85 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are source code
+import type { Mutant } from './mutant.ts';
+
+/** Bugs that show only after a log has gone back: in a restore, on an old disk image, or in a revival. */
+export const goingBackMutants: readonly Mutant[] = [
+  {
+    name: 'going back: a restored node continues its old history',
+    find: 'await markAsGoneBack(storage, identity);',
+    file: 'offline/backups',
+    replace: '',
+    // Only the tokens of older releases depend on this, and the table of seams has none.
+    killer: { test: 'membership/start-alone.test' },
+  },
+  {
+    name: 'going back: an old lease is adopted for a new message',
+    find: 'if (!isOwn) return;',
+    file: 'earlier-tokens',
+    replace: '',
+    killer: { seams: 'old image' },
+  },
+  {
+    name: 'going back: a repeated epoch repeats its leases',
+    find: 'leaseNonce(this.group.definition, publishedAt, host.countLease())',
+    replace: 'candidate.offset',
+    killer: { seams: 'repeated epoch' },
+  },
+  {
+    name: 'going back: an old handle deletes a new message whose lease ran out',
+    find: 'isSameLease(expired.lease, claim)',
+    replace: 'expired.lease.leaderEpoch === claim.leaderEpoch',
+    killer: { seams: 'repeated epoch' },
+  },
+  {
+    name: 'going back: a waiting sender gets the result of a new message',
+    find: 'if (caller.mark !== mark) caller.reject(replaced(id));',
+    replace: '',
+    killer: { seams: 'restore' },
+  },
+  {
+    name: 'going back: an MQTT session reads on from its old offset',
+    find: 'this.#port.revivals !== this.#revivals',
+    replace: 'false',
+    killer: { seams: 'revival' },
+  },
+  {
+    name: 'going back: a $share member takes a new message for a repeat',
+    find: '`${delivery.id} ${delivery.publishedAt}`',
+    file: 'shared-consumer',
+    replace: 'delivery.id',
+    killer: { seams: 'revival' },
+  },
+  {
+    name: 'going back: webhook ids repeat',
+    find: "${mark ? `_${mark.toString(16)}` : ''}",
+    replace: '',
+    killer: { seams: 'restore' },
+  },
+  {
+    name: 'going back: the message ids of SQS repeat',
+    find: 'if (mark === 0) return',
+    file: 'message-uuid',
+    replace: 'if (mark >= 0) return',
+    killer: { seams: 'restore' },
+  },
+  {
+    name: 'going back: the keys of moved letters repeat',
+    find: 'mark ? toMessageUuid(id, mark) : id',
+    file: 'dead-letter-mover',
+    replace: 'id',
+    killer: { seams: 'revival' },
+  },
+  {
+    name: 'going back: the dedup ids of queue move repeat',
+    find: '`-${message.publishedAt}`',
+    file: 'queue/move',
+    replace: "''",
+    killer: { seams: 'revival' },
+  },
+  {
+    name: 'going back: a revival of one partition leaves out a whole store',
+    find: "? 'keepAside' : 'join'",
+    replace: "? 'leftOut' : 'join'",
+    killer: { seams: 'revival' },
+  },
+];

@@ -2,7 +2,7 @@ import * as assert from 'uvu/assert';
 import type { Chasqui, CreateQueue } from '../../../tui/client/client.ts';
 import { payloadOf, StormLedger } from '../faults/storm-ledger.ts';
 import { waitUntil } from '../rig/wait-until.ts';
-import { type Clients, type Payload, roundSize } from './row.ts';
+import { type Clients, type Payload, roundSize } from './clients.ts';
 import type { Stage } from './stage.ts';
 
 /** The state that a mishap keeps of the messages that clients hold. With `nothing`, the log has gone back. */

@@ -1,7 +1,7 @@
 import type { QueueClient, ReceivedMessage, SubscriptionClient } from '../../../tui/client/client.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import type { Cell } from './cell.ts';
-import { leaseMs, type Payload, roundSize } from './row.ts';
+import { leaseMs, type Payload, roundSize } from './clients.ts';
 
 interface Options {
   /** The number of jobs that the worker holds. Default: all old messages. */

@@ -1,3 +1,4 @@
+import type { ColumnName } from './columns.ts';
 import type { Row } from './row.ts';
 import { deadTo, queueMove } from './rows/dead-letters.ts';
 import { feed } from './rows/feeds.ts';
@@ -21,4 +22,23 @@ export const rows: readonly Row[] = [
   mqttSession,
   mqttShare,
   sqs,
+];
+
+/** A cell that does not run: the mishap cannot touch the row, or the product lacks something that the cell needs. */
+type SkippedCell = { readonly row: Row; readonly column: ColumnName } & (
+  | { readonly doesNotApply: string }
+  | { readonly waitsFor: string }
+);
+
+export const skippedCells: readonly SkippedCell[] = [
+  {
+    row: mqttSession,
+    column: 'full quota',
+    waitsFor: 'A refusal with 0x97. An MQTT publisher gets no answer at a full quota.',
+  },
+  {
+    row: mqttShare,
+    column: 'full quota',
+    waitsFor: 'That refusal, and a $share group that counts for the quota of its maker.',
+  },
 ];

@@ -1,7 +1,8 @@
 import * as assert from 'uvu/assert';
 import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { Cell, type Kept } from './cell.ts';
-import type { Clients, Row } from './row.ts';
+import type { Clients } from './clients.ts';
+import type { Row } from './row.ts';
 import type { Stage } from './stage.ts';
 
 /** The longest step of a row. It is longer than a wait, whose error says more. */

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { type ColumnName, columns } from './columns.ts';
-import { rows } from './rows.ts';
+import { rows, skippedCells } from './rows.ts';
 import { RunningRows } from './running-rows.ts';
 
 const names = Object.keys(columns) as ColumnName[];
@@ -15,7 +15,7 @@ const test = testUnless(missingPackage(...zookeeperPackages));
 
 for (const name of chosen) {
   const { keeps, run } = columns[name];
-  const applying = rows.filter(({ except }) => except?.[name] === undefined);
+  const applying = rows.filter((row) => !skippedCells.some((cell) => cell.row === row && cell.column === name));
   test(`${name}: every confirmed message arrives, nothing old settles anything new, and no name repeats`, () =>
     run(new RunningRows(name, applying, keeps)));
 }

@@ -3,7 +3,8 @@
 import { type ReceivedMessage, Reject } from '../../../../tui/client/client.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Cell } from '../cell.ts';
-import { idsOf, leaseMs, messagesOf, type Row, roundSize } from '../row.ts';
+import { idsOf, leaseMs, messagesOf, roundSize } from '../clients.ts';
+import type { Row } from '../row.ts';
 import { runCommand, urlOf } from '../stage.ts';
 
 /** Creates the queue that messages move to, with a worker. */

@@ -1,5 +1,6 @@
 import { waitUntil } from '../../rig/wait-until.ts';
-import { idsOf, messagesOf, type Row } from '../row.ts';
+import { idsOf, messagesOf } from '../clients.ts';
+import type { Row } from '../row.ts';
 
 /** A feed may miss messages only if it reports a gap. The sender then sends them again. */
 export const feed: Row = {

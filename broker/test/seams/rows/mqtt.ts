@@ -1,7 +1,8 @@
 import { connectAsync, type MqttClient } from 'mqtt';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Cell } from '../cell.ts';
-import { type Clients, idsOf, type Row, roundSize } from '../row.ts';
+import { type Clients, idsOf, roundSize } from '../clients.ts';
+import type { Row } from '../row.ts';
 import { urlOf } from '../stage.ts';
 
 /** Connects mqtt.js with a persistent session. It reconnects by itself, and relies on the session to keep its filter. */
@@ -53,14 +54,10 @@ async function openDevices(cell: Cell, filterPrefix: string): Promise<Clients> {
 
 export const mqttSession: Row = {
   name: 'MQTT session',
-  except: {
-    'full quota': { waitsFor: 'A refusal with 0x97. An MQTT publisher gets no answer while the quota is full.' },
-  },
   open: (cell) => openDevices(cell, ''),
 };
 
 export const mqttShare: Row = {
   name: '$share',
-  except: { 'full quota': { waitsFor: 'The charging of a $share group to its maker. It counts for no quota.' } },
   open: (cell) => openDevices(cell, '$share/group/'),
 };

@@ -1,6 +1,7 @@
 import * as assert from 'uvu/assert';
+import { idsOf, messagesOf, type Payload, roundSize } from '../clients.ts';
 import { startHoldingWorker } from '../holding-worker.ts';
-import { idsOf, messagesOf, type Payload, type Row, roundSize } from '../row.ts';
+import type { Row } from '../row.ts';
 
 export const plainQueue: Row = {
   name: 'plain queue',

@@ -3,8 +3,9 @@ import type { Chasqui, QueueClient } from '../../../../tui/client/client.ts';
 import { UnreliableLink } from '../../rig/unreliable-link.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Cell } from '../cell.ts';
+import { idsOf, type Payload } from '../clients.ts';
 import { startHoldingWorker } from '../holding-worker.ts';
-import { idsOf, type Payload, type Row } from '../row.ts';
+import type { Row } from '../row.ts';
 
 /** Stores a result before the mishap. Returns the check that it can still be read, unless the log has gone back. */
 async function storeEarlyResult(queue: QueueClient, cell: Cell): Promise<() => Promise<void>> {

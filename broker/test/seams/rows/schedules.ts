@@ -1,8 +1,9 @@
 import * as assert from 'uvu/assert';
 import type { QueueClient } from '../../../../tui/client/client.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
+import { idsOf, roundSize } from '../clients.ts';
 import { startHoldingWorker } from '../holding-worker.ts';
-import { idsOf, type Row, roundSize } from '../row.ts';
+import type { Row } from '../row.ts';
 
 /** An offset that the definitions of the schedules never reach. The number of their entries depends on timing. */
 const firstRunOffset = 200;

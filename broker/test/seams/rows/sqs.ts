@@ -3,7 +3,8 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../rig/wait-until.ts';
 import { sqsClient } from '../../sqs/sqs-node.ts';
 import type { Cell } from '../cell.ts';
-import { idsOf, leaseMs, type Row, roundSize } from '../row.ts';
+import { idsOf, leaseMs, roundSize } from '../clients.ts';
+import type { Row } from '../row.ts';
 
 const hiddenSeconds = leaseMs / 1000;
 

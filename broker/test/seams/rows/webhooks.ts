@@ -1,6 +1,7 @@
 import { secret, Target } from '../../../webhooks/test/with-target.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
-import { idsOf, messagesOf, type Payload, type Row, roundSize } from '../row.ts';
+import { idsOf, messagesOf, type Payload, roundSize } from '../clients.ts';
+import type { Row } from '../row.ts';
 
 /** The target drops repeated ids, as the manual asks. It leaves its last request before the mishap without an answer. */
 export const webhook: Row = {

@@ -13,8 +13,7 @@ export const goingBackMutants: readonly Mutant[] = [
   },
   {
     name: 'going back: an old lease is adopted for a new message',
-    find: 'if (!isOwn) return;',
-    file: 'earlier-tokens',
+    find: 'if (!(isNonceOf(claim.nonce, definition, stored.publishedAt) ?? !isNewer)) return;',
     replace: '',
     killer: { seams: 'old image' },
   },
@@ -32,7 +31,7 @@ export const goingBackMutants: readonly Mutant[] = [
   },
   {
     name: 'going back: a waiting sender gets the result of a new message',
-    find: 'if (caller.mark !== mark) caller.reject(replaced(id));',
+    find: 'if (caller.digest !== digest) caller.reject(replaced(id));',
     replace: '',
     killer: { seams: 'restore' },
   },
@@ -78,8 +77,8 @@ export const goingBackMutants: readonly Mutant[] = [
   },
   {
     name: 'going back: a revival of one partition leaves out a whole store',
-    find: "? 'keepAside' : 'join'",
-    replace: "? 'leftOut' : 'join'",
+    find: "? 'leftOut' : 'keepAside'",
+    replace: "? 'leftOut' : 'leftOut'",
     killer: { seams: 'revival' },
   },
 ];

@@ -54,8 +54,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'dedup: uncommitted sequence numbers are ignored',
-    find: 'if (producer) this.#table(message).record(',
-    replace: 'if (producer && offset < 0) this.#table(message).record(',
+    find: 'this.#senders.record(offset, message);',
+    replace: '',
     killer: { simulator: 'standalone' },
   },
   {
@@ -120,7 +120,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'settling: any token of a leased message is accepted',
-    find: 'return known.nonce === claim.nonce && known.leaderEpoch === claim.leaderEpoch ? known : undefined;',
+    find: 'return known && isSameLease(known, claim!) ? known : undefined;',
     replace: 'return known;',
     killer: { simulator: 'standalone' },
   },
@@ -216,8 +216,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'access: every user can read a private queue',
-    find: "who === 'everyone' && !options.private",
-    replace: "who === 'everyone' && (!options.private || right === 'consume')",
+    find: "who === 'everyone' && !thing.options.private",
+    replace: "who === 'everyone' && (!thing.options.private || right === 'consume')",
     killer: { simulator: 'cluster' },
   },
   {

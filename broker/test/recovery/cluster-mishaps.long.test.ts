@@ -13,9 +13,11 @@ import {
 import { basename, join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { connect } from '../../../tui/client/client.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
-import { waitUntil } from '../rig/wait-until.ts';
+import { adminToken } from '../rig/test-users.ts';
+import { patienceMs, waitUntil } from '../rig/wait-until.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { type Operator, Served, withOperator } from './with-operator.ts';
 
@@ -43,7 +45,8 @@ test('nodes wait at older records, go on when the newest are back, and refuse a 
     const newest = operator.copyZooKeeperData('newest');
 
     await operator.replaceZooKeeperData(older);
-    for (const name of ['n1', 'n2']) await (await operator.launch(name)).waits(/are older than this store/);
+    for (const name of ['n1', 'n2'])
+      await (await operator.launch(name, '--local-admin')).waits(/are older than this store/);
     await operator.replaceZooKeeperData(newest);
     await operator.ready(['n1', 'n2']);
     await operator.send(5);
@@ -83,7 +86,9 @@ test('nodes wait at older records, go on when the newest are back, and refuse a 
 
 /** Fails unless the status lists this node as down, and every partition as lacking a copy, until it is drained. */
 async function expectMissing(operator: Operator, node: string): Promise<void> {
-  await using client = await operator.client();
+  const { address } = operator.node('n1');
+  const token = await adminToken(address, operator.data('n1'));
+  await using client = await connect({ nodes: [address], token, timeoutMs: patienceMs });
   const expect = (down: string, lacking: number) =>
     waitUntil(`${lacking} partitions lack a copy`, async () => {
       const { nodes, underReplicated } = await client.cluster();

@@ -217,7 +217,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'access: every user can read a private queue',
     find: "who === 'everyone' && !thing.options.private",
-    replace: "who === 'everyone' && (!thing.options.private || right === 'consume')",
+    replace: "who === 'everyone' && (!thing.options.private || accessTable[action].right === 'consume')",
     killer: { simulator: 'cluster' },
   },
   {

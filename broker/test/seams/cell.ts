@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import type { Chasqui, CreateQueue } from '../../../tui/client/client.ts';
+import type { Chasqui, CreateQueue, Receipt } from '../../../tui/client/client.ts';
 import { payloadOf, StormLedger } from '../faults/storm-ledger.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type Clients, type Payload, roundSize } from './clients.ts';
@@ -10,6 +10,9 @@ export type Kept = 'leases' | 'messages' | 'nothing';
 
 /** `payloadOf` gives payloads of one size for numbers that have five digits and are this far apart. */
 const numberStep = 40;
+
+/** The offset up to which `padLog` fills a log. */
+const paddedEnd = 200;
 
 /** One row in one column. It keeps the row's ledger, and its first failure. */
 export class Cell {
@@ -49,6 +52,16 @@ export class Cell {
   async createQueue(options: Omit<CreateQueue, 'name'> = {}, kind?: 'spared') {
     const { name } = await this.client.queues.create({ name: this.stage.newName(kind), ...options });
     return this.client.queue<Payload>(name);
+  }
+
+  /**
+   * Fills a log up to a fixed offset, so that the next old and new messages meet. A row needs this if the number of its
+   * other entries depends on timing. `sendFillers` sends messages that no client of the row gets.
+   */
+  async padLog(sendFillers: (count: number) => Promise<Receipt[]>): Promise<void> {
+    if (this.keeps !== 'nothing') return;
+    const [first] = await sendFillers(1);
+    if (first!.offset < paddedEnd) await sendFillers(paddedEnd - first!.offset);
   }
 
   /** Whether the message was sent before the mishap. */

@@ -26,21 +26,30 @@ async function connectDevice(cell: Cell, clientId: string): Promise<MqttClient> 
 /** Opens a publisher and a subscriber with QoS 1. The subscriber sends no PUBACK until after the mishap. */
 async function openDevices(cell: Cell, filterPrefix: string): Promise<Clients> {
   const { name } = await cell.client.topics.create({ name: cell.stage.newName(), partitions: 1 });
+  const topic = cell.client.topic(name);
   const publisher = await connectDevice(cell, `${name}-publisher`);
   const subscriber = await connectDevice(cell, `${name}-subscriber`);
   const user = cell.cleanup.use(await cell.stage.connectAsUser());
   const gate = Promise.withResolvers<void>();
   subscriber.handleMessage = (_, acknowledge) => void gate.promise.then(() => acknowledge());
   subscriber.on('message', (_, payload) => cell.arrived(JSON.parse(String(payload))));
-  await subscriber.subscribeAsync(`${filterPrefix}${name}/#`, { qos: 1 });
+  await subscriber.subscribeAsync(`${filterPrefix}${name}/value`, { qos: 1 });
   const countsOfSubscriber = () => user.clients.info('ana', `${name}-subscriber`);
   return {
     async send(payloads) {
+      // A connected client sends all messages in one write, so they get consecutive offsets.
+      await waitUntil('the publisher is connected', () => publisher.connected);
+      await cell.padLog((count) =>
+        topic.publish(
+          'filler',
+          Array.from({ length: count }, () => ({ payload: 0 })),
+        ),
+      );
       await Promise.all(
         payloads.map((one) => publisher.publishAsync(`${name}/value`, JSON.stringify(one), { qos: 1 })),
       );
       const stored = [];
-      for await (const message of cell.client.topic(name).read()) stored.push(message);
+      for await (const message of topic.read({ filter: `${name}/value` })) stored.push(message);
       return idsOf(stored);
     },
     hold: () =>

@@ -1,19 +1,10 @@
 import * as assert from 'uvu/assert';
-import type { QueueClient } from '../../../../tui/client/client.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import { idsOf, roundSize } from '../clients.ts';
 import { startHoldingWorker } from '../holding-worker.ts';
 import type { Row } from '../row.ts';
 
-/** An offset that the definitions of the schedules never reach. The number of their entries depends on timing. */
-const firstRunOffset = 200;
-
-/** Fills a queue's log up to `firstRunOffset` with messages that are never due, so that old and new runs meet. */
-async function padLog(queue: QueueClient): Promise<void> {
-  const filler = { payload: 0, delayMs: 86_400_000 };
-  const { offset } = await queue.send(filler);
-  await queue.send(Array.from({ length: firstRunOffset - offset - 1 }, () => filler));
-}
+const neverDue = { payload: 0, delayMs: 86_400_000 };
 
 /** Some schedules are run by hand, with the ledger's payloads. One more runs every second, unless its last job has not ended. */
 export const schedule: Row = {
@@ -44,7 +35,7 @@ export const schedule: Row = {
     return {
       async send(payloads) {
         await Promise.all(names.map((name, at) => schedules.update(name, { message: { payload: payloads[at] } })));
-        if (cell.keeps === 'nothing') await padLog(cell.client.queue(jobs.name));
+        await cell.padLog((count) => cell.client.queue(jobs.name).send(Array.from({ length: count }, () => neverDue)));
         return idsOf(await Promise.all(names.map((name) => schedules.run(name))));
       },
       hold: () => Promise.all([worker.hold(), nextRun()]),

@@ -68,7 +68,7 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
   readonly stopsCleanly?: (options: ValuesOf<O>) => boolean;
   /**
    * The command stops when the reader of stdout exits, as with `| head -1`. Only for long output of a command that
-   * leaves no change undone. Any other command finishes, and drops its remaining output.
+   * leaves no change undone. So does a command that `stopsCleanly`. Any other finishes, and drops its remaining output.
    */
   readonly stopsWithReader?: true;
   /** The passwords that the command prompts for. The terminal UI shows them as form fields. */

@@ -116,6 +116,14 @@ test('a reader that leaves ends a reading command with 0, after its own clean-up
   assert.is(shell.err(), '');
 });
 
+test('a command that runs until it is stopped, such as a worker, also stops when its reader exits', async () => {
+  async function* rows() {
+    for (let n = 0; n < 100; n++) yield { id: `1-${n}` };
+    assert.unreachable('the command went on');
+  }
+  assert.is(await start(rows, memoryShell({ readerLeavesAfter: 1 }), { stopsCleanly: true }), 0);
+});
+
 test('any other command goes on without its reader, and still exits with 3 after a refusal', async () => {
   const shell = memoryShell({ readerLeavesAfter: 1 });
   const refused = { id: '1-3', error: { code: 'message_not_found', detail: 'It is gone.' } };

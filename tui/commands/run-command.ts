@@ -94,11 +94,13 @@ interface Tally {
 async function printRows({ command, args, options, common }: Run, context: CommandContext): Promise<Tally> {
   const { terminal, writeOut } = context.shell;
   const forPerson = terminal.stdout && !common.json;
+  // A command that runs until it is stopped would otherwise never end in a pipe.
+  const stopsWithReader = command.stopsWithReader || command.stopsCleanly?.(options);
   const printer = rowPrinter(command.view(options, common), {
     ...terminal,
     ...common,
     terminal: terminal.stdout,
-    writeOut: command.stopsWithReader ? writeOut : (text) => writeOut(text).catch(ignoreClosedPipe),
+    writeOut: stopsWithReader ? writeOut : (text) => writeOut(text).catch(ignoreClosedPipe),
   });
   let [done, refused] = [0, 0];
   let firstRefusal: Refused | undefined;

@@ -37,7 +37,7 @@ test('any JSON text comes out of REST as it went in', () =>
     const read = await ana('GET', '/v1/topics/t/messages');
     const received = await ana('POST', '/v1/queues/q/receive', { json: { max: 200 } });
     const status = await ana('GET', `/v1/messages/${received.body.messages[0].id}`);
-    assert.ok(status.text.includes(`"payload":${texts[0]},"groups"`), texts[0]);
+    assert.ok(status.text.includes(`"payload":${texts[0]},"uuid"`), texts[0]);
     for (const [place, text] of texts.entries()) {
       assert.ok(received.text.includes(`"payload":${text},"lease"`), text);
       if (place < browsed.body.messages.length) assert.ok(browsed.text.includes(`"payload":${text},"state"`), text);

@@ -234,7 +234,7 @@ type Watched = Pick<Tools, 'clock' | 'log' | 'certificates'> & { runtime: NodeRu
 function startWatches({ plugins = [] }: NodeSettings, { clock, log, certificates, runtime, metrics }: Watched) {
   const expiries = new ExpiryWatch(clock, runtime.events);
   expiries.certificates = () => certificates.inUse;
-  // With an ended certificate, a node of a cluster never gets as far as serving.
+  // This check comes before the start, because a cluster node with an ended certificate never serves.
   expiries.check();
   metrics.health = { logOutput: stderrOutput(), expiries };
   const stops = [

@@ -1,4 +1,4 @@
-// After a restore, releases before 0.3.0 accepted old leases for the new messages at their offsets. Their logs may so hold
+// After a restore, releases before 0.3.0 accepted old leases for the new messages at their offsets. So their logs may hold
 // entries with wrong sizes or ranges, and they stopped at the first entry that contradicted the group's state. That entry
 // may be the wrong one, or a right one after it.
 //

@@ -116,8 +116,8 @@ export class EarlierTokens extends PartitionPart {
     if (this.leader.liveGroup(input.group)) {
       for (const claim of this.#adoptable(input, dispatcher)) this.#adopt(claim, check);
     }
-    // The messages of the waiting requests must not be delivered in between.
     this.#settle(input);
+    // Delivery stays stopped if one of the waiting requests begins another check.
     for (const next of waiting) this.adoptAndSettle(next);
     if (this.#groups.has(input.group)) return;
     dispatcher.isCheckingTokens = false;
@@ -135,7 +135,7 @@ export class EarlierTokens extends PartitionPart {
     const from = isReturned ? offset : check.from.get(offset);
     const stored = check.stored.get(offset);
     if (from === undefined || stored?.size !== claim.size || dispatcher.leases.has(offset)) return;
-    // A token of an older release has no stamp. It only cannot belong to a message that is newer than itself.
+    // A token of an older release has no stamp. It is refused if the message is newer than the token.
     const isNewer = stored.isMarked || this.leader.log.epochs.at(offset) > leaderEpoch;
     if (!(isNonceOf(claim.nonce, definition, stored.publishedAt) ?? !isNewer)) return;
     const holder = { consumer: input.by, user: input.by, outlivesNode: true };

@@ -8,8 +8,7 @@ export const goingBackMutants: readonly Mutant[] = [
     find: 'await markAsGoneBack(storage, identity);',
     file: 'offline/backups',
     replace: '',
-    // Only the tokens of older releases depend on this, and the table of seams has none.
-    killer: { test: 'membership/start-alone.test' },
+    killer: { seams: 'restore' },
   },
   {
     name: 'going back: an old lease is adopted for a new message',

@@ -39,13 +39,19 @@ function restart(rows: RunningRows, signal: NodeJS.Signals): Promise<void> {
 }
 
 function restore(rows: RunningRows): Promise<void> {
-  return onOneNode(rows, async ({ node, start }) => {
+  return onOneNode(rows, async ({ stage, node, start }) => {
+    // The backup has this message. Only the new history makes its lease stale, which tokens without a stamp rely on.
+    await using client = await stage.connect();
+    const kept = client.queue((await client.queues.create({ name: stage.newName('spared') })).name);
+    await kept.send({ payload: 'kept' });
+    const [held] = await kept.receiveBatch({ max: 1 });
     const backup = join(node.data, 'backup.db');
     await runCommand(['storage', 'backup', '--data', node.data, backup]);
     await rows.hold();
     await node.kill('SIGKILL');
     await runCommand(['storage', 'restore', '--data', node.data, backup]);
     await start();
+    assert.is(await held!.ack().catch((error) => error.code), 'stale_lease', 'the restore began no new history');
     await rows.goOn();
   });
 }

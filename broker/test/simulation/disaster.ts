@@ -51,7 +51,7 @@ export class Disaster implements Participant {
   #attempts = 0;
   readonly #restores: boolean;
 
-  /** With `restores`, the mishap is that all stores go back to backups or disk images. */
+  /** `restores` chooses the mishap in which all stores go back to backups or disk images. */
   constructor(world: DisasterTargets, random: Random, restores: boolean) {
     this.#restores = restores;
     this.#world = world;

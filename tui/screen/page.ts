@@ -47,6 +47,8 @@ export interface Page {
   actions?(): readonly Action[];
   /** Whether the page below stays visible. The keys for tabs, `:`, `?` and `q` do not work in a dialog. */
   readonly isDialog?: boolean;
+  /** Whether letters and Tab do nothing until the page has been drawn. Pasted text then cannot choose an answer. */
+  readonly ignoresTypedAhead?: boolean;
   /** Selects the row with this name, for a jump from another view. */
   select?(name: string): void;
   /** Whether quitting would lose text that the user typed. */

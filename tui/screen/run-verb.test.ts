@@ -10,22 +10,35 @@ const countOf = async (client: Chasqui): Promise<number> => (await client.queues
 
 test('no letter confirms a deletion, and u or quitting takes it back', () =>
   withScreen({ ...shop, undoMs: 600_000 }, async (ui, client) => {
-    assert.match(await ui.press('dy'), /Delete queue ledger\.export with 5 messages\?.*Enter confirms, Esc cancels/s);
-    assert.match(await ui.press('<enter>'), 'unless you press u: chasqui queue rm ledger.export');
-    assert.match(await ui.press('d<enter>'), 'This is already under way.');
-    assert.match(await ui.press('du<escape>'), 'Undone.');
+    assert.match(await ui.press('d'), /Delete queue ledger\.export with 5 messages\?.*▸ Keep/s);
+    assert.match(await ui.press('y'), 'Enter confirms, Esc cancels');
+    assert.match(await ui.press('j<enter>'), 'unless you press u: chasqui queue rm ledger.export');
+    assert.match(await ui.press('d<down><enter>'), 'This is already under way.');
+    assert.match(await ui.press('d<escape>u'), 'Undone.');
     assert.match(await ui.press('u'), 'Nothing to undo.');
-    await ui.press('d<enter>');
+    await ui.press('d<down><enter>');
     assert.equal(await ui.session.stop(), ['Not done, because you quit: chasqui queue rm ledger.export']);
     assert.is(await countOf(client), 5);
   }));
 
+test('pasted text with a newline deletes nothing, and the rest of it is dropped', () =>
+  withScreen({ ...shop, undoMs: 600_000 }, async (ui) => {
+    for (const text of ['id', 'adj', 'id<tab>7', 'dG']) {
+      assert.match(await ui.press(`${text}<enter>z`), 'Keys typed since were dropped', text);
+      assert.equal(ui.screen.activity.jobs, [], text);
+    }
+    assert.match(await ui.press('d<enter>'), 'Nothing was changed.');
+  }));
+
 test('purging is a choice within d, and u after its time only says so', () =>
   withScreen(shop, async (ui, client) => {
-    assert.match(await ui.press('jjdjj'), /▸ Only purge 3 dead letters.*queue purge orders --scope dead/s);
+    assert.match(
+      await ui.press('jjd<down><down><down>'),
+      /▸ Only purge 3 dead letters.*queue purge orders --scope dead/s,
+    );
     await ui.press('<enter>');
     await ui.until(/\[ready 11\].* dead 0 /);
-    await ui.press('gd<enter>');
+    await ui.press('gd<down><enter>');
     await ui.until(/Queue ledger\.export deleted/);
     assert.match(await ui.press('u'), /▸ ‖ +mail.*Too late, deleted \d+ s ago/s);
     assert.is(await countOf(client), 4);
@@ -34,7 +47,7 @@ test('purging is a choice within d, and u after its time only says so', () =>
 
 test('protected contexts, read-only screens and missing rights stop a deletion early', () =>
   withScreen({ ...shop, mark: { protected: true } }, async (ui, admin, node) => {
-    assert.match(await ui.press('d<enter>ledger<enter>'), '✖ Type ledger.export to confirm');
+    assert.match(await ui.press('d<down><enter>ledger<enter>'), '✖ Type ledger.export to confirm');
     await using reader = new TestScreen(admin, { view: 'queues', isReadOnly: true });
     for (const keys of ['d', 'c', 'p', 'r', 'z', 'O', 'T', ':topic rm<enter>'])
       assert.match(await reader.press(keys), '• This screen is read-only');
@@ -76,13 +89,13 @@ test('a topic is created, subscribed to and deleted, and a subscription is moved
   withScreen({ view: 'topics' }, async (ui) => {
     assert.match(await ui.press('csales<enter>peu<tab>first<enter>'), /▸ sales +1 /);
     assert.match(await ui.press('Sworkers<enter>'), /\[3 subs \(1\)\].*▸ +workers +sales\/#/s);
-    await ui.press(':sub seek<enter>earliest<enter><enter>');
+    await ui.press(':sub seek<enter>earliest<enter><down><enter>');
     await ui.until(/\[ready 1\]/);
-    await ui.press('2d<enter>');
-    await ui.until(/✖ .*workers/s);
-    await ui.press('3d<enter>');
+    assert.match(await ui.press('2d'), '✖ The subscription workers reads sales. Delete it first');
+    assert.is(ui.screen.pages.length, 1, 'no question is open');
+    await ui.press('3d<down><enter>');
     await ui.until(/No subscriptions yet/);
-    await ui.press('2d<enter>');
+    await ui.press('2d<down><enter>');
     await ui.until(/No topics yet/);
   }));
 

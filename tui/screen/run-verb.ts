@@ -11,10 +11,12 @@ import { ask } from './dialogs/question.ts';
 import { showSecret } from './dialogs/secret.ts';
 import type { Action } from './page.ts';
 import type { Screen } from './screen.ts';
+import { refuseIfSubscribed } from './topic-in-use.ts';
 
 /** A use of one of the command line's verbs. */
 export interface VerbUse {
   readonly verb: VerbName;
+  readonly key?: Action['key'];
   /** The verb's label in the footer and among the answers of its question. */
   readonly label: string;
   /** The values that the selection supplies. A form does not show their fields. */
@@ -120,7 +122,8 @@ interface Prepared {
 
 /** Asks the verb's question, if it has one, and goes on with the chosen answer. */
 async function confirm(screen: Screen, first: Prepared, signal: AbortSignal): Promise<void> {
-  const { alternatives = [], isConfirmed, label } = first.use;
+  const { alternatives = [], isConfirmed, key, label, verb } = first.use;
+  if (verb === 'topic rm') await refuseIfSubscribed(screen, first.values.topic!.trim(), signal);
   const others = alternatives.map((use) => ({
     use,
     values: use.values ?? {},
@@ -136,7 +139,8 @@ async function confirm(screen: Screen, first: Prepared, signal: AbortSignal): Pr
     note: choice.call.shellText,
     run: (confirmed: AbortSignal) => guard(screen, choice, questions[index] ?? '', confirmed),
   }));
-  ask(screen, { title: capitalized(label), answers });
+  const deletes = key === 'delete' || verbs[verb].destroys || verb.endsWith(' rm');
+  ask(screen, { title: capitalized(label), answers, deletes });
 }
 
 /** Makes the user type the name first, if the verb is protected. */

@@ -2,7 +2,7 @@ import { actionsHere } from './actions.ts';
 import { errorText } from './connection.ts';
 import { drawFrame, type Frame } from './frame.ts';
 import { keysOf } from './keys.ts';
-import type { Action } from './page.ts';
+import type { Action, Page } from './page.ts';
 import { Screen, type ScreenOptions, type Terminal, type View } from './screen.ts';
 import { contains, isTooSmall } from './terminal/box.ts';
 import type { Input, KeyEvent, MouseEvent } from './terminal/input.ts';
@@ -21,6 +21,7 @@ export class Session {
   readonly #onFrame: (frame: Frame) => void;
   readonly #clock = setInterval(() => this.#redraw(), 1_000);
   #frame: Frame | undefined;
+  #drawnPage: Page | undefined;
   #drawnAt = 0;
   #timer: NodeJS.Timeout | undefined;
   /** Input that waits for the node. Each key acts on the result of the one before. */
@@ -81,6 +82,7 @@ export class Session {
       for (const view of screen.views) view.watch?.(screen);
       return drawFrame(screen, { waiting, press, inputCount: this.#inputCount });
     });
+    this.#drawnPage = screen.page;
     this.#onFrame(this.#frame);
   }
 
@@ -142,6 +144,8 @@ export class Session {
       pane?.edit?.(edit);
       return true;
     }
+    const isUnseen = screen.page.ignoresTypedAhead && screen.page !== this.#drawnPage;
+    if (isUnseen && (key.text !== '' || key.name === 'tab')) return true;
     const matching = actionsHere(screen).filter((each) => keysOf(each.key).includes(key.name));
     const action = matching.find((each) => screen.refusalOf(each) === undefined) ?? matching[0];
     if (!action?.isInstant && (screen.view === undefined || pane?.isLoading?.())) return false;

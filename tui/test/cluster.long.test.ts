@@ -40,6 +40,7 @@ test('the map follows a drain, a moved leader, a killed node and its return, and
 
 async function drainAndCancel(terminal: TmuxTerminal): Promise<void> {
   await terminal.type('jd');
+  await terminal.press('Down');
   await terminal.until(/Drain n2\?.*chasqui cluster drain n2/s);
   await terminal.press('Enter');
   await terminal.until(/✔ Draining n2/);

@@ -30,10 +30,10 @@ test('a dead letter is found from home and repaired, others are redriven at a ra
     await terminal.until(/█░+ 1 of 7\. Esc stops/);
     await terminal.press('Escape');
     await terminal.until(/6 +all causes.*1 dead letter ready again/s);
-    await terminal.type('dj\ru');
+    await terminal.press('d', 'Down', 'Down', 'Enter', 'u');
     await terminal.until(/Undone/);
     assert.equal(await readyAndDead(chasqui), [2, 6]);
-    await terminal.type('dj\r');
+    await terminal.press('d', 'Down', 'Down', 'Enter');
     await terminal.until(/unless you press u/);
     await terminal.press('C-c');
     await terminal.until(/Not done, because you quit: chasqui queue purge orders/);

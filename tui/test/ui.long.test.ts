@@ -24,7 +24,7 @@ test('a message is sent, received and acked from the keyboard, and the terminal 
     await terminal.type(':token create\rshop\t\ty\rw');
     await terminal.until(/Saved as/);
     assert.is(statSync(join(folder, 'shop.token')).mode & 0o777, 0o600);
-    await terminal.type('1d\rq');
+    await terminal.press('1', 'd', 'Down', 'Enter', 'q');
     await assertGivenBack(rig);
     assert.match(await terminal.screen(), /Not done, because you quit: chasqui queue rm orders[\s\S]*exit code 0/);
   }));

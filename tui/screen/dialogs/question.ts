@@ -19,10 +19,22 @@ export interface Question {
   readonly answers: readonly Answer[];
   /** The index of the answer on which the cursor starts. */
   readonly chosen?: number;
+  /** Whether the answers delete something. The cursor then starts on a further answer, "Keep". */
+  readonly deletes?: boolean;
 }
 
 /** Opens a question. The cursor and Enter choose an answer, and Esc cancels. No letter answers a question. */
-export function ask(screen: Screen, { title, text, answers, chosen: first = 0 }: Question): void {
+export function ask(screen: Screen, question: Question): void {
+  const { title, text = question.answers[0]?.text, chosen: first = 0, deletes = false } = question;
+  const keep: Answer = {
+    label: 'Keep',
+    note: 'Changes nothing. ↓ goes to the next answer.',
+    run: async () => {
+      screen.activity.tell('note', 'Nothing was changed.');
+      return false;
+    },
+  };
+  const answers = deletes ? [keep, ...question.answers] : question.answers;
   let chosen = Math.max(0, first);
   const move = (by: number): void => {
     chosen = clamp(chosen + by, 0, answers.length - 1);
@@ -34,8 +46,8 @@ export function ask(screen: Screen, { title, text, answers, chosen: first = 0 }:
     );
   };
   const linesFor = (answer: Answer, width: number, height = Infinity): Line[] => {
-    const question = answer.text ?? text;
-    const above = question === undefined ? [] : [...paragraph(question, width).slice(0, height - 2), []];
+    const asked = answer.text ?? text;
+    const above = asked === undefined ? [] : [...paragraph(asked, width).slice(0, height - 2), []];
     const top = Math.max(0, above.length + chosen + 1 - height);
     const below = answer.note === undefined ? [] : [[], [span(` ${answer.note}`, 'muted')]];
     return [...above, ...answers.map((each, index) => answerLine(each, index, width)).slice(top), ...below];
@@ -55,8 +67,9 @@ export function ask(screen: Screen, { title, text, answers, chosen: first = 0 }:
   };
   screen.open({
     isDialog: true,
+    ignoresTypedAhead: deletes,
     layout: (area) => {
-      const width = Math.min(area.width, (text ?? answers[0]?.text) === undefined ? 36 : 72);
+      const width = Math.min(area.width, text === undefined ? 36 : 72);
       const height = Math.max(...answers.map((answer) => linesFor(answer, width - 2).length)) + 2;
       return [[pane, centered(area, { width, height })]];
     },

@@ -53,7 +53,7 @@ test('a letter is not deleted or resent if a restore has given its id to another
       publishedAt: '2030-01-01T00:00:00.000Z',
     });
     assert.match(await ui.press('E'), 'Another message has its id');
-    await ui.press('d<enter>');
+    await ui.press('d<down><enter>');
     await ui.until(/Another message has its id/);
     assert.equal(await readyAndDead(client), [0, 1]);
   }));
@@ -74,11 +74,11 @@ test('marks, a cause or a search decide which letters are redriven or deleted', 
     assert.match(await ui.press('llM'), 'Redrive 4 listed dead letters of orders?');
     await ui.press('<enter>');
     await ui.until(/▸ +12 +all causes/);
-    assert.match(await ui.press('/ada<enter>d<down>'), '▸ Delete all 4 listed');
+    assert.match(await ui.press('/ada<enter>d<down><down>'), '▸ Delete all 4 listed');
     await ui.press('<enter>');
     await ui.until(/No dead letter matches/);
     assert.equal(await readyAndDead(client), [8, 8]);
-    await ui.press('<escape>d<down><enter>');
+    await ui.press('<escape>d<down><down><enter>');
     await ui.until(/orders has no dead letters/);
     assert.equal(await readyAndDead(client), [8, 0]);
   }));
@@ -109,7 +109,7 @@ test('a letter that is about to be deleted cannot be redriven or resent, but its
   withScreen(
     { view: 'queues', undoMs: 600_000, given: (client) => givenDeadLetters(client, orders(3)) },
     async (ui, client) => {
-      await ui.press('Dd<enter>');
+      await ui.press('Dd<down><enter>');
       for (const keys of ['m', 'M', 'E', '<escape>M', '0:queue redrive<enter>orders<enter><enter>'])
         assert.match(await ui.press(keys), 'A deletion in orders is under way.');
       await ui.press('1Djm');
@@ -119,7 +119,7 @@ test('a letter that is about to be deleted cannot be redriven or resent, but its
 
 test('a letter that somebody else redrives before its deletion stays alive', () =>
   withLetters(orders(1), async (ui, client) => {
-    await ui.press('Dd');
+    await ui.press('Dd<down>');
     await client.queue('orders').redrive();
     await ui.press('<enter>');
     await ui.until(/not a dead letter|deleted/);

@@ -100,7 +100,7 @@ test('a message that a consumer takes stays readable, and no key acts on it or o
     await ui.until(/no longer in the list.*queue orders: acked.*"order": 1000/s);
     for (const key of 'dE') assert.match(await ui.press(key), 'is no longer in this list');
     assert.match(await ui.press('n'), '"order": 1001');
-    await ui.press('d<enter>');
+    await ui.press('d<down><enter>');
     await ui.until(/✔ Message \S+ deleted/);
     assert.equal(await readyAndDead(client), [0, 0]);
   }));

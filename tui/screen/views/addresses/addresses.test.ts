@@ -50,7 +50,7 @@ test('a retained value is replaced and cleared from the tree', () =>
     await ui.press('pshut<enter>');
     await ui.until(/door {2}retained.*door +shut /s);
     assert.match(await ui.press('d'), 'Clear the retained message of home/kitchen/door?');
-    await ui.press('<enter>');
+    await ui.press('<down><enter>');
     await ui.until(/\[addresses 62\]/);
     assert.equal((await node.call('GET', '/retained?filter=home/%23')).messages, []);
     assert.match(await ui.press('d'), 'has no retained message');

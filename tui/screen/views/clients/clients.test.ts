@@ -24,9 +24,9 @@ test('the view lists clients, says why one gets nothing, disconnects it and dele
     await ui.expectFrames('clients');
     assert.not.match(await ui.press('/!lamp<enter>'), /▸ lamp/);
     assert.match(await ui.press('d'), 'with 1 message?');
-    await ui.press('<enter>');
+    await ui.press('<down><enter>');
     await ui.until(/No client matches/);
-    await ui.press('<escape>d<enter>');
+    await ui.press('<escape>d<down><enter>');
     assert.is(await lamp.closed(), 0x98);
     await ui.until(/No MQTT clients/);
   }));

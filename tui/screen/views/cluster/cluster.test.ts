@@ -127,7 +127,7 @@ test('the answer to a drain stays while leaders change, and a protected context 
         cluster.nodes[1]!.draining = true;
         cluster.partitions[1]!.leader = '';
       };
-      assert.match(await ui.press('jd<enter>n<enter>'), 'Type n2 to confirm');
+      assert.match(await ui.press('jd<down><enter>n<enter>'), 'Type n2 to confirm');
       assert.match(await ui.press('2<enter>'), /▼ draining.*1 without a leader.*✔ Draining n2/s);
       assert.match(await ui.press('d'), 'n2 is already draining. Z cancels.');
     },

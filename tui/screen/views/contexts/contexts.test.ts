@@ -19,7 +19,7 @@ test('Enter connects only this screen, and U makes a context the default of shel
       await using reader = new TestScreen(client, { view: 'contexts', isReadOnly: true });
       assert.match(await reader.press('jU'), 'This screen is read-only');
       assert.match(await ui.press('d'), 'This screen uses ana.');
-      assert.match(await ui.press('jd<enter>'), 'Type bob to confirm.');
+      assert.match(await ui.press('jd<down><enter>'), 'Type bob to confirm.');
       assert.match(await ui.press(`<escape>1cours<enter>6cother<tab>${url}<enter><enter>`), 'Log in to other');
       assert.match(await ui.press(`carla<tab>${password}<enter>`), /│ ✖ /);
       assert.match(await ui.press(`<tab>${password}<enter>1y`), /^ chasqui carla@other .*▸ +theirs/s);

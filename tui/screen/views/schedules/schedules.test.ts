@@ -25,7 +25,7 @@ test('the view creates a schedule, runs, pauses, edits and deletes it', () =>
     await ui.press('O<tab><tab><tab>2h<enter>');
     await ui.until(/nightly .*every 2h/);
     assert.equal((await client.schedules.get('nightly')).message.payload, { kind: 'daily' });
-    await ui.press('d<enter>');
+    await ui.press('d<down><enter>');
     await ui.until(/▸ poll/);
   }));
 

@@ -12,7 +12,7 @@ test('an admin creates a user, promotes her and changes her grants', () =>
     assert.match(await ui.press('<escape>:user promote<enter><enter>'), /▸ ana +★ admin/);
     assert.match(await ui.press('<enter>corders.*<tab>y<enter>'), /▸ orders\.\* +publish /);
     assert.match(await ui.press('O<tab> <enter>'), /▸ orders\.\* +publish, consume/);
-    assert.match(await ui.press('d<enter>'), 'No grants.');
+    assert.match(await ui.press('d<down><enter>'), 'No grants.');
     assert.equal((await client.grants.list()).grants, []);
     assert.not.match(JSON.stringify(ui.screen.activity.log), 'long pass');
   }));
@@ -31,7 +31,7 @@ test('the secret of a token is shown once, can be copied or piped, and is not lo
     await ui.until(new RegExp(`wc -c +done[^]*│ +${secret.length} `));
     assert.match(await ui.press('<escape><escape>'), /▸ shop +\* +publish/);
     assert.not.match(ui.text + JSON.stringify(ui.screen.activity.log), secret.slice(0, 30));
-    assert.match(await ui.press('d<enter>'), 'No tokens.');
+    assert.match(await ui.press('d<down><enter>'), 'No tokens.');
   }));
 
 test('a user who is no admin sees only herself', () =>

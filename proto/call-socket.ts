@@ -17,7 +17,7 @@ export const socketPaths = /^(.*?)(\/v1\/(?:messages|(queues|subscriptions)\/([^
 
 /**
  * The head of a POST call. Without headers, those of the previous call apply. A head with only an id cancels that call:
- * the client will ignore its answer.
+ * the node answers it at once, and the client must not handle the messages of that answer.
  */
 export type CallHead = readonly [id: number, path?: string, headers?: Readonly<Record<string, string>>];
 

@@ -149,6 +149,8 @@ export const Delivery = component('Delivery', {
 export type Delivery = Static<typeof Delivery>;
 export const Deliveries = component('Deliveries', { messages: Type.Array(Type.Ref('Delivery')) });
 export type Deliveries = { messages: Delivery[] };
+/** `DELETE /v1/polls/{id}` */
+export const EndedPoll = component('EndedPoll', { ended: Type.Boolean() });
 
 const lease = Type.String({ minLength: 1, maxLength: 256 });
 const reason = Type.String({ maxLength: limits.reasonBytesMax });

@@ -82,6 +82,10 @@ export const messagePaths = {
   ends: '/v1/messages/ends',
 } as const;
 
+export const pollPaths = { one: (id: string) => `/v1/polls/${segment(id)}` } as const;
+/** The request header that gives a receive call its id for `pollPaths`. */
+export const pollHeader = 'chasqui-poll';
+
 export const statsPaths = { stats: '/v1/stats', history: '/v1/history' } as const;
 export const feedPaths = { feed: '/v1/feed', tickets: '/v1/feed/tickets' } as const;
 

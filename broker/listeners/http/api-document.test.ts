@@ -7,6 +7,7 @@ import {
   clusterPaths,
   feedPaths,
   messagePaths,
+  pollPaths,
   queuePaths,
   schedulePaths,
   statsPaths,
@@ -173,7 +174,8 @@ test('the document has exactly the paths of the contract', () =>
             .replace(/\bID\b/, '{id}')
             .replace('grants/{name}/{id}', 'grants/{username}/{pattern}')
             .replace('clients/{name}/{id}', 'clients/{username}/{client}')
-            .replace('tokens/{name}', 'tokens/{token}');
+            .replace('tokens/{name}', 'tokens/{token}')
+            .replace('polls/{name}', 'polls/{id}');
     const { docs, ...cluster } = clusterPaths;
     const contract = [
       userPaths,
@@ -185,6 +187,7 @@ test('the document has exactly the paths of the contract', () =>
       schedulePaths,
       clientPaths,
       feedPaths,
+      pollPaths,
       statsPaths,
       cluster,
     ].flatMap((group) => Object.values(group).map(fill));

@@ -219,6 +219,7 @@ export const apiExamples = {
   } satisfies messages.SendMessages,
   SendResults: { results: [receipt] } satisfies messages.SendResults,
   ReceiveRequest: { max: 10, waitMs: 20_000 } satisfies messages.ReceiveRequest,
+  EndedPoll: { ended: true },
   Deliveries: {
     messages: [{ ...message, payload: { n: 1 }, lease, attempt: 1, leaseUntil: at('09:00:35') }],
   } satisfies messages.Deliveries,

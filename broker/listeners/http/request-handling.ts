@@ -193,7 +193,7 @@ const isIdle = ({ open, endedAt }: Calls): boolean => open === 0 && endedAt < pe
 const programOf = ({ headers, ip }: FastifyRequest): string => `${ip} ${headers['user-agent']}`;
 
 /** Operations that are too frequent for the audit log: message traffic and session upkeep. */
-const traffic = /^(send|publish|receive|settle|wait|refresh|createFeedTicket)/;
+const traffic = /^(send|publish|receive|endPoll|settle|wait|refresh|createFeedTicket)/;
 
 /**
  * Writes the audit log: log-ins, log-outs, and each attempted change with its user. Passwords are left out. Failures without a

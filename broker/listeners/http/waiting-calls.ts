@@ -26,6 +26,8 @@ interface WaitingCallsOptions {
   readonly now: () => number;
 }
 
+const keyOf = ({ user, sessionId }: Identity, id: string): string => `${user} ${sessionId} ${id}`;
+
 /**
  * The long-polls of a listener. Each ends early when its client disconnects, its session ends, its access token expires or
  * the listener closes.
@@ -33,6 +35,8 @@ interface WaitingCallsOptions {
 export class WaitingCalls {
   readonly #options: WaitingCallsOptions;
   readonly #open = new Set<AbortController>();
+  /** The long-polls that their callers can end, by `keyOf`. */
+  readonly #named = new Map<string, AbortController>();
   /** The number of open long-polls per user. */
   readonly #counts = new Map<string, number>();
   readonly #closing = new AbortController();
@@ -48,8 +52,11 @@ export class WaitingCalls {
     return this.closing.aborted;
   }
 
-  /** Registers a long-poll so that it can be ended early. Throws `too_many_requests` if too many are open. */
-  begin(reply: FastifyReply, identity: Identity, waitMs: number): WaitingCall {
+  /**
+   * Registers a long-poll so that it can be ended early, with an `id` also by its caller. Throws `too_many_requests` if
+   * too many are open.
+   */
+  begin(reply: FastifyReply, identity: Identity, waitMs: number, id?: string): WaitingCall {
     const { auth, now } = this.#options;
     const uncount = this.#count(identity.user);
     const controller = new AbortController();
@@ -61,6 +68,8 @@ export class WaitingCalls {
     const unsubscribe = auth.onSessionEnd(identity.sessionId, () => end('invalid_token'), identity);
     reply.raw.once('close', leave);
     this.#open.add(controller);
+    const key = id && keyOf(identity, id);
+    if (key) this.#named.set(key, controller);
     if (this.ended) end('shutting_down');
     return {
       signal: controller.signal,
@@ -70,8 +79,16 @@ export class WaitingCalls {
         unsubscribe();
         reply.raw.off('close', leave);
         this.#open.delete(controller);
+        if (key && this.#named.get(key) === controller) this.#named.delete(key);
       },
     };
+  }
+
+  /** Ends a long-poll that the same session or token began. Returns false if there is none with this id. */
+  end(identity: Identity, id: string): boolean {
+    const controller = this.#named.get(keyOf(identity, id));
+    controller?.abort(clientGone);
+    return controller !== undefined;
   }
 
   #count(user: string): () => void {

@@ -155,6 +155,7 @@ const table: Readonly<Record<string, Row>> = {
   getMessage: { needs: 'consume', refusal: 'message_not_found' },
   waitForMessage: { needs: 'consume', refusal: 'message_not_found' },
   waitForMessages: { needs: 'consume', json: ({ queued }) => ({ ids: [queued] }), refusal: 'message_not_found' },
+  endPoll: { needs: 'an account' },
   feed: { needs: 'watch', query: ({ queue }) => `?queue=${queue}` },
   createFeedTicket: { needs: 'watch', json: ({ subscription }) => ({ subscription }) },
   getTopic: { needs: 'see' },

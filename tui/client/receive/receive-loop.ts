@@ -76,6 +76,11 @@ export class ReceiveLoop<Payload = unknown>
     await releaseAll([...this.#handed.splice(0), ...this.#waiting.splice(0)]);
   }
 
+  /** Leaves the loop, and waits for its last poll. Call it after the signal has aborted. */
+  static async drain(loop: ReceiveLoop): Promise<void> {
+    await Promise.allSettled([loop.leave(), loop.#fetching]);
+  }
+
   #take(): ReceivedMessage<Payload> | undefined {
     while (!this.#ended && !this.#signal.aborted) {
       const message = this.#waiting.shift();

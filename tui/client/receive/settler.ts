@@ -1,7 +1,7 @@
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
-import type { GroupMessages } from '../resources/group-messages.ts';
+import { type GroupMessages, releaseTimeoutMs } from '../resources/group-messages.ts';
 import type { EncodedResult } from '../resources/results.ts';
 import { Batcher } from '../send/batcher.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
@@ -47,12 +47,6 @@ export interface SettlerOptions {
   readonly timeoutMs: number;
   readonly backoff: Backoff;
 }
-
-/**
- * Timeout for giving a message back unprocessed. It is short so that a program can exit during an outage. The leases
- * expire anyway.
- */
-const releaseTimeoutMs = 2_000;
 
 /** The ways to settle a leased message, in the order in which a node returns their results. */
 const kinds = ['ack', 'nack', 'reject', 'extend', 'release', 'ackWithResult'] as const;

@@ -92,7 +92,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   receive(options: LoopOptions = {}): ReceiveLoop<Payload> {
     const { leaving, closing } = this.#receiving;
     const signal = eitherSignal(options.signal, closing);
-    const leave = () => loop.leave();
+    const leave = () => ReceiveLoop.drain(loop);
     const open = async () => {
       const max = checked('max', options.max ?? 10, 1, limits.receiveMax);
       leaving.add(leave);

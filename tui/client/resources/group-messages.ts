@@ -30,6 +30,12 @@ export interface SearchOptions extends CallOptions {
 
 export type RetryOptions = RetryRequest & CallOptions & { readonly search?: string | undefined };
 
+/**
+ * Timeout for giving a message back unprocessed. It is short so that a program can exit during an outage. The leases
+ * expire anyway.
+ */
+export const releaseTimeoutMs = 2_000;
+
 /** REST calls on the messages of queues or subscriptions. */
 export class GroupMessages {
   readonly #calls: AuthorizedCalls;
@@ -43,17 +49,26 @@ export class GroupMessages {
   /**
    * Leases up to `max` messages, waiting up to `waitMs` for the first. A lost response is retried at only one other
    * node, because each lost response may lock messages until their leases end. `outcome_unknown` means that this may
-   * have happened.
+   * have happened. An abort ends the poll, and gives back the messages that were on their way.
    */
   async receive(group: string, request: ReceiveRequest = {}, options: CallOptions = {}): Promise<Delivery[]> {
     const call = { ...options, method: 'POST', path: this.#paths.receive(group), repeatable: 'once' } as const;
     const place = this.#placeOf(group);
     const { waitMs = 0 } = request;
     const callFor = (waits: number) => {
-      return { ...call, place, body: encodeJson(waits === waitMs ? request : { ...request, waitMs: waits }) };
+      return {
+        ...call,
+        place,
+        leases: true,
+        body: encodeJson(waits === waitMs ? request : { ...request, waitMs: waits }),
+      };
     };
     const isEmpty = ({ messages }: Deliveries) => messages.length === 0;
-    return (await this.#calls.poll(waitMs, callFor, isEmpty)).messages;
+    const { messages } = await this.#calls.poll(waitMs, callFor, isEmpty);
+    if (!options.signal?.aborted) return messages;
+    const release = messages.map(({ lease }) => lease);
+    if (release.length > 0) await this.settle(group, { release }, { timeoutMs: releaseTimeoutMs }).catch(() => {});
+    throw options.signal.reason;
   }
 
   /**

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
-import { clusterPaths } from '../../../proto/http/paths.ts';
+import { clusterPaths, pollHeader, pollPaths } from '../../../proto/http/paths.ts';
 
 export interface Asked {
   readonly method: string;
@@ -40,7 +40,7 @@ export interface ToldCluster {
   readonly partitions?: readonly { readonly partition: number; readonly leader: string }[];
 }
 
-/** An HTTP server that answers by script. It answers discovery requests itself, reporting 32 partitions. */
+/** An HTTP server that answers by script. It ends polls and answers discovery requests itself, reporting 32 partitions. */
 export class ScriptedNode {
   /** All requests in order, except discovery requests. */
   readonly asked: Asked[] = [];
@@ -48,6 +48,8 @@ export class ScriptedNode {
   readonly askedWho: Asked[] = [];
   script: Script;
   readonly #told: () => ToldCluster | Scripted;
+  /** Ends a poll that the script has not answered yet, by the path that asks for it. */
+  readonly #polls = new Map<string, () => void>();
   #server: Server | undefined;
   #url = '';
 
@@ -102,9 +104,21 @@ export class ScriptedNode {
     const text = Buffer.concat(chunks).toString();
     const { method = '', url: path = '', headers } = request;
     const one: Asked = { method, path, headers, body: text === '' ? undefined : JSON.parse(text) };
+    if (path.startsWith(pollPaths.one(''))) {
+      this.#polls.get(path)?.();
+      return reply(request, response, { body: { ended: this.#polls.has(path) } });
+    }
     const isWho = path === clusterPaths.cluster;
     (isWho ? this.askedWho : this.asked).push(one);
-    await reply(request, response, isWho ? this.#who() : await this.script(one));
+    await reply(request, response, isWho ? this.#who() : await this.#unlessEnded(one));
+  }
+
+  #unlessEnded(asked: Asked): Promise<Scripted> {
+    const id = asked.headers[pollHeader];
+    return new Promise((resolve, reject) => {
+      if (id !== undefined) this.#polls.set(pollPaths.one(String(id)), () => resolve({ body: { messages: [] } }));
+      Promise.resolve(this.script(asked)).then(resolve, reject);
+    });
   }
 
   #who(): Scripted {

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { type AnswerHead, type CallHead, callSocket, frameOf, opcodes } from '../../../proto/call-socket.ts';
+import { pollHeader } from '../../../proto/http/paths.ts';
 import type { PoolRequest, ResponseHandler } from './pool.ts';
 
 /** A socket that was unused for this long is replaced, because a proxy or the node may be closing it. */
@@ -53,7 +54,9 @@ export class CallSocket {
   }
 
   /** Makes a call. Returns false if the socket cannot carry it. */
-  call(path: string, { headers, body }: PoolRequest, handler: ResponseHandler): boolean {
+  call(path: string, { headers: all, body }: PoolRequest, handler: ResponseHandler): boolean {
+    // A poll has the id of its call here, so the headers stay the same from call to call.
+    const { [pollHeader]: _, ...headers } = all;
     const now = performance.now();
     if (now - this.#usedAt > idleMs && this.#calls.size === 0) void this.retire();
     const isFull = this.#calls.size >= callSocket.openCallsMax / 2;
@@ -66,7 +69,7 @@ export class CallSocket {
     this.#usedAt = now;
     this.#headers = headers;
     this.#calls.set(id, { handler });
-    handler.onRequestStart({ abort: (reason) => this.#cancel(id, reason) });
+    handler.onRequestStart({ abort: (reason) => this.#cancel(id, reason), endPoll: () => this.#writeCancel(id) });
     // A worker's next receive follows its ack at once, and both leave in one write.
     if (path.endsWith('/settle')) {
       this.#socket.cork();
@@ -90,9 +93,13 @@ export class CallSocket {
   /** Tells the node that the call's answer will be ignored. The call keeps its place until that answer comes. */
   #cancel(id: number, reason: Error): void {
     if (this.#takeHandler(id) === undefined || this.#socket.destroyed) return;
-    this.#socket.write(frameOf('client', opcodes.binary, `[${id}]\n`, ''));
+    this.#writeCancel(id);
     // A call without an answer may mean that the connection is dead. The retry must take another.
     if (this.#isRetired || (reason as { reason?: string }).reason !== 'aborted') void this.retire();
+  }
+
+  #writeCancel(id: number): void {
+    this.#socket.write(frameOf('client', opcodes.binary, `[${id}]\n`, ''));
   }
 
   #takeHandler(id: number): ResponseHandler | undefined {

@@ -1,3 +1,4 @@
+import { pollHeader } from '../../../proto/http/paths.ts';
 import type { Pool, PoolRequest, ResponseHandler } from './pool.ts';
 
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
@@ -50,7 +51,9 @@ export class FetchPool implements Pool {
 
 function initOf({ method, headers, body }: PoolRequest, signal: AbortSignal): RequestInit {
   // A page cannot choose its user agent.
-  const { 'user-agent': _, ...others } = headers;
+  const { 'user-agent': _, [pollHeader]: poll, ...others } = { ...headers };
+  // An older node allows a page no other header for the id of a poll.
+  if (poll !== undefined) others['x-request-id'] ??= poll;
   // Without `no-store`, a browser delays a GET while another tab waits for the same URL.
   const options = { cache: 'no-store', redirect: 'manual' } as const;
   return {

@@ -1,6 +1,6 @@
 import type { Dispatcher } from 'undici/index.js';
 import { joinBytes } from '../../../proto/bytes.ts';
-import type { Pool } from './pool.ts';
+import type { OpenRequest, Pool } from './pool.ts';
 import { after } from './timers.ts';
 
 export interface HttpRequest {
@@ -12,7 +12,7 @@ export interface HttpRequest {
   readonly timeoutMs: number;
   readonly signal: AbortSignal | undefined;
   /** Called when the request begins to leave this machine. */
-  readonly onSent?: (() => void) | undefined;
+  readonly onSent?: ((request: OpenRequest) => void) | undefined;
   /**
    * Registers a callback for when the node stops responding during this request. Returns a function that unregisters
    * it.
@@ -61,7 +61,7 @@ export function exchange(dispatcher: Pool, request: HttpRequest): Promise<HttpAn
 /** Collects the response to one HTTP request. Unlike undici's `request`, it can tell whether a failed one was sent. */
 class Exchange implements Dispatcher.DispatchHandler {
   readonly #signal: AbortSignal | undefined;
-  readonly #onSent: (() => void) | undefined;
+  readonly #onSent: HttpRequest['onSent'];
   readonly #resolve: (answer: HttpAnswer) => void;
   readonly #reject: (error: ExchangeError) => void;
   readonly #cancelTimeout: () => void;
@@ -96,7 +96,7 @@ class Exchange implements Dispatcher.DispatchHandler {
       return;
     }
     this.#controller = controller;
-    this.#onSent?.();
+    this.#onSent?.(controller);
   }
 
   onResponseStart(_: Dispatcher.DispatchController, status: number, headers: Record<string, unknown>): void {

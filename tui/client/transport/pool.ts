@@ -20,8 +20,14 @@ interface Abortable {
   abort(reason: Error): void;
 }
 
+/** A request that has left. */
+export interface OpenRequest extends Abortable {
+  /** Asks the node to answer this receive call at once. Only a socket can do that without another request. */
+  endPoll?(): void;
+}
+
 export interface ResponseHandler {
-  onRequestStart(request: Abortable): void;
+  onRequestStart(request: OpenRequest): void;
   onResponseStart(request: Abortable, status: number, headers: Record<string, unknown>): void;
   onResponseData(request: Abortable, chunk: Uint8Array): void;
   onResponseEnd(request: Abortable): void;

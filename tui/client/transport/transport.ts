@@ -2,6 +2,7 @@ import { decodeUtf8 } from '../../../proto/bytes.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
+import { exchangePoll } from './exchange-poll.ts';
 import { foreignFailure } from './foreign-answer.ts';
 import { ExchangeError, exchange, type HttpAnswer, type HttpRequest, userAgent } from './http-exchange.ts';
 import { Leaders, type Place, type ReportedLeaders } from './leaders.ts';
@@ -35,6 +36,8 @@ export interface Call extends CallOptions {
   readonly repeatable: boolean | 'once';
   /** Duration of a long-poll, in ms. */
   readonly waitMs?: number | undefined;
+  /** Whether the answer may carry leased messages. An abort then waits for it. */
+  readonly leases?: boolean | undefined;
   /** The queue or partition that the call concerns. Its leader is tried first, which saves a hop. */
   readonly place?: Place | undefined;
   /** Called at each try when the request begins to leave this machine. */
@@ -214,7 +217,7 @@ export class Transport {
     // A call that cannot be retried waits until its deadline.
     const timeoutMs = call.repeatable === true ? Math.min(left, attemptTimeoutMs + (call.waitMs ?? 0)) : left;
     try {
-      const answer = await exchange(node.pool, {
+      const request = {
         method: call.method,
         path: node.address.prefix + call.path + queryText(call.query),
         headers,
@@ -223,7 +226,8 @@ export class Transport {
         signal: call.signal,
         onSent: call.onSent,
         onSilence: this.#onSilence(node, call),
-      });
+      };
+      const answer = await (call.leases && call.signal ? exchangePoll(node, request) : exchange(node.pool, request));
       return this.#classify(node, call, answer, performance.now() - begun);
     } catch (error) {
       return this.#lost(node, error, timeoutMs);

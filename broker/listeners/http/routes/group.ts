@@ -1,8 +1,10 @@
+import type { IncomingHttpHeaders } from 'node:http';
 import type { FastifyReply } from 'fastify';
 import { Type } from 'typebox';
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { EventsHeaders, EventsQuery } from '../../../../proto/http/events.ts';
 import * as schemas from '../../../../proto/http/messages.ts';
+import { pollHeader } from '../../../../proto/http/paths.ts';
 import { ConsumerList, PurgeRequest, PurgeResult, Verdict } from '../../../../proto/http/queues.ts';
 import { exact, QueueName } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
@@ -49,13 +51,13 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): Route[] {
     route(`POST /v1/${tag}/:name/receive`, `receiveFrom${Noun}`, {
       summary: `Receive messages of a ${noun}`,
       description:
-        'Waits up to `waitMs` for at least one message. An empty list means that none came in time, that the session or token ended, or that the node is shutting down. If the consumer disconnects before the answer is sent, its messages go to the next consumer without counting an attempt.',
+        'Waits up to `waitMs` for at least one message. An empty list means that none came in time, that the session or token ended, or that the node is shutting down. If the consumer disconnects before the answer is sent, its messages go to the next consumer without counting an attempt. To stop without losing an answer that is on its way, use `DELETE /v1/polls/{id}`.',
       body: schemas.ReceiveRequest,
       answers: { 200: { description: 'At most `max` messages, leased to the caller', schema: schemas.Deliveries } },
       errors: ['limit_reached'],
       writes: false,
-      handle: (edge, { identity, params, body }, reply) =>
-        receive(edge, reply, identity, consumerOf(edge, tag, identity, params.name), body),
+      handle: (edge, request, reply) =>
+        receive(edge, request, reply, consumerOf(edge, tag, request.identity, request.params.name)),
     }),
 
     route(`POST /v1/${tag}/:name/settle`, `settle${Noun}`, {
@@ -199,13 +201,13 @@ function consumerOf({ router, log, clock, waiting }: HttpEdge, tag: GroupKind['t
 /** Handles a consumer's long-poll: leases messages and returns them as JSON. Releases them if they cannot be sent. */
 async function receive(
   edge: HttpEdge,
+  { identity, headers, body }: { identity: Identity; headers: IncomingHttpHeaders; body: schemas.ReceiveRequest },
   reply: FastifyReply,
-  identity: Identity,
   source: GroupConsumer,
-  body: schemas.ReceiveRequest,
 ) {
   const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, payloadText } = body;
-  using call = edge.waiting.begin(reply, identity, waitMs);
+  const id = headers[pollHeader] ?? headers['x-request-id'];
+  using call = edge.waiting.begin(reply, identity, waitMs, id?.toString());
   const deliveries = await source.receive({ max, waitMs, leaseMs, consumer, outlivesNode: true }, call.signal);
   if (deliveries.length > 0) onUnsent(reply, releaser(source, deliveries));
   return deliveriesJson(deliveries, payloadText);

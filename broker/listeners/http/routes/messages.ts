@@ -1,5 +1,5 @@
 import { Type } from 'typebox';
-import { MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
+import { EndedPoll, MessageStatus, MessageStatusQuery } from '../../../../proto/http/messages.ts';
 import { EndQuery, EndsRequest, MessageEnd, MessageEnds } from '../../../../proto/http/results.ts';
 import { exact } from '../../../../proto/http/shared.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
@@ -57,6 +57,22 @@ export const messageRoutes = [
     handle: async ({ router, waiting }, { identity, body: { base64, ...query } }, reply) => {
       using call = waiting.begin(reply, identity, query.waitMs ?? 0);
       return Buffer.from(endsJson(await router.messageEnds(identity, query, call.signal), base64));
+    },
+  }),
+
+  route('DELETE /v1/polls/:id', 'endPoll', {
+    summary: 'End a receive call that waits',
+    description:
+      'The id is the header `Chasqui-Poll` of the receive call, or else its `X-Request-Id`. Ask the node that got that call. Then read its answer, and release the messages in it: they were already on their way.',
+    permission: 'any signed-in user, for the calls of the same session or token',
+    params: exact({ id: Type.String({ minLength: 1, maxLength: 100, examples: ['poll-1'] }) }),
+    answers: { 200: { description: 'Whether such a call was waiting at this node', schema: EndedPoll } },
+    writes: false,
+    handle: ({ waiting }, { identity, params }, reply) => {
+      const ended = waiting.end(identity, params.id);
+      // Behind a load balancer, only a new connection can reach another node.
+      if (!ended) reply.header('connection', 'close');
+      return { ended };
     },
   }),
 ];

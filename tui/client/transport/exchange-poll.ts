@@ -1,0 +1,64 @@
+import { decodeUtf8 } from '../../../proto/bytes.ts';
+import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
+import { Aborter } from './aborter.ts';
+import { exchange, type HttpAnswer, type HttpRequest } from './http-exchange.ts';
+import type { Node } from './node.ts';
+import type { OpenRequest } from './pool.ts';
+import { sleep } from './timers.ts';
+
+/** How long an aborted poll waits for its answer. The wait is shorter if the node cannot end polls. */
+const patienceMs = { usual: 3_000, olderNode: 500 };
+const askAgainMs = 100;
+
+const processName = Math.random().toString(36).slice(2);
+let polls = 0;
+
+/**
+ * Sends a receive request. When its signal aborts, asks the node to end the poll and still waits for the answer, which
+ * may already carry leased messages.
+ * @throws (rejects with) ExchangeError
+ */
+export async function exchangePoll(node: Node, request: HttpRequest): Promise<HttpAnswer> {
+  const id = `${processName}-${++polls}`;
+  const over = new Aborter();
+  const giveUp = () => over.abort(undefined);
+  // This timer also runs in a test with a fake clock.
+  const giveUpAfter = (ms: number) => AbortSignal.timeout(ms).addEventListener('abort', giveUp);
+  let sent: OpenRequest | undefined;
+  const end = () => {
+    if (sent === undefined) return giveUp();
+    giveUpAfter(patienceMs.usual);
+    if (sent.endPoll !== undefined) return sent.endPoll();
+    askToEnd(node, id, request, over.signal).catch(() => giveUpAfter(patienceMs.olderNode));
+  };
+  const headers = { ...request.headers, [pollHeader]: id };
+  request.signal?.addEventListener('abort', end);
+  try {
+    return await exchange(node.pool, { ...request, headers, signal: over.signal, onSent: (open) => (sent = open) });
+  } finally {
+    request.signal?.removeEventListener('abort', end);
+    giveUp();
+  }
+}
+
+/**
+ * Asks until a node has ended the poll. The question may overtake the poll, or a load balancer may give it to another
+ * node. Rejects if the node cannot end polls.
+ */
+async function askToEnd({ pool, address }: Node, id: string, poll: HttpRequest, signal: AbortSignal): Promise<void> {
+  const { 'content-type': _, ...headers } = poll.headers;
+  const path = address.prefix + pollPaths.one(id);
+  for (;;) {
+    const answer = await exchange(pool, {
+      method: 'DELETE',
+      path,
+      headers,
+      body: null,
+      timeoutMs: patienceMs.usual,
+      signal,
+    });
+    if (answer.status !== 200) throw new Error(`The node answered with status ${answer.status}.`);
+    if (JSON.parse(decodeUtf8(answer.body)).ended) return;
+    await sleep(askAgainMs, signal);
+  }
+}

@@ -30,9 +30,9 @@ test('the map follows a drain, a moved leader, a killed node and its return, and
       await terminal.type('\tl:cluster lead\r\r');
       await terminal.until(/✔ n\d leads partition 1/);
       await cluster.kill('n2', 'SIGTERM');
-      await terminal.until(/n2 stopped.*n2 +■ stopped/s);
+      await terminal.until(/n2 stopped.*n2 +○ stopped/s);
       await cluster.kill('n3');
-      await terminal.until(/n2 +■ stopped.*n3 +✖ down.*! refuses messages/s);
+      await terminal.until(/n2 +○ stopped.*n3 +✖ down.*! refuses messages/s);
       await cluster.kill('n1');
       await terminal.until(/✖ disconnected.*n3 +✖ down.*✖ as they were \w+ ago/s);
     }),
@@ -44,16 +44,16 @@ async function drainAndCancel(terminal: TmuxTerminal): Promise<void> {
   await terminal.until(/Drain n2\?.*chasqui cluster drain n2/s);
   await terminal.press('Enter');
   await terminal.until(/✔ Draining n2/);
-  await terminal.until(/n2 +▼ draining +· .*✔ all have a leader/s);
+  await terminal.until(/n2 +▼ draining +[□·+ -]+ · .*✔ all have a leader/s);
   await terminal.type('Z\r');
   await terminal.until(/n2 +● live/);
 }
 
 async function killAndReturn({ kill, start }: TestCluster, terminal: TmuxTerminal): Promise<void> {
   await kill('n3');
-  const text = await terminal.until(/n3 +✖ down +· .* 9 missing a copy/s);
-  assert.equal(text.match(/(L●|●L)x/g)?.length, 9);
-  assert.match(text, '* new leader');
+  const text = await terminal.until(/on 2 nodes, but n3 is down.*n3 +✖ down +(✖ ){9} +· .* 9 missing a copy/s);
+  assert.equal(text.match(/(?<=n[12] +● live.*)[■★]/g)?.length, 9);
+  assert.match(text, '★ new leader');
   assert.match(text.split('\n')[0]!, 'n3 down');
   await start('n3');
   await terminal.until(/n3 +● live.*✔ all have a leader and their copies/s);

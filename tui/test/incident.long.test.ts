@@ -62,7 +62,7 @@ test('keys stop a node of a local cluster, start it again and kill it, and messa
       await terminal.type('4');
       await terminal.until(isSound, longPatienceMs);
       await terminal.type('jz\r');
-      await terminal.until(/n2 +(■ stopped|✖ down).*Z start node/s, longPatienceMs);
+      await terminal.until(/n2 +(○ stopped|✖ down).*Z start node/s, longPatienceMs);
       await waitUntil('its process has ended', () => !processIsAlive(processOfN2()));
       await terminal.type('Z');
       await terminal.until(isSound, longPatienceMs);

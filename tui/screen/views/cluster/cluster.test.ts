@@ -1,9 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui, Cluster } from '../../../client/client.ts';
+import { toAscii } from '../../terminal/ascii.ts';
 import { type Setup, TestScreen, withScreen } from '../../test/with-screen.ts';
 import { LeaderChanges } from './health.ts';
+import { signs } from './node-map.ts';
 import { clusterProblems } from './problems.ts';
+import { safetyOf } from './safety.ts';
 
 /** A healthy cluster with three copies of each partition. */
 function clusterOf(nodeCount: number, partitionCount: number): Cluster {
@@ -75,7 +78,7 @@ test('a troubled cluster looks as recorded, and explains each node and partition
   withStatus(troubled(), async (ui) => {
     assert.match(await ui.press('j<enter>'), /Catching up +2: 7 \(3 behind\), 8 \(1,204,000 behind\)/);
     await ui.press('<escape><tab>lll');
-    await ui.expectFrames('cluster-troubled', ['80x24', '120x40']);
+    await ui.expectFrames('cluster-troubled', ['60x16', '80x24', '120x40']);
     assert.match(await ui.press('<enter>'), 'Waiting for n4 to return');
     assert.match(await ui.press('<escape>:cluster lead'), 'The partition has no leader');
     assert.match(await ui.press('<escape>llll:cluster lead'), 'No other node has a copy in sync.');
@@ -100,11 +103,81 @@ test('problems are listed with the severe ones first', () => {
   assert.equal(clusterProblems(clusterOf(3, 8)), []);
 });
 
-test('a large map scrolls, and a click selects a partition', () =>
+test('a large map shows the part with the selected node and partition, and a click selects either', () =>
   withStatus(clusterOf(9, 256), async (ui) => {
-    assert.match(await ui.press('<tab>G'), /▸ 256 .*Partition 256: n5 leads/s);
-    assert.match(await ui.click(' 250 '), 'Partition 250:');
+    await ui.expectFrames('cluster-large', ['60x16', '80x24', '200x60']);
+    await ui.resize(60, 16);
+    assert.match(await ui.press('G<tab>G'), /▾.*▸ n9 .*partitions 2\d\d to 256 of 257.*Partition 256: n5 leads/s);
+    assert.match(await ui.click('□■'), /Partition 2[45]\d: n8 leads/);
+    assert.match(await ui.click('n8  '), '▸ n8');
   }));
+
+test('each node has a row with a cell for each partition, and epochs are behind Enter', () =>
+  withStatus(kill(clusterOf(3, 5), 'n2'), async (ui) => {
+    const text = await ui.press('l');
+    assert.match(text, /n1 +● live +■ □ □ ■ □ □ .*\n.*n2 +✖ down +(✖ ){6}.*\n.*n3 +● live +□ ■ ■ □ ■ ■ /);
+    assert.match(text, '■ leader · □ copy in sync · ✖ missing');
+    assert.not.match(text, 'Epoch');
+    assert.match(await ui.press('<enter>'), /Partition 1 .*Epoch +3.*ends at 92/s);
+    assert.not.match(await ui.press('<escape><tab>/down<enter>'), /n1 +● live/);
+  }));
+
+test('the signs of the map differ in ASCII', () => {
+  const ascii = Object.values(signs).map(({ text }) => toAscii(text));
+  assert.is(new Set(ascii).size, ascii.length);
+});
+
+test('one sentence says whether data is safe', () => {
+  const after = (change: (cluster: Cluster) => unknown, nodeCount = 3): string => {
+    const cluster = clusterOf(nodeCount, 5);
+    change(cluster);
+    return safetyOf(cluster).text;
+  };
+  const alone = (cluster: Cluster): void => {
+    cluster.coordinator = 'standalone';
+    for (const each of cluster.partitions) Object.assign(each, { minInSync: 1, replicas: each.replicas.slice(0, 1) });
+  };
+  const fillDisk = (cluster: Cluster, refusingSends: number): void => {
+    cluster.nodes[1]!.freeBytes = 0;
+    cluster.refusingSends = refusingSends;
+  };
+  const safe = 'Your data is safe: every message is on';
+  const oneCopy = 'Your data is at risk: 6 partitions have only one complete copy on a running node';
+  const cases: [string, string][] = [
+    [after(() => {}), `✔ ${safe} 3 nodes.`],
+    [after((it) => kill(it, 'n2')), `! ${safe} 2 nodes, but n2 is down.`],
+    [after((it) => kill(it, 'n9'), 9), `! ${safe} 3 nodes, but n9 is down.`],
+    [
+      after((it) => Object.assign(it.partitions[1]!.replicas[1]!, { inSync: false })),
+      `! ${safe} at least 2 nodes, but 1 partition has fewer copies than planned.`,
+    ],
+    [
+      after((it) => Object.assign(it, { coordinatorReachable: false })),
+      `! ${safe} 3 nodes, but the coordinator is not reachable.`,
+    ],
+    [after((it) => fillDisk(it, 0)), `! ${safe} 3 nodes, but the disk of n2 is full.`],
+    [after((it) => fillDisk(it, 2)), `✖ ${safe} 3 nodes, but a full disk refuses new messages.`],
+    [
+      after((it) => Object.assign(it.partitions[1]!, { minInSync: 4 })),
+      `✖ ${safe} 3 nodes, but 1 partition has too few copies to accept new ones.`,
+    ],
+    [after((it) => kill(kill(it, 'n2'), 'n3')), `✖ ${oneCopy}, and sends are refused.`],
+    [
+      after((it) => Object.assign(it.partitions[1]!, { leader: '' })),
+      '✖ Data is out of reach for now: 1 partition has no leader.',
+    ],
+    [
+      after((it) => Object.assign(kill(it, 'n2').partitions[1]!, { replicas: [{ node: 'n2', inSync: true }] })),
+      '✖ Data is out of reach: 1 partition has no complete copy on a running node.',
+    ],
+    [after(alone, 1), '! Your data has one copy: it survives a crash, but not the loss of the disk.'],
+    [
+      after((it) => Object.assign(it.storage.durability, { weak: 'fsync is off' })),
+      "✖ Your data is at risk: with the database's settings, a power cut can lose confirmed messages.",
+    ],
+  ];
+  for (const [actual, expected] of cases) assert.is(actual, expected);
+});
 
 test('a new leader is marked for ten seconds, and the last real leader is named', () => {
   const changes = new LeaderChanges();
@@ -165,9 +238,12 @@ test('z stops or kills a local node after a question, and Z starts it, unless th
 
 test('a single node cannot be drained, and its last map stays when it cannot be read', () =>
   withScreen({ view: 'cluster' }, async (ui, client) => {
-    assert.match(await ui.press('d'), /all on this node.*chasqui up --nodes 3.*This is the only node/s);
+    assert.match(await ui.press('d'), /has one copy.*all on this node.*chasqui up --nodes 3.*This is the only node/s);
     client.cluster = () => Promise.reject(new Error('No answer.'));
-    assert.match(await ui.press('<ctrl-r>'), /as they were \d+s ago.*No answer\..*cat L/s);
+    assert.match(
+      await ui.press('<ctrl-r>'),
+      /unknown whether your data is safe\. No answer\..*■ ■.*as they were \d+s ago/s,
+    );
   }));
 
 test.run();

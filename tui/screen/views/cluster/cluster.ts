@@ -1,21 +1,18 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { bytesText } from '../../../commands/print/units.ts';
 import { errorText } from '../../connection.ts';
 import { ask } from '../../dialogs/question.ts';
-import { type Column, countColumn, nameColumn } from '../../lists/columns.ts';
-import { List } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
-import { type Action, type Page, pageOf, withSpare } from '../../page.ts';
+import { type Action, type Page, pageOf, place, withSpare } from '../../page.ts';
 import { runVerb, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
 import { type Facts, factLines } from '../../terminal/facts.ts';
 import { span } from '../../terminal/line.ts';
-import { clamp } from '../../terminal/numbers.ts';
 import { overviewPane } from '../home/home.ts';
-import { longName, nodeFacts, nodeLetters, nodeState, partitionFacts, uptime } from './facts.ts';
+import { longName, nodeFacts, partitionFacts } from './facts.ts';
 import { type ClusterNode, isStandalone, type Partition, possibleLeaders } from './health.ts';
-import { leaderChanges, PartitionMap } from './partition-map.ts';
+import { NodeMap } from './node-map.ts';
+import { leaderChanges, PartitionPane } from './partition-pane.ts';
 
 export const clusterView: View = {
   name: 'cluster',
@@ -27,62 +24,36 @@ export const clusterView: View = {
 };
 
 const onlyNode = 'This is the only node, so no other can take over its work.';
+const partitionRows = 4;
 
 function clusterPage(screen: Screen): Page {
-  const { connection } = screen;
-  const nodes = new List<ClusterNode>(screen, {
-    title: 'Nodes',
-    noun: 'node',
-    order: 'name',
-    id: ({ name }) => name,
-    rows: () => ({ ...connection.cluster(), value: connection.cluster().value?.nodes }),
-    searchText: (node) => `${node.name} ${node.address} ${nodeState(connection.cluster().value!, node).text}`,
-    columns: nodeColumns(screen),
-    empty: () => ['No node is known.'],
-    actions: (node) => (node === undefined ? [] : nodeActions(screen, node)),
-  });
-  const map: PartitionMap = new PartitionMap(screen, (cluster, selected) => [
+  const partitions: PartitionPane = new PartitionPane(screen, (cluster, selected) => [
     detailsAction(screen, longName(selected), (current) => {
-      const partition = current.partitions[map.index];
-      return partition && partitionFacts(current, partition, map.changeText(partition));
+      const partition = current.partitions[partitions.index];
+      return partition && partitionFacts(current, partition, partitions.changeText(partition));
     }),
     moveLeaderAction(screen, cluster, selected),
   ]);
+  const nodes = new NodeMap(screen, partitions, (node) => nodeActions(screen, node));
   return {
     layout: (area) => {
-      const count = connection.cluster().value?.nodes.length ?? 3;
-      const [above, below] = splitRows(area, 3 + clamp(count, 1, Math.floor(area.height / 4)));
-      return [[nodes, above], ...withSpare([[map, below]], map.rowsNeeded(area.width), overviewPane(screen))];
+      // On a small screen the map needs the rows, and the selected partition gets one without a border.
+      const rowsBelow = area.height < 16 ? 1 : partitionRows;
+      const needed = nodes.rowsNeeded(area.width) + rowsBelow;
+      const [upper, ...chart] = withSpare([[nodes, area]], needed, overviewPane(screen));
+      const [, both] = upper!;
+      return [...place([nodes, partitions], splitRows(both, both.height - rowsBelow)), ...chart];
     },
     actions: () =>
       screen.focused() === nodes
-        ? [{ key: 'nextPane', label: 'partitions', inFooter: true, run: () => screen.focus(map) }]
+        ? [{ key: 'nextPane', label: 'partitions', inFooter: true, run: () => screen.focus(partitions) }]
         : [],
     select: (name) => {
       const [, number] = name.split('partition ');
-      if (number === undefined) return nodes.select(name);
-      map.index = Number(number);
-      screen.focus(map);
+      if (number === undefined) nodes.select(name);
+      else partitions.select(Number(number));
     },
   };
-}
-
-function nodeColumns({ connection }: Screen): Column<ClusterNode>[] {
-  const cluster = () => connection.cluster().value!;
-  const state = (node: ClusterNode) => nodeState(cluster(), node);
-  return [
-    { title: 'map', text: (node) => nodeLetters(cluster())[cluster().nodes.indexOf(node)] ?? '' },
-    nameColumn(({ name }) => name, { minWidth: 8, cut: 'end' }),
-    { title: 'state', minWidth: 10, text: (node) => state(node).text, token: (node) => state(node).token },
-    countColumn('leads', ({ leads }) => leads),
-    countColumn('copies', ({ replicas }) => replicas),
-    { title: 'up', align: 'right', minWidth: 4, text: (node) => uptime(node, connection.now()) },
-    countColumn('free', ({ freeBytes = 0 }) => freeBytes, {
-      drop: 1,
-      text: ({ freeBytes }) => (freeBytes === undefined ? '' : bytesText(freeBytes)),
-    }),
-    { title: 'address', drop: 2, text: ({ address }) => address.replace('http://', ''), token: () => 'muted' },
-  ];
 }
 
 function nodeActions(screen: Screen, { name, live, draining }: ClusterNode): Action[] {

@@ -3,24 +3,26 @@ import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { bytesText } from '../../../commands/print/units.ts';
 import type { Facts } from '../../terminal/facts.ts';
 import { formatAge, formatCount } from '../../terminal/numbers.ts';
-import { type ClusterNode, type CopyState, copyState, isLive, type Partition, troubleOf } from './health.ts';
+import {
+  type ClusterNode,
+  type CopyState,
+  copyState,
+  isLive,
+  isStandalone,
+  type Partition,
+  troubleOf,
+} from './health.ts';
 
-/** A partition's name in the map. Partition 0 is the catalog. */
-export const shortName = ({ partition }: Partition): string => (partition === 0 ? 'cat' : String(partition));
-export const longName = ({ partition }: Partition): string => (partition === 0 ? 'Catalog' : `Partition ${partition}`);
-
-/** One character for each node, as its column heading in the map: the end of its name if unique, else a letter. */
-export function nodeLetters({ nodes }: Cluster): string[] {
-  const ends = nodes.map(({ name }) => name.at(-1)!);
-  return new Set(ends).size === ends.length ? ends : ends.map((_, index) => String.fromCharCode(65 + (index % 26)));
-}
+/** A partition's name. Partition 0 is the catalog. */
+export const longName = ({ partition }: Partition): string =>
+  `Partition ${partition}${partition === 0 ? ' (catalog)' : ''}`;
 
 export function nodeState({ partitions }: Cluster, node: ClusterNode) {
-  if (node.stopped) return { text: '■ stopped', token: 'warn' } as const;
+  if (node.stopped) return { text: '○ stopped', token: 'warn' } as const;
   if (!node.live) return { text: '✖ down', token: 'danger' } as const;
   if (node.draining) return { text: '▼ draining', token: 'warn' } as const;
   const isBehind = partitions.some((partition) => copyState(partition, node) === 'catching up');
-  return isBehind ? ({ text: '○ catching up', token: 'warn' } as const) : ({ text: '● live', token: 'ok' } as const);
+  return isBehind ? ({ text: '▲ catching up', token: 'warn' } as const) : ({ text: '● live', token: 'ok' } as const);
 }
 
 export const uptime = ({ live, startedAt }: ClusterNode, now: number): string =>
@@ -30,7 +32,7 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
   const { name, address, version, startedAt, freeBytes } = node;
   const listed = (...states: CopyState[]): string | false => {
     const found = cluster.partitions.filter((partition) => states.includes(copyState(partition, node)));
-    const names = found.map((partition) => shortName(partition) + lagText(partition, name));
+    const names = found.map((partition) => partition.partition + lagText(partition, name));
     return found.length > 0 && `${found.length}: ${names.join(', ')}`;
   };
   return {
@@ -46,7 +48,14 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
     'Missing copies': listed('down', 'stopped'),
     'Moving here': listed('arriving'),
     'Moving away': listed('leaving'),
+    Cluster: clusterText(cluster),
   };
+}
+
+function clusterText(cluster: Cluster): string {
+  const { id, controller = 'none', coordinator, storage } = cluster;
+  if (isStandalone(cluster)) return `single node, store ${storage.kind}, ${bytesText(storage.bytes)} used`;
+  return `${id.slice(0, 8)}, controller ${controller}, coordinator ${coordinator}`;
 }
 
 function lagText({ replicas }: Partition, name: string): string {
@@ -78,6 +87,7 @@ export function partitionFacts(cluster: Cluster, partition: Partition, change: s
   const { leader, leaderEpoch, target, minInSync, highWatermark, logEnd } = partition;
   const isShort = troubleOf(cluster, partition) === 'with too few copies';
   return {
+    Holds: partition.partition === 0 && 'users, rights, and the definitions of queues and topics',
     Leader: leader === '' ? `none. ${electionText(cluster, partition)}` : leader + change,
     Epoch: formatCount(leaderEpoch),
     Followers: copyTexts(cluster, partition),

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { limits } from '../../../../proto/limits.ts';
 
 export type ClusterNode = Cluster['nodes'][number] & { readonly stopped?: boolean };
 export type Partition = Cluster['partitions'][number];
@@ -7,6 +8,12 @@ export const isStandalone = ({ coordinator }: Cluster): boolean => coordinator =
 
 export const isLive = ({ nodes }: Cluster, name: string): boolean =>
   nodes.some((node) => node.name === name && node.live);
+
+/** The free space of a node's store. An unknown amount is infinite. */
+export function diskOf(cluster: Cluster, node: ClusterNode): { readonly freeBytes: number; readonly full: boolean } {
+  const { freeBytes = Infinity } = isStandalone(cluster) ? cluster.storage : node;
+  return { freeBytes, full: isStandalone(cluster) ? cluster.storage.full : freeBytes < limits.freeBytesReserve };
+}
 
 /** The state of a node's copy of a partition. While a partition moves, copies are `arriving` and `leaving`. */
 export type CopyState = 'leader' | 'in sync' | 'catching up' | 'down' | 'stopped' | 'arriving' | 'leaving' | 'none';
@@ -26,9 +33,14 @@ export function copyState({ leader, replicas, target }: Partition, { name, live,
 export const troubles = ['without a leader', 'with too few copies', 'missing a copy', 'moving'] as const;
 export type Trouble = (typeof troubles)[number];
 
-/** A partition's worst problem. A copy on a node that is down counts as missing before its leader has noticed. */
-export function troubleOf(cluster: Cluster, { leader, minInSync, replicas, target }: Partition): Trouble | undefined {
-  const healthy = replicas.filter(({ inSync, node }) => inSync && isLive(cluster, node)).length;
+/** Counts the copies that are in sync. A copy on a node that is down is missing before its leader has noticed. */
+export const completeCopies = (cluster: Cluster, { replicas }: Partition): number =>
+  replicas.filter(({ inSync, node }) => inSync && isLive(cluster, node)).length;
+
+/** A partition's worst problem. */
+export function troubleOf(cluster: Cluster, partition: Partition): Trouble | undefined {
+  const { leader, minInSync, replicas, target } = partition;
+  const healthy = completeCopies(cluster, partition);
   if (leader === '') return 'without a leader';
   if (healthy < minInSync) return 'with too few copies';
   if (healthy < Math.max((target ?? replicas).length, cluster.copies ?? 0)) return 'missing a copy';

@@ -1,8 +1,7 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { limits } from '../../../../proto/limits.ts';
 import { bytesText } from '../../../commands/print/units.ts';
 import { counted } from '../../terminal/numbers.ts';
-import { type ClusterNode, isStandalone, partitionsByTrouble } from './health.ts';
+import { type ClusterNode, diskOf, partitionsByTrouble } from './health.ts';
 
 export interface ClusterProblem {
   /** The thing that has the problem, such as `node n3`. */
@@ -29,11 +28,11 @@ export function clusterProblems(cluster: Cluster): ClusterProblem[] {
     const text = 'Not reachable: a node that fails is not replaced.';
     problems.push({ about: 'coordinator', text, short: 'no coordinator', isSevere: true, select: '' });
   }
-  for (const { name, live, stopped, freeBytes = Infinity } of cluster.nodes as ClusterNode[]) {
+  for (const node of cluster.nodes as ClusterNode[]) {
+    const { name, live, stopped } = node;
     const add = (short: string, text: string, isSevere = true) =>
       problems.push({ about: `node ${name}`, text, short: `${name} ${short}`, isSevere, select: name });
-    const store = isStandalone(cluster) ? cluster.storage : { freeBytes, full: freeBytes < limits.freeBytesReserve };
-    const { freeBytes: free = Infinity, full } = store;
+    const { freeBytes: free, full } = diskOf(cluster, node);
     if (stopped) add('stopped', 'Stopped: it was shut down on purpose.');
     else if (!live) add('down', 'Down: it does not answer.');
     else if (full) add('disk full', 'Disk full: new messages are refused.');

@@ -1,0 +1,194 @@
+import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { bytesText } from '../../../commands/print/units.ts';
+import { errorText } from '../../connection.ts';
+import { type Column, countColumn, nameColumn, tableLines } from '../../lists/columns.ts';
+import { List } from '../../lists/list.ts';
+import type { Action } from '../../page.ts';
+import type { Screen } from '../../screen.ts';
+import type { Box, Size } from '../../terminal/box.ts';
+import { clickable, fitLine, type Line, paragraph, type Span, span, wrapFacts } from '../../terminal/line.ts';
+import { clamp } from '../../terminal/numbers.ts';
+import { fitText, truncateName } from '../../terminal/text.ts';
+import { nodeState, uptime } from './facts.ts';
+import { type ClusterNode, copyState, type Partition, troubleOf } from './health.ts';
+import type { PartitionPane } from './partition-pane.ts';
+import { type Safety, safetyOf } from './safety.ts';
+
+/** The signs of the cells, in the order of the legend. They also differ without colours, and in ASCII. */
+export const signs = {
+  leader: span('■', 'ok'),
+  'in sync': span('□', 'ok'),
+  'new leader': span('★', 'accent'),
+  'catching up': span('▲', 'warn'),
+  missing: span('✖', 'danger'),
+  'refuses messages': span('!', 'danger'),
+  arriving: span('+', 'accent'),
+  leaving: span('-', 'accent'),
+  none: span('·', 'muted'),
+};
+
+const stateWidth = '▲ catching up'.length;
+/** The rows for the sentence about safety, and for the legend. A short text leaves one blank. */
+const textRows = 2;
+
+/** The layout of the cells. Partitions that do not fit beside a node continue below, in another block of rows. */
+function gridOf({ nodes, partitions }: Cluster, width: number) {
+  const nameWidth = clamp(Math.max(...nodes.map(({ name }) => name.length)), 4, Math.floor(width / 5));
+  const labelWidth = nameWidth + stateWidth + 6;
+  const room = width - labelWidth - 1;
+  const blocks = Math.ceil(partitions.length / room);
+  const even = Math.ceil(partitions.length / blocks);
+  const perRow = blocks === 1 ? even : Math.min(room, Math.ceil(even / 5) * 5);
+  const cellWidth = 2 * perRow <= room ? 2 : 1;
+  return { nameWidth, blocks, perRow, cellWidth, factsWidth: room - perRow * cellWidth - 2 };
+}
+type Grid = ReturnType<typeof gridOf>;
+
+/** The list of nodes, drawn as a map: a row for each node, and in it a cell for each partition. */
+export class NodeMap extends List<ClusterNode> {
+  readonly #screen: Screen;
+  readonly #partitions: PartitionPane;
+  /** The first visible node. */
+  #top = 0;
+
+  constructor(screen: Screen, partitions: PartitionPane, actions: (node: ClusterNode) => readonly Action[]) {
+    const { connection } = screen;
+    const state = (node: ClusterNode) => nodeState(connection.cluster().value!, node).text;
+    super(screen, {
+      title: 'Nodes',
+      noun: 'node',
+      order: 'name',
+      id: ({ name }) => name,
+      rows: () => ({ ...connection.cluster(), value: connection.cluster().value?.nodes }),
+      searchText: (node) => `${node.name} ${node.address} ${state(node)}`,
+      columns: [nameColumn(({ name }) => name), { title: 'state', text: state }, ...factColumns(screen)],
+      empty: () => ['No node is known.'],
+      actions: (node) => (node === undefined ? [] : [...actions(node), ...partitions.sideActions()]),
+    });
+    this.#screen = screen;
+    this.#partitions = partitions;
+  }
+
+  /** The height, with the border, at which the whole map is visible. */
+  rowsNeeded(width: number): number {
+    const cluster = this.#screen.connection.cluster().value;
+    const mapRows = cluster === undefined ? 4 : gridOf(cluster, width - 2).blocks * (cluster.nodes.length + 1);
+    return 2 + 2 * textRows + mapRows;
+  }
+
+  override draw(size: Size, isFocused: boolean): Box {
+    const list = super.draw(size, isFocused);
+    const { value: cluster, error } = this.#screen.connection.cluster();
+    if (cluster === undefined || this.selected === undefined) return list;
+    const safety: Safety =
+      error === undefined
+        ? safetyOf(cluster)
+        : { text: `✖ It is unknown whether your data is safe. ${errorText(error)}`, token: 'danger' };
+    const sentence = paragraph(safety.text, size.width, safety.token).slice(0, textRows + 1);
+    const cells = this.rows.map((node) => cluster.partitions.map((each) => this.#sign(cluster, each, node)));
+    const legend = legendLines(new Set(cells.flat()), size.width);
+    const above = sentence.length < textRows ? [...sentence, []] : sentence;
+    const height = size.height - above.length - legend.length;
+    const { lines, foot } = this.#map(gridOf(cluster, size.width), cells, { width: size.width, height }, isFocused);
+    return {
+      title: list.title,
+      foot: [...foot, ...(list.foot ?? [])],
+      lines: [...above, ...lines, ...(lines.length < height ? [[]] : []), ...legend],
+      spoken: `${safety.text} ${list.spoken}`,
+    };
+  }
+
+  #sign(cluster: Cluster, partition: Partition, node: ClusterNode): Span {
+    const state = copyState(partition, node);
+    const trouble = troubleOf(cluster, partition);
+    const refuses = trouble === 'without a leader' || trouble === 'with too few copies';
+    if (refuses && (state === 'leader' || state === 'in sync')) return signs['refuses messages'];
+    if (state === 'leader' && this.#partitions.changeText(partition) !== '') return signs['new leader'];
+    if (state === 'down' || state === 'stopped') return signs.missing;
+    return signs[state];
+  }
+
+  /** Draws the blocks and the nodes that fit, around the selected ones. The foot names a part of the partitions. */
+  #map(grid: Grid, cells: readonly Line[], { width, height }: Size, isFocused: boolean) {
+    const { perRow, factsWidth } = grid;
+    const count = cells[0]!.length;
+    const cursor = this.rows.indexOf(this.selected!);
+    const nodeRows = clamp(cells.length, 1, height - 1);
+    this.#top = clamp(clamp(this.#top, cursor - nodeRows + 1, cursor), 0, cells.length - nodeRows);
+    this.#partitions.perRow = perRow;
+    const perPage = perRow * Math.max(1, Math.floor(height / (nodeRows + 1)));
+    const from = this.#partitions.index - (this.#partitions.index % perPage);
+    const to = Math.min(count, from + perPage);
+    const facts = factsWidth < 5 ? [] : tableLines(factColumns(this.#screen), this.rows, factsWidth);
+    const lines: Line[] = [];
+    for (let first = from; first < to; first += perRow) {
+      const factsOf = (row: number): Line => (first === from && facts.length > 0 ? [span('  '), ...facts[row]!] : []);
+      lines.push([...this.#ruler(grid, first, count), ...factsOf(0)]);
+      for (let row = this.#top; row < this.#top + nodeRows; row++) {
+        const node = this.rows[row]!;
+        const cellLine = this.#cells(grid, cells[row]!, first);
+        const line = fitLine([...this.#label(grid, node), ...cellLine, ...factsOf(row + 1)], width);
+        lines.push(isFocused && row === cursor ? line.map((each) => ({ ...each, isSelected: true })) : line);
+      }
+    }
+    return { lines, foot: to - from < count ? [span(`partitions ${from} to ${to - 1} of ${count} · `, 'muted')] : [] };
+  }
+
+  #label({ nameWidth }: Grid, node: ClusterNode): Line {
+    const state = nodeState(this.#screen.connection.cluster().value!, node);
+    const label = [
+      span(`${node === this.selected ? '▸' : ' '} ${fitText(truncateName(node.name, nameWidth), nameWidth)}  `),
+      span(fitText(state.text, stateWidth + 2), state.token),
+    ];
+    return clickable(label, () => this.select(node.name));
+  }
+
+  #cells({ perRow, cellWidth }: Grid, all: Line, first: number): Line {
+    const partitions = this.#partitions;
+    const selected = this.#screen.focused() === partitions ? partitions.index : undefined;
+    const cells = all.slice(first, first + perRow).flatMap((sign, at): Line => {
+      const cell = [{ ...sign, isSelected: first + at === selected }, span(' '.repeat(cellWidth - 1))];
+      return clickable(cell, () => partitions.select(first + at));
+    });
+    return fitLine(cells, perRow * cellWidth);
+  }
+
+  /** The heading of a block: the number of every fifth partition, and a mark above the selected one. */
+  #ruler({ nameWidth, perRow, cellWidth }: Grid, first: number, count: number): Line {
+    const width = perRow * cellWidth;
+    const mark = (this.#partitions.index - first) * cellWidth;
+    let numbers = '';
+    for (let at = 0; at < Math.min(perRow, count - first); at += 5) {
+      const column = at * cellWidth;
+      const end = column + String(first + at).length;
+      if (end <= width && (mark < column || mark >= end)) numbers = numbers.padEnd(column) + (first + at);
+    }
+    numbers = numbers.padEnd(width);
+    const heading = span(`  ${'node'.padEnd(nameWidth)}  ${'partition'.padStart(stateWidth)}  `, 'muted');
+    if (mark < 0 || mark >= width) return [heading, span(numbers, 'muted')];
+    return [heading, span(numbers.slice(0, mark), 'muted'), span('▾', 'key'), span(numbers.slice(mark + 1), 'muted')];
+  }
+}
+
+function legendLines(drawn: ReadonlySet<Span>, width: number): Line[] {
+  const used = Object.entries(signs).filter(([, sign]) => drawn.has(sign) && sign !== signs.none);
+  const entries = used.map(([meaning, { text, token }]) => [
+    span(`${text} ${meaning === 'in sync' ? 'copy in sync' : meaning}`, token),
+  ]);
+  return wrapFacts(entries, width);
+}
+
+/** The columns to the right of the cells. */
+function factColumns({ connection }: Screen): Column<ClusterNode>[] {
+  return [
+    countColumn('leads', ({ leads }) => leads),
+    countColumn('copies', ({ replicas }) => replicas, { drop: 3 }),
+    { title: 'up', align: 'right', minWidth: 4, drop: 2, text: (node) => uptime(node, connection.now()) },
+    countColumn('free', ({ freeBytes = 0 }) => freeBytes, {
+      minWidth: 7,
+      drop: 1,
+      text: ({ freeBytes }) => (freeBytes === undefined ? '' : bytesText(freeBytes)),
+    }),
+    { title: 'address', drop: 4, text: ({ address }) => address.replace('http://', ''), token: () => 'muted' },
+  ];
+}

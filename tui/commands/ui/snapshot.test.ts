@@ -38,7 +38,7 @@ test('--view says what the list shows: topics with who reads them, subscriptions
     const subscriptions = await run('ui --snapshot --view subscriptions --size 80x24');
     assert.match(subscriptions.out, /▸ ! +eu-dashboard +orders\/eu\/# +2 [\s\S]*\[ready 2\][\s\S]*"n": 0/);
     const cluster = await run('ui --snapshot --view cluster --size 80x24');
-    assert.match(cluster.out, /Nodes[\s\S]*Your data has one copy[\s\S]*● live +■[\s\S]*Partition 0 \(catalog\)/);
+    assert.match(cluster.out, /Nodes[\s\S]*Your data [\s\S]*● live +■[\s\S]*Partition 0 \(catalog\)/);
     const home = await run('ui --snapshot --view home --size 120x40');
 
     assert.match(home.out, /! +eu-dashboard +No consumers, 2 waiting[\s\S]*eu-dashboard +sub +2 /);

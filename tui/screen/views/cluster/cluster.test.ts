@@ -170,6 +170,7 @@ test('one sentence says whether data is safe', () => {
       after((it) => Object.assign(kill(it, 'n2').partitions[1]!, { replicas: [{ node: 'n2', inSync: true }] })),
       '✖ Data is out of reach: 1 partition has no complete copy on a running node.',
     ],
+    [after((it) => Object.assign(it.storage, { kind: 'memory' })), '✖ Your data is at risk: it is only in memory.'],
     [after(alone, 1), '! Your data has one copy: it survives a crash, but not the loss of the disk.'],
     [
       after((it) => Object.assign(it.storage.durability, { weak: 'fsync is off' })),
@@ -238,7 +239,7 @@ test('z stops or kills a local node after a question, and Z starts it, unless th
 
 test('a single node cannot be drained, and its last map stays when it cannot be read', () =>
   withScreen({ view: 'cluster' }, async (ui, client) => {
-    assert.match(await ui.press('d'), /has one copy.*all on this node.*chasqui up --nodes 3.*This is the only node/s);
+    assert.match(await ui.press('d'), /Your data .*all on this node.*chasqui up --nodes 3.*This is the only node/s);
     client.cluster = () => Promise.reject(new Error('No answer.'));
     assert.match(
       await ui.press('<ctrl-r>'),

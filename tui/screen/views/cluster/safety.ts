@@ -36,6 +36,7 @@ export function safetyOf(cluster: Cluster): Safety {
   if (unreachable.length > 0)
     return danger(`Data is out of reach: ${partitionsHave(unreachable)} no complete copy on a running node`);
   if (leaderless.length > 0) return danger(`Data is out of reach for now: ${partitionsHave(leaderless)} no leader`);
+  if (cluster.storage.kind === 'memory') return danger('Your data is at risk: it is only in memory');
   if (cluster.storage.durability.weak !== undefined)
     return danger("Your data is at risk: with the database's settings, a power cut can lose confirmed messages");
   if (isStandalone(cluster)) {

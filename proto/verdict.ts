@@ -116,8 +116,8 @@ interface Rule {
   explain(health: Health): Pick<Reason, 'facts' | 'sentence'> & { readonly since?: number | undefined };
 }
 
-/** The rules, worst first. */
-const rules = [
+/** The rules for failures: messages are refused, or their delivery fails. The worst comes first. */
+const failures = [
   {
     cause: 'no_leader',
     applies: ({ symptoms }) => symptoms.noLeader !== undefined,
@@ -152,15 +152,6 @@ const rules = [
     },
   },
   {
-    cause: 'paused',
-    applies: ({ paused, counts }) => paused && counts.ready > 0,
-    explain: ({ counts: { ready }, oldestAt }) => ({
-      since: oldestAt,
-      facts: { ready },
-      sentence: `Paused, ${count(ready)} waiting.`,
-    }),
-  },
-  {
     cause: 'webhook_stopped',
     applies: ({ symptoms }) => symptoms.webhookStopped !== undefined,
     explain: ({ symptoms: { webhookStopped } }) => ({
@@ -173,17 +164,8 @@ const rules = [
     applies: ({ symptoms }) => symptoms.webhookDown !== undefined,
     explain({ symptoms, counts: { ready } }) {
       const { since, host, error } = symptoms.webhookDown!;
-      const sentence = `Webhook ${host} is down: ${error}. ${count(ready)} waiting.`;
+      const sentence = `Webhook down: ${error}. ${count(ready)} waiting for ${host}.`;
       return { since, facts: { host, error, ready }, sentence };
-    },
-  },
-  {
-    cause: 'webhook_waiting',
-    applies: ({ symptoms, counts }) => symptoms.webhookWaiting !== undefined && counts.ready > 0,
-    explain({ symptoms, counts: { ready } }) {
-      const { node, max } = symptoms.webhookWaiting!;
-      const sentence = `Webhook waits for a connection: all webhooks of ${node} share ${count(max)}. ${count(ready)} waiting.`;
-      return { facts: { node, max, ready }, sentence };
     },
   },
   {
@@ -193,6 +175,60 @@ const rules = [
       facts: facts!,
       sentence: `Dead letters cannot move to ${facts!.target}: ${facts!.reason.replaceAll('_', ' ')}.`,
     }),
+  },
+  {
+    cause: 'failing',
+    applies({ retrying = 0, symptoms }) {
+      const percent = failedPercent(symptoms);
+      if (retrying > 0) return retrying >= failingMin.messages || !(percent < failingMin.percent);
+      return percent >= failingMin.percent && symptoms.tries!.some(({ isReturned }) => isReturned);
+    },
+    explain({ retrying = 0, symptoms }) {
+      const percent = failedPercent(symptoms);
+      const errors = symptoms.tries?.flatMap((one) => one.errors) ?? [];
+      const times = (error: string) => errors.filter((other) => other === error).length;
+      const [error] = [...new Set(errors)].filter(Boolean).sort((a, b) => times(b) - times(a));
+      const share = percent >= 0 && `${percent}% of recent attempts failed`;
+      const amount = [percent > 0 && share, retrying && `${count(retrying)} waiting for a retry`]
+        .filter(Boolean)
+        .join(', ');
+      const sentence = `Failing: ${error ? `${errorWords(error)}. ` : ''}${amount}.`;
+      return { facts: { retrying, ...(share && { failedPercent: percent }), ...(error && { error }) }, sentence };
+    },
+  },
+  {
+    cause: 'dead_letters',
+    applies: ({ counts, symptoms: { lastDead }, now }) =>
+      counts.dead > 0 && now - (lastDead?.since ?? now) < recentDeadMs,
+    explain({ counts: { dead }, symptoms, now }) {
+      const { since, error } = symptoms.lastDead ?? {};
+      const ageMs = now - (since ?? now);
+      const letters = `${count(dead)} dead letter${dead === 1 ? '' : 's'}`;
+      const sentence = error ? `${letters}: ${errorWords(error)}.` : `${letters}.`;
+      return { since, facts: { dead, ...(error && { error }), ...(ageMs >= recentDeadMs && { ageMs }) }, sentence };
+    },
+  },
+] as const satisfies readonly Rule[];
+
+/** The rules for warnings: messages wait, or a limit is reached. The worst comes first. */
+const warnings = [
+  {
+    cause: 'paused',
+    applies: ({ paused, counts }) => paused && counts.ready > 0,
+    explain: ({ counts: { ready }, oldestAt }) => ({
+      since: oldestAt,
+      facts: { ready },
+      sentence: `Paused, ${count(ready)} waiting.`,
+    }),
+  },
+  {
+    cause: 'webhook_waiting',
+    applies: ({ symptoms, counts }) => symptoms.webhookWaiting !== undefined && counts.ready > 0,
+    explain({ symptoms, counts: { ready } }) {
+      const { node, max } = symptoms.webhookWaiting!;
+      const sentence = `Webhook waits for a connection: all webhooks of ${node} share ${count(max)}. ${count(ready)} waiting.`;
+      return { facts: { node, max, ready }, sentence };
+    },
   },
   {
     cause: 'no_consumers',
@@ -218,26 +254,6 @@ const rules = [
       const key = keys?.[blocked!.message];
       const sentence = `Blocked key${key ? ` "${key}"` : ''}: ${blocked!.message} failed and is retried, ${count(blocked!.blocks)} waiting behind it.`;
       return { facts: { ...blocked!, ...(key && { key }) }, sentence };
-    },
-  },
-  {
-    cause: 'failing',
-    applies({ retrying = 0, symptoms }) {
-      const percent = failedPercent(symptoms);
-      if (retrying > 0) return retrying >= failingMin.messages || !(percent < failingMin.percent);
-      return percent >= failingMin.percent && symptoms.tries!.some(({ isReturned }) => isReturned);
-    },
-    explain({ retrying = 0, symptoms }) {
-      const percent = failedPercent(symptoms);
-      const errors = symptoms.tries?.flatMap((one) => one.errors) ?? [];
-      const times = (error: string) => errors.filter((other) => other === error).length;
-      const [error] = [...new Set(errors)].filter(Boolean).sort((a, b) => times(b) - times(a));
-      const share = percent >= 0 && `${percent}% of recent attempts failed`;
-      const amount = [percent > 0 && share, retrying && `${count(retrying)} waiting for a retry`]
-        .filter(Boolean)
-        .join(', ');
-      const sentence = `Failing: ${amount}.${error ? ` Commonest error: ${errorWords(error)}.` : ''}`;
-      return { facts: { retrying, ...(share && { failedPercent: percent }), ...(error && { error }) }, sentence };
     },
   },
   {
@@ -272,18 +288,9 @@ const rules = [
       return { since, facts, sentence };
     },
   },
-  {
-    cause: 'dead_letters',
-    applies: ({ counts, symptoms: { lastDead }, now }) =>
-      counts.dead > 0 && now - (lastDead?.since ?? now) < recentDeadMs,
-    explain({ counts: { dead }, symptoms }) {
-      const { since, error } = symptoms.lastDead ?? {};
-      const letters = `${count(dead)} dead letter${dead === 1 ? '' : 's'}`;
-      const sentence = error ? `${letters}: ${errorWords(error)}.` : `${letters}.`;
-      return { since, facts: { dead, ...(error && { error }) }, sentence };
-    },
-  },
 ] as const satisfies readonly Rule[];
+
+const rules = [...failures, ...warnings];
 
 const keepingUp: Omit<Rule, 'applies'> = {
   cause: 'keeping_up',
@@ -300,7 +307,7 @@ export type Cause = (typeof rules)[number]['cause'] | 'keeping_up';
 /** All findings, worst first. Never empty. Dead letters that are older than an hour come last. */
 export function verdict(health: Health): Reason[] {
   const found: Omit<Rule, 'applies'>[] = rules.filter((rule) => rule.applies(health));
-  const deadLetters = rules.at(-1)!;
+  const deadLetters = rules.find(({ cause }) => cause === 'dead_letters')!;
   if (found.length === 0) found.push(keepingUp);
   if (health.counts.dead > 0 && !found.includes(deadLetters)) found.push(deadLetters);
   return found.map(({ cause, explain }) => {
@@ -311,6 +318,21 @@ export function verdict(health: Health): Reason[] {
 
 /** All causes, the worst first. */
 export const causes: readonly string[] = [...rules.map(({ cause }) => cause), 'keeping_up'];
+
+/** The weight of a finding. It decides the order, the sign and the colour. */
+export type Severity = 'failure' | 'warning' | 'fine';
+
+/** The severity of a finding. Old dead letters are fine, and a cause from a newer node is a warning. */
+export function severityOf({ cause, facts }: Reason): Severity {
+  if (cause === 'keeping_up' || (cause === 'dead_letters' && 'ageMs' in facts)) return 'fine';
+  return failures.some((rule) => rule.cause === cause) ? 'failure' : 'warning';
+}
+
+/** The place of a finding among all, from 0 for the worst. A cause from a newer node is the last warning. */
+export function rankOf(reason: Reason): number {
+  if (severityOf(reason) === 'fine') return causes.length;
+  return causes.includes(reason.cause) ? causes.indexOf(reason.cause) : rules.length;
+}
 
 /** A number that sorts by the worst cause, then by `backlog`. */
 export function troubleScore(health: Health, backlog: number): number {

@@ -44,14 +44,14 @@ test('a failing queue names its share and commonest error, also after a restart,
     await ack(10);
     await fail(5, 'timeout');
     await fail(35, 'no database\n  at connect()');
-    const counted = 'Failing: 80% of recent attempts failed, 40 waiting for a retry.';
-    assert.equal(await why(), [`${counted} Commonest error: no database.`]);
-    assert.equal(await why(publisher), [counted]);
+    const counted = '80% of recent attempts failed, 40 waiting for a retry.';
+    assert.equal(await why(), [`Failing: no database. ${counted}`]);
+    assert.equal(await why(publisher), [`Failing: ${counted}`]);
     assert.is(await refusalOf(rig.router.queues.retry(publisher, 'q', {})), 'forbidden');
   }, node);
   await withRuntime(async (rig) => {
     const { ack, why } = tools(rig);
-    assert.equal(await why(), ['Failing: 40 waiting for a retry. Commonest error: no database.']);
+    assert.equal(await why(), ['Failing: no database. 40 waiting for a retry.']);
     assert.equal(await rig.router.queues.retry(ann, 'q', {}), { retried: 40 });
     await ack(40);
     assert.equal(await why(), ['Keeps up.']);
@@ -70,7 +70,7 @@ test('a rare failure is no trouble, and failures without a pause are', () =>
     rig.clock.tick(60_000);
     await send(1);
     await fail(1, 'at once', 0);
-    assert.is((await why()).at(-1), 'Failing: 100% of recent attempts failed. Commonest error: at once.');
+    assert.is((await why())[0], 'Failing: at once. 100% of recent attempts failed.');
   }));
 
 test('only readers learn the blocked key', () =>
@@ -102,9 +102,7 @@ test('a subscription is counted, judged and retried over all its partitions', ()
     await subscriptions.put(ann, 'q', { filter: 'shop' }, {});
     await send(30, { queue: '', topic: { name: 'shop', path: '' } });
     for (let failed = 0; failed < 30; ) failed += await fail(30, 'down');
-    assert.equal(await why(), [
-      'Failing: 100% of recent attempts failed, 30 waiting for a retry. Commonest error: down.',
-    ]);
+    assert.equal(await why(), ['Failing: down. 100% of recent attempts failed, 30 waiting for a retry.']);
     const { items } = await subscriptions.browse(ann, 'q', { state: 'retrying', limit: 25, withErrors: true });
     assert.equal(new Set(items.map(({ state, error }) => `${state} ${error}`)), new Set(['scheduled down']));
     assert.equal(await subscriptions.retry(ann, 'q', { ids: items.map(({ id }) => id) }), { retried: 25 });

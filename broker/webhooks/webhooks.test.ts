@@ -93,7 +93,7 @@ test('an outage makes no dead letter, the verdict and the metrics show it, and R
     target.answer = ({ response }) => void response.writeHead(503, { 'retry-after': '2' }).end();
     await fillQueue(scene, 30, { maxAttempts: 1, webhookConcurrency: 1 });
     const { sentence } = await causeAppears(client, 'webhook_down');
-    assert.match(sentence, `Webhook 127.0.0.1:${target.port} is down: HTTP 503.`);
+    assert.match(sentence, new RegExp(`^Webhook down: HTTP 503\\. \\d+ waiting for 127.0.0.1:${target.port}`));
     const metrics = async () => (await fetch(`${node.address}/metrics`)).text();
     assert.match(await metrics(), 'chasqui_webhooks{state="down"} 1\n');
     target.answer = () => 200;

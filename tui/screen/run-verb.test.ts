@@ -40,7 +40,7 @@ test('purging is a choice within d, and u after its time only says so', () =>
     await ui.until(/\[ready 11\].* dead 0 /);
     await ui.press('gd<down><enter>');
     await ui.until(/Queue ledger\.export deleted/);
-    assert.match(await ui.press('u'), /▸ ‖ +mail.*Too late, deleted \d+ s ago/s);
+    assert.match(await ui.press('u'), /▸ ! +mail.*Too late, deleted \d+ s ago/s);
     assert.is(await countOf(client), 4);
     assert.not.match(await ui.press('G<tab>d'), 'Delete queue', 'd among no messages does not delete the queue');
   }));
@@ -62,7 +62,7 @@ test('protected contexts, read-only screens and missing rights stop a deletion e
 
 test('the key in a verdict helps, on home and in the list, and a form sends only changes', () =>
   withScreen({ given: createShop }, async (ui, client) => {
-    assert.match(ui.text, /▸ ■ +ledger\.export +Full: 5 of 5, refuses new messages\. O raises the limit/);
+    assert.match(ui.text, /▸ ✖ +ledger\.export +Full: 5 of 5, refuses new messages\. O raises the limit/);
     await ui.press('O10');
     await client.queues.update('ledger.export', { maxAttempts: 9 });
     assert.not.match(await ui.press('<enter>'), 'Full:');
@@ -71,7 +71,7 @@ test('the key in a verdict helps, on home and in the list, and a form sends only
       maxLength: 10,
       maxAttempts: 9,
     });
-    assert.match(await ui.press('g<enter>'), /\[1 queues.*│ ‖ Paused, 9 waiting\. Z resumes/s);
+    assert.match(await ui.press('g<enter>'), /\[1 queues.*│ ! Paused, 9 waiting\. Z resumes/s);
     assert.match(await ui.press('Z'), '│ ! No consumers, 9 waiting');
   }));
 

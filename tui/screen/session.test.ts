@@ -33,7 +33,7 @@ test('a slow answer is shown as such, and Esc stops waiting for it', () =>
     client.queues.pause = () => new Promise(() => {});
     ui.session.input(keyEvents('zjj'));
     await waitUntil('the wait is shown', () => ui.text.includes('Waiting for the node. 2 keys typed ahead.'));
-    assert.match(await ui.press('<escape>'), /▸ ■ +ledger.*Stopped waiting/s);
+    assert.match(await ui.press('<escape>'), /▸ ✖ +ledger.*Stopped waiting/s);
     ui.session.input(keyEvents(`z${'j'.repeat(10_005)}`));
     assert.match(ui.screen.activity.answer!.text, 'Too much was typed ahead.');
   }));

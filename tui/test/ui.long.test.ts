@@ -38,7 +38,7 @@ test('home says why a queue is stuck, a click leads to it, and the named key hel
     await terminal.until(/eu-dashboard +No consumers, 6 waiting/);
     const row = (await terminal.until(paused)).split('\n').findIndex((text) => paused.test(text)) + 1;
     await terminal.type(`\u001b[<0;9;${row}M\u001b[<0;9;${row}m`);
-    await terminal.until(/▸ ‖ +mail\.notify +Paused/);
+    await terminal.until(/▸ ! +mail\.notify +Paused/);
     await terminal.type('\rZy');
     await terminal.until(/│ ! No consumers, 9 waiting[\s\S]*Copied mail\.notify/);
     assert.is(await terminal.format('#{buffer_sample}'), 'mail.notify');

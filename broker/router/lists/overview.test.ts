@@ -123,7 +123,7 @@ test('dead letters lead for an hour, also after a restart, and only readers see 
     const { queue, reject, why } = tools(rig);
     await queue('q', 3);
     await reject('q', 1, 'timeout');
-    assert.is((await why('q'))[1], 'dead_letters: 1 dead letter: timeout.');
+    assert.is((await why('q'))[0], 'dead_letters: 1 dead letter: timeout.');
     await reject('q', 2, 'card declined\n  at charge()');
     assert.equal(await why('q'), ['dead_letters: 3 dead letters: card declined.']);
   }, node);
@@ -150,10 +150,10 @@ scenario('queues are sorted by trouble, searched and paged, also if older nodes 
   for (const { names, list } of [rig, old]) {
     assert.is(await names({ sort: 'oldest', order: 'asc' }), 'a.idle d.dead f.full b.few c.many e.paused');
     const sort = 'trouble';
-    assert.is(await names({ sort }), 'f.full e.paused c.many b.few d.dead a.idle');
-    assert.is(await names({ sort, limit: 2, cursor: (await list({ sort, limit: 2 })).cursor! }), 'c.many b.few');
-    assert.equal((await list({ sort, limit: 3, part: { around: 'b.few' } })).place, { start: 2, total: 6 });
-    assert.is(await names({ sort, search: 'D  a !idle' }), 'e.paused d.dead');
+    assert.is(await names({ sort }), 'f.full d.dead e.paused c.many b.few a.idle');
+    assert.is(await names({ sort, limit: 2, cursor: (await list({ sort, limit: 2 })).cursor! }), 'e.paused c.many');
+    assert.equal((await list({ sort, limit: 3, part: { around: 'c.many' } })).place, { start: 2, total: 6 });
+    assert.is(await names({ sort, search: 'D  a !idle' }), 'd.dead e.paused');
     for (const state of ['d.dead', 'e.paused', 'f.full'])
       assert.is(await names({ search: `is:${state.slice(2)}` }), state);
     assert.is(await names({ search: 'no:consumers !is:dead e', order: 'desc' }), 'e.paused b.few a.idle');

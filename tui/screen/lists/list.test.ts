@@ -72,7 +72,7 @@ test('long names that differ only in the middle still look different at 80 colum
 
 test('the mouse chooses a row, a tab or a footer key, and the wheel scrolls', () =>
   withScreen({ view: 'queues', given: createShop }, async (ui) => {
-    assert.match(await ui.click('mail.notify'), /▸ ‖ +mail/);
+    assert.match(await ui.click('mail.notify'), /▸ ! +mail/);
     assert.match(await ui.click('ledger.export', 'down'), ' 5 of 5 ╯');
     assert.match(await ui.click('2 topics'), '[2 topics (1)]');
     assert.match(await ui.click('c create'), 'Create a topic');

@@ -32,6 +32,9 @@ export const groupClient = ({ client }: Pick<Screen, 'client'>, { noun, name }: 
 /** Whether a partition of a queue or subscription has no leader. Its counts are unknown then. */
 export const isLeaderless = ({ why }: Queue | Subscription): boolean => why?.[0]?.cause === 'no_leader';
 
+/** The number of messages that were sent with a delay. The node's count `scheduled` also includes the retrying ones. */
+export const delayedIn = ({ counts, retrying = 0 }: Queue | Subscription): number => counts.scheduled - retrying;
+
 /** The last error of a message's consumer, without the stack that follows its first line. */
 export const errorOf = ({ error = '' }: Message): string => error.trimStart().split('\n', 1)[0]!;
 

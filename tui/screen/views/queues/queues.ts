@@ -16,7 +16,7 @@ import {
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { GroupBrowser } from '../../messages/group-browser.ts';
-import { isLeaderless } from '../../messages/message.ts';
+import { delayedIn, isLeaderless } from '../../messages/message.ts';
 import type { Action, Page } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
@@ -101,6 +101,12 @@ function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readon
 
 const isFull = ({ why }: Group): boolean => why.some(({ cause }) => cause === 'full');
 
+/** The sign and colour of a group's worst trouble, if it has any. */
+function troubleLook({ why }: Group) {
+  const [worst] = troublesIn(why);
+  return worst && lookOf(worst);
+}
+
 export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[] {
   const filter: Column<Group> = {
     title: 'filter',
@@ -116,36 +122,37 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
     {
       title: '',
       minWidth: 1,
-      text: ({ why, paused }) => (troublesIn(why).length > 0 ? lookOf(why[0]!).sign : paused ? '‖' : ''),
-      token: ({ why }) => (troublesIn(why).length > 0 ? lookOf(why[0]!).token : 'muted'),
-      spoken: ({ why }) => why[0]!.sentence,
+      text: (group) => troubleLook(group)?.sign ?? (group.paused ? '‖' : ''),
+      token: () => 'muted',
+      spoken: ({ why }) => (troublesIn(why)[0] ?? why[0]!).sentence,
     },
     resourceColumns.name,
     ...(hasFilter ? [filter] : []),
     { title: 'ready', align: 'right', minWidth: 6, sort: 'ready', text: ready },
-    countColumn('leased', ({ counts }) => counts.leased, { sort: 'leased', drop: 4 }),
-    countColumn('sched', ({ counts }) => counts.scheduled, { sort: 'scheduled', drop: 6 }),
-    countColumn('dead', ({ counts }) => counts.dead, { sort: 'dead', drop: 1, token: () => 'danger' }),
+    countColumn('leased', ({ counts }) => counts.leased, { sort: 'leased', drop: 3 }),
+    { title: 'retry', align: 'right', minWidth: 5, drop: 1, text: ({ retrying = 0 }) => countText(retrying) },
+    countColumn<Group>('sched', delayedIn, { sort: 'scheduled', drop: 4 }),
+    countColumn('dead', ({ counts }) => counts.dead, { sort: 'dead', drop: 1 }),
     rateColumn('in/s', ({ rates }) => rates.inPerSecond, { sort: 'in', drop: 2 }),
     rateColumn('out/s', ({ rates }) => rates.outPerSecond, { sort: 'out', drop: 2 }),
     {
       title: 'oldest',
       sort: 'oldest',
       align: 'right',
-      drop: 3,
+      drop: 5,
       text: ({ oldestAt }) => (oldestAt ? formatAge(screen.connection.now() - Date.parse(oldestAt)) : nothing),
     },
-    countColumn('consumers', ({ consumers }) => consumers, { sort: 'consumers', drop: 5 }),
+    countColumn('consumers', ({ consumers }) => consumers, { sort: 'consumers', drop: 6 }),
     { ...resourceColumns.bytes, drop: 9 },
     resourceColumns.lastMinute,
     resourceColumns.owner,
     resourceColumns.description,
   ];
-  return columns.map((column) =>
-    column.align === 'right'
-      ? { ...column, text: (group) => (isLeaderless(group) ? '?' : column.text(group)) }
-      : column,
-  );
+  return columns.map((column) => ({
+    ...column,
+    text: (group) => (column.align === 'right' && isLeaderless(group) ? '?' : column.text(group)),
+    token: (group) => troubleLook(group)?.token ?? column.token?.(group),
+  }));
 }
 
 /** The actions that change a group. Home has them too, because its verdicts name their keys. */
@@ -218,15 +225,17 @@ function deleteActions(screen: Screen, noun: GroupNoun, group: Group | undefined
 
 function groupDetails(screen: Screen, group: Group, width: number): Details {
   const { why, counts, options, bytes, owner, sendToAck } = group;
-  const states = ['ready', 'leased', 'scheduled', 'dead', 'acked', 'expired', 'dropped', 'accepted'] as const;
+  const { ready, leased, dead, acked, expired, dropped, accepted } = counts;
+  const later = { ...(group.retrying !== undefined && { retrying: group.retrying }), scheduled: delayedIn(group) };
+  const states = { ready, leased, ...later, dead, acked, expired, dropped, accepted };
   return {
-    verdict: why.flatMap((reason) => {
+    verdict: [...new Set([...troublesIn(why), ...why])].flatMap((reason) => {
       const { sign, token } = lookOf(reason);
       return wrapWords(reasonText(reason), width - 3).map((text, row) => [
         span(` ${row === 0 ? sign : ' '} ${text}`, token),
       ]);
     }),
-    counts: states.map((state) => [state, isLeaderless(group) ? '?' : formatCount(counts[state])]),
+    counts: Object.entries(states).map(([state, count]) => [state, isLeaderless(group) ? '?' : formatCount(count)]),
     facts: [
       ...(sendToAck ? [`send to ack: ${ackTimeText(sendToAck)}`] : []),
       ...('filter' in group ? [`filter ${group.filter}`] : []),

@@ -1,38 +1,48 @@
-import type { Cause, Reason } from '../../../../proto/verdict.ts';
+import { type Cause, type Reason, rankOf, type Severity, severityOf } from '../../../../proto/verdict.ts';
 import { keysOf, type Meaning } from '../../keys.ts';
 import type { Token } from '../../terminal/theme.ts';
 
 interface Look {
   readonly sign: string;
   readonly token: Token;
-  /** The key that helps, and its effect. */
-  readonly help?: readonly [Meaning, string];
 }
 
-const warning: Look = { sign: '!', token: 'warn' };
-const clusterFault: Look = { sign: '✖', token: 'danger', help: [4, 'shows the nodes'] };
-
-const looks: Partial<Record<Cause, Look>> = {
-  no_leader: clusterFault,
-  not_enough_copies: clusterFault,
-  full: { sign: '■', token: 'danger', help: ['options', 'raises the limit'] },
-  paused: { sign: '‖', token: 'warn', help: ['resume', 'resumes'] },
-  failing: { sign: '✖', token: 'danger' },
-  dead_letters: { sign: '✖', token: 'danger', help: ['deadLetters', 'repairs them'] },
-  keeping_up: { sign: '✔', token: 'ok' },
+/** The sign and colour of each severity. */
+export const severityLooks: Readonly<Record<Severity, Look>> = {
+  failure: { sign: '✖', token: 'danger' },
+  warning: { sign: '!', token: 'warn' },
+  fine: { sign: '✔', token: 'ok' },
 };
 
-/** The sign and colour of a cause. A cause from a newer node is a warning. */
-export const lookOf = ({ cause }: Reason): Look => looks[cause as Cause] ?? warning;
+const oldDeadLetters: Look = { sign: '·', token: 'muted' };
+
+/** The sign and colour of a finding. */
+export function lookOf(reason: Reason): Look {
+  const severity = severityOf(reason);
+  return severity === 'fine' && reason.cause === 'dead_letters' ? oldDeadLetters : severityLooks[severity];
+}
+
+/** The key that helps, and its effect. */
+type Help = readonly [Meaning, string];
+
+const showNodes: Help = [4, 'shows the nodes'];
+
+const helps: Partial<Record<Cause, Help>> = {
+  no_leader: showNodes,
+  not_enough_copies: showNodes,
+  full: ['options', 'raises the limit'],
+  paused: ['resume', 'resumes'],
+  dead_letters: ['deadLetters', 'repairs them'],
+};
 
 /** The node's sentence, followed by the key that helps. */
 export function reasonText(reason: Reason): string {
-  const { help } = reason.facts.limit === 'disk' ? clusterFault : lookOf(reason);
+  const help = reason.facts.limit === 'disk' ? showNodes : helps[reason.cause as Cause];
   return help === undefined ? reason.sentence : `${reason.sentence} ${keysOf(help[0])[0]} ${help[1]}`;
 }
 
-/** The causes that need attention. A verdict lists them before "Keeps up". */
+/** The findings that need attention, worst first. An older node lists them in another order. */
 export function troublesIn(why: readonly Reason[]): readonly Reason[] {
-  const end = why.findIndex(({ cause }) => cause === 'keeping_up');
-  return end < 0 ? why : why.slice(0, end);
+  if (why[0]?.cause === 'keeping_up') return [];
+  return why.filter((reason) => severityOf(reason) !== 'fine').sort((a, b) => rankOf(a) - rankOf(b));
 }

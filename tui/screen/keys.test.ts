@@ -30,7 +30,7 @@ test('at 80×24 all tabs fit, and the help shows every key of a place, in at mos
     await ui.resize(80, 24);
     for (const place of [
       '0',
-      '1jj',
+      '1j',
       '1<tab>',
       '1<tab><enter>',
       '1D',

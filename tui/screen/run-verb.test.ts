@@ -33,14 +33,14 @@ test('pasted text with a newline deletes nothing, and the rest of it is dropped'
 test('purging is a choice within d, and u after its time only says so', () =>
   withScreen(shop, async (ui, client) => {
     assert.match(
-      await ui.press('jjd<down><down><down>'),
+      await ui.press('jd<down><down><down>'),
       /▸ Only purge 3 dead letters.*queue purge orders --scope dead/s,
     );
     await ui.press('<enter>');
     await ui.until(/\[ready 11\].* dead 0 /);
     await ui.press('gd<down><enter>');
     await ui.until(/Queue ledger\.export deleted/);
-    assert.match(await ui.press('u'), /▸ ! +mail.*Too late, deleted \d+ s ago/s);
+    assert.match(await ui.press('u'), /▸ ✖ +orders.*Too late, deleted \d+ s ago/s);
     assert.is(await countOf(client), 4);
     assert.not.match(await ui.press('G<tab>d'), 'Delete queue', 'd among no messages does not delete the queue');
   }));
@@ -71,7 +71,7 @@ test('the key in a verdict helps, on home and in the list, and a form sends only
       maxLength: 10,
       maxAttempts: 9,
     });
-    assert.match(await ui.press('g<enter>'), /\[1 queues.*│ ! Paused, 9 waiting\. Z resumes/s);
+    assert.match(await ui.press('gj<enter>'), /\[1 queues.*│ ! Paused, 9 waiting\. Z resumes/s);
     assert.match(await ui.press('Z'), '│ ! No consumers, 9 waiting');
   }));
 

@@ -1,14 +1,17 @@
-import { type Line, span } from '../terminal/line.ts';
+import { fitLine, type Line, span } from '../terminal/line.ts';
 import { formatCount, formatRate, formatShort } from '../terminal/numbers.ts';
 import { fitText, textWidth, truncateName, truncateText } from '../terminal/text.ts';
 import type { Token } from '../terminal/theme.ts';
 import { underlined } from './search.ts';
 
-/** A column of a list. It is as wide as its widest visible cell. */
+/** A column of a list. It is as wide as the widest cell that the list has shown. */
 export interface Column<Row> {
   readonly title: string;
   text(row: Row): string;
+  /** Draws the cell in its final width, if cutting `text` is not good enough. */
+  line?(row: Row, width: number): Line;
   token?(row: Row): Token | undefined;
+  readonly titleToken?: Token;
   /** The text for a screen reader, if the cell is a sign. */
   spoken?(row: Row): string;
   readonly align?: 'right';
@@ -52,28 +55,28 @@ export function nameColumn<Row>(name: (row: Row) => string, more: Partial<Column
 interface Fitted<Row> {
   readonly column: Column<Row>;
   readonly cells: readonly string[];
-  readonly isEmpty: boolean;
   width: number;
 }
 
-/** Draws a table: the headings, then a line for each row. */
+/** Draws a table: the headings, then a line for each row. With the same `widths` in each frame, no column shrinks or returns. */
 export function tableLines<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
   width: number,
-  { search = '', order = '' } = {},
+  { search = '', order = '', widths = new Map<string, number>() } = {},
 ): Line[] {
-  const fitted = fitColumns(columns, rows, width, order);
+  const fitted = fitColumns(columns, rows, width, order, widths);
   const joined = (cell: (each: Fitted<Row>) => Line): Line =>
     fitted.flatMap((each, index) => (index === 0 ? cell(each) : [span(' '.repeat(gap)), ...cell(each)]));
   const rowLine = (row: Row, index: number): Line =>
     joined(({ column, cells, width: wide }) => {
+      if (column.line) return underlined(fitLine(column.line(row, wide), wide), search);
       const text = column.cut === 'middle' ? truncateName(cells[index]!, wide) : cells[index]!;
       const cell = [span(fitText(text, wide, column.align), text === nothing ? 'muted' : column.token?.(row))];
       return column.align === 'right' ? cell : underlined(cell, search);
     });
-  const headings = joined(({ column: { title, align }, width: wide }) => [
-    span(fitText(title, wide, align), title === order ? 'title' : 'muted'),
+  const headings = joined(({ column: { title, align, titleToken = 'muted' }, width: wide }) => [
+    span(fitText(title, wide, align), title === order ? 'title' : titleToken),
   ]);
   return [headings, ...rows.map(rowLine)];
 }
@@ -87,53 +90,48 @@ export function plainTable<Row>(columns: readonly Column<Row>[], rows: readonly 
   return [...tableLines(columns, rows.slice(0, plainRowsMax), width - 2), ...more].map((line) => [span(' '), ...line]);
 }
 
-/** The least width at which cut names still differ, from a third of the table's width on. */
+/** The least width at which cut names still differ, from a quarter of the table's width on. */
 function distinctWidth(names: readonly string[], tableWidth: number): number {
-  let width = Math.floor(tableWidth / 3);
+  let width = Math.max(24, Math.floor(tableWidth / 4));
   const areAlike = () => new Set(names.map((name) => truncateName(name, width))).size < new Set(names).size;
   while (width < tableWidth && areAlike()) width += 4;
   return width;
 }
 
+/** Chooses the columns and their widths. Numbers have no say in the choice, unless they are too long to fit at all. */
 function fitColumns<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
   width: number,
   order: string,
+  widths: Map<string, number>,
 ): Fitted<Row>[] {
-  let fitted = columns.map((column): Fitted<Row> => {
-    const cells = rows.map((row) =>
-      column.cut === 'middle' ? column.text(row) : truncateText(column.text(row), width),
-    );
-    const widest = Math.max(column.minWidth ?? 0, column.title.length, ...cells.map(textWidth));
-    return { column, cells, width: widest, isEmpty: cells.every((cell) => cell === '' || cell === nothing) };
+  const widestSoFar = (key: string, wide: number): number => {
+    widths.set(key, Math.max(wide, widths.get(key) ?? 0));
+    return widths.get(key)!;
+  };
+  let fitted = columns.flatMap((column, index): Fitted<Row>[] => {
+    const { title, cut, minWidth = 0 } = column;
+    const cells = rows.map((row) => (cut === 'middle' ? column.text(row) : truncateText(column.text(row), width)));
+    const widest = widestSoFar(`${index} ${title}`, Math.max(0, ...cells.map(textWidth)));
+    const isBlank = widest === 0 && title !== '' && title !== order && rows.length > 0;
+    return isBlank ? [] : [{ column, cells, width: Math.max(minWidth, textWidth(title), widest) }];
   });
-  const isBlank = ({ column: { title }, cells }: Fitted<Row>) =>
-    title !== '' && title !== order && cells.length > 0 && cells.every((cell) => cell === '');
-  fitted = fitted.filter((each) => !isBlank(each));
   const total = (widthOf: (each: Fitted<Row>) => number) =>
     fitted.reduce((sum, each) => sum + widthOf(each) + gap, -gap);
-  const needed = (nameWidth: number): number => {
-    const limits = { middle: nameWidth, end: 20, none: width };
-    return total(({ column, width: wide }) =>
-      Math.min(wide, Math.max(column.minWidth ?? 0, limits[column.cut ?? 'none'])),
-    );
+  const names = fitted.find(({ column }) => column.cut === 'middle')?.cells ?? [];
+  const cutWidths = { middle: widestSoFar('names', distinctWidth(names, width)), end: 20 };
+  const planned = ({ column: { cut, align, minWidth, title }, width: wide }: Fitted<Row>): number => {
+    if (cut !== undefined) return Math.min(wide, Math.max(minWidth ?? 0, cutWidths[cut]));
+    return align === 'right' && minWidth !== undefined ? Math.max(minWidth, title.length) : wide;
   };
+  const least = ({ column: { cut, minWidth = 8 }, width: wide }: Fitted<Row>) => (cut ? Math.min(wide, minWidth) : wide);
   const droppable = fitted
     .filter(({ column }) => column.drop !== undefined && (column.title !== order || order === ''))
     .sort((a, b) => b.column.drop! - a.column.drop!);
-  const dropFor = (nameWidth: number, candidates: readonly Fitted<Row>[]): void => {
-    for (const candidate of candidates)
-      if (needed(nameWidth) > width) fitted = fitted.filter((each) => each !== candidate);
-  };
-  // Short names decide which columns a width has. Longer ones take the room of empty columns, then the room they need.
-  dropFor(16, droppable);
-  dropFor(
-    width,
-    droppable.filter(({ isEmpty }) => isEmpty),
-  );
-  dropFor(distinctWidth(fitted.find(({ column }) => column.cut === 'middle')?.cells ?? [], width), droppable);
-  const spare = (each: Fitted<Row>): number => each.width - (each.column.minWidth ?? 8);
+  for (const candidate of droppable)
+    if (Math.max(total(planned), total(least)) > width) fitted = fitted.filter((each) => each !== candidate);
+  const spare = (each: Fitted<Row>): number => each.width - least(each);
   const cuttable = fitted.filter(({ column }) => column.cut !== undefined);
   let excess = total((each) => each.width) - width;
   for (; excess > 0 && cuttable.some((each) => spare(each) > 0); excess--)

@@ -37,7 +37,7 @@ export type ListSpec<Row> = Source<Row> & {
   /** The word for one row, as in "No queue matches the filter." */
   readonly noun: string;
   id(row: Row): string;
-  readonly columns: readonly Column<Row>[] | (() => readonly Column<Row>[]);
+  readonly columns: readonly Column<Row>[] | ((visible: readonly Row[]) => readonly Column<Row>[]);
   /** The name of the order in which the source delivers rows, such as `name`. */
   readonly order?: string;
   /** The paragraphs of an empty list. One that starts with a key and two spaces teaches that key. */
@@ -51,6 +51,8 @@ export type ListSpec<Row> = Source<Row> & {
   follows?(): 'first' | 'last' | undefined;
   /** Whether the first rows matter most. A cursor that the user has not used never scrolls them out of sight. */
   readonly isRanking?: boolean;
+  /** The text of a line above a row, where the list lacks rows. */
+  gapAbove?(row: Row): string | undefined;
   /** Called before the user moves the cursor. */
   onMove?(by: number): void;
   /** The number of rows, if more exist than the source has loaded. */
@@ -85,6 +87,9 @@ export class List<Row> implements Pane {
   /** The first visible row, as a position in the whole list. */
   #top = 0;
   #height = 10;
+  #visible: readonly Row[] = [];
+  /** The widths of the columns. They start afresh when the user changes the scope, the search or the size. */
+  #layout = { key: '', widths: new Map<string, number>() };
   /** Whether the user has chosen the selected row, or acted on it. */
   #isHeld = false;
   /** The time at which the cursor went to another row by itself. Infinity while that row is loading. */
@@ -203,11 +208,20 @@ export class List<Row> implements Pane {
     const cursor = start + this.#index;
     this.#top = clamp(clamp(this.#top, cursor - this.#height + 1, cursor), start, start + items.length - this.#height);
     const first = this.#top - start;
-    const visible = items.slice(first, first + this.#height);
-    const [headings, ...lines] = tableLines(this.#columns, visible, width - 3, {
+    this.#visible = items.slice(first, first + this.#height);
+    const key = `${width} ${this.#scope} ${this.#search}`;
+    if (key !== this.#layout.key) this.#layout = { key, widths: new Map() };
+    const [headings, ...cells] = tableLines(this.#columns, this.#visible, width - 3, {
+      widths: this.#layout.widths,
       search: this.#search,
       order: this.#order?.title ?? '',
     });
+    const rows = cells.map((line, at) => [
+      ...gapLines(this.#spec.gapAbove?.(this.#visible[at]!), width),
+      this.#rowLine(line, first + at, width, isFocused),
+    ]);
+    // Gaps take lines, and must not push the cursor out of sight.
+    const hidden = Math.max(0, rows.slice(0, this.#index - first + 1).flat().length - this.#height);
     const marks = this.#marks.size === 0 ? '' : `${formatCount(this.marked.length)} marked · `;
     const position = `${marks}${formatCount(cursor + 1)} of ${formatCount(Math.max(total, this.#spec.total?.() ?? 0))}`;
     return {
@@ -215,7 +229,7 @@ export class List<Row> implements Pane {
       foot: [reading.error === undefined ? span(position, 'muted') : span(`not current · ${position}`, 'warn')],
       lines: [
         [span('  '), ...headings!],
-        ...lines.map((line, at) => this.#rowLine(line, first + at, width, isFocused)),
+        ...rows.flat().slice(hidden, hidden + this.#height),
       ],
       spoken: spokenRow(this.#columns, items[this.#index]!),
     };
@@ -223,7 +237,7 @@ export class List<Row> implements Pane {
 
   get #columns(): readonly Column<Row>[] {
     const { columns } = this.#spec;
-    return typeof columns === 'function' ? columns() : columns;
+    return typeof columns === 'function' ? columns(this.#visible) : columns;
   }
 
   /** Reads the source, and takes over its answer if that is new. */
@@ -232,6 +246,7 @@ export class List<Row> implements Pane {
     if (scope !== this.#scope) {
       this.#scope = scope;
       this.#search = '';
+      this.#visible = [];
       this.#take(noRows);
       this.#reload('first');
     }
@@ -416,6 +431,9 @@ export class List<Row> implements Pane {
     return lines.length < height ? [[], ...lines] : lines;
   }
 }
+
+const gapLines = (text: string | undefined, width: number): Line[] =>
+  text === undefined ? [] : [[span(`  ── ${text} `.padEnd(width - 1, '─'), 'warn')]];
 
 function compare(a: string | number, b: string | number): number {
   return typeof a === 'number' ? Number(b) - a : a.localeCompare(String(b), 'en');

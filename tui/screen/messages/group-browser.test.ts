@@ -149,7 +149,7 @@ test('a blocked key is shown with the message that blocks it, and a message with
     await accounts.send({ payload: 2, key: 'ana' });
     await (await accounts.receiveBatch())[0]!.nack();
     await ui.press(':queue accounts<enter>');
-    await ui.until(new RegExp(`Blocked key "ana": ${id} .*blocks 1.*blocked by ${id}`, 's'));
+    await ui.until(new RegExp(`blocks 1.*blocked by ${id}.*Blocked key "ana": ${id} `, 's'));
     assert.match(await ui.press('<tab><enter>'), /Order +blocks 1.*Options +priority 7/s);
   }));
 

@@ -24,7 +24,7 @@ test('each view and dialog looks like its recorded frames, and fits from 60 to 3
     const all = ['60x16', '80x24', '120x40', '200x60'];
     for (const [name, keys, sizes] of [
       ['home', '', all],
-      ['queues', '1jj', all],
+      ['queues', '1j', all],
       ['help', '?', all.slice(0, 3)],
       ['palette', '<escape>:mail', ['80x24']],
       ['delete', '<escape>d', ['80x24']],

@@ -40,7 +40,7 @@ test('purging is a choice within d, and u after its time only says so', () =>
     await ui.until(/\[ready 11\].* dead 0 /);
     await ui.press('gd<down><enter>');
     await ui.until(/Queue ledger\.export deleted/);
-    assert.match(await ui.press('u'), /▸ ✖ +orders.*Too late, deleted \d+ s ago/s);
+    assert.match(await ui.press('u'), /▸ ! +mail.*Too late, deleted \d+ s ago/s);
     assert.is(await countOf(client), 4);
     assert.not.match(await ui.press('G<tab>d'), 'Delete queue', 'd among no messages does not delete the queue');
   }));

@@ -125,7 +125,8 @@ function fitColumns<Row>(
     if (cut !== undefined) return Math.min(wide, Math.max(minWidth ?? 0, cutWidths[cut]));
     return align === 'right' && minWidth !== undefined ? Math.max(minWidth, title.length) : wide;
   };
-  const least = ({ column: { cut, minWidth = 8 }, width: wide }: Fitted<Row>) => (cut ? Math.min(wide, minWidth) : wide);
+  const least = ({ column: { cut, minWidth = 8 }, width: wide }: Fitted<Row>) =>
+    cut ? Math.min(wide, minWidth) : wide;
   const droppable = fitted
     .filter(({ column }) => column.drop !== undefined && (column.title !== order || order === ''))
     .sort((a, b) => b.column.drop! - a.column.drop!);

@@ -227,10 +227,7 @@ export class List<Row> implements Pane {
     return {
       title,
       foot: [reading.error === undefined ? span(position, 'muted') : span(`not current · ${position}`, 'warn')],
-      lines: [
-        [span('  '), ...headings!],
-        ...rows.flat().slice(hidden, hidden + this.#height),
-      ],
+      lines: [[span('  '), ...headings!], ...rows.flat().slice(hidden, hidden + this.#height)],
       spoken: spokenRow(this.#columns, items[this.#index]!),
     };
   }

@@ -9,6 +9,7 @@ import type { Screen } from './screen.ts';
 import { isTooSmall } from './terminal/box.ts';
 import { counted } from './terminal/numbers.ts';
 import { suspend } from './terminal/programs.ts';
+import { openFlow } from './views/flow/flow.ts';
 import { spanAction } from './views/queues/history.ts';
 
 /** All actions of a page, the most specific first. A key runs the first one that is not refused. */
@@ -61,6 +62,7 @@ function globalActions(screen: Screen, page: Page): Action[] {
   return [
     ...views.map(({ name }, key) => ({ key, label: name, run: () => screen.show(name) })),
     { key: 'palette', label: 'go to', inFooter: true, run: () => openPalette(screen, here) },
+    { key: 'flow', label: 'map of the flow', name: 'map', run: () => openFlow(screen) },
     { key: 'log', label: 'your commands', name: 'log', run: () => openLog(screen) },
     spanAction(screen),
     { key: 'demo', label: 'demo traffic', name: 'demo', changes: true, run: screen.keep(demoSwitch) },

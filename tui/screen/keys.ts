@@ -56,6 +56,7 @@ export const keyTable = {
   editor: { keys: ['ctrl-o'], meaning: 'Edit a payload in $EDITOR' },
 
   palette: { keys: [':'], meaning: 'Go to a name, or run a command' },
+  flow: { keys: ['F'], meaning: 'Show the map of the flow' },
   log: { keys: ['@'], meaning: 'Show your actions as shell commands' },
   demo: { keys: ['T'], meaning: 'Start or stop demo traffic' },
   refresh: { keys: ['ctrl-r'], meaning: 'Refresh now' },

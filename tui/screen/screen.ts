@@ -60,6 +60,8 @@ export class Screen {
   /** Asks for a new frame. Keys and polls do so themselves. Frames that are not urgent come at most four times a second. */
   readonly redraw: (isUrgent?: boolean) => void;
   size: Size = { width: 80, height: 24 };
+  /** Whether panes may animate. They do so only in a terminal, and not for a screen reader. */
+  hasMotion = false;
   connection: Connection;
   /** The open tab. Undefined until the first answer decides between home and queues. */
   view: View | undefined;

@@ -8,6 +8,7 @@ import { contains, isTooSmall } from './terminal/box.ts';
 import type { Input, KeyEvent, MouseEvent } from './terminal/input.ts';
 import { sliceLine } from './terminal/line.ts';
 import { fieldKeys, type TextEdit } from './terminal/text-field.ts';
+import { openFlow } from './views/flow/flow.ts';
 
 /** A wait shorter than this is not shown, and Esc does not end it. */
 const patienceMs = 500;
@@ -40,6 +41,7 @@ export class Session {
     };
     this.screen = new Screen(views, options, { ...terminal, quit }, (isUrgent) => this.#redraw(isUrgent));
     this.#onFrame = onFrame;
+    if (options.view === 'flow') openFlow(this.screen);
   }
 
   /** Whether all input is handled and everything on the screen is loaded. */

@@ -21,7 +21,7 @@ export const sizeOption: Option<{ columns: number; rows: number } | undefined> =
 
 interface SnapshotWanted {
   readonly size: { readonly columns: number; readonly rows: number } | undefined;
-  readonly view: ViewName | undefined;
+  readonly view: ViewName | 'flow' | undefined;
   readonly color: boolean;
   readonly readOnly: boolean;
 }

@@ -21,7 +21,7 @@ export const ui = defineCommand({
     'This is the default command. If no broker is running, it offers to start one. You can log in or register on the screen.',
   arguments: {},
   options: {
-    view: choice('name', views, 'The view to open'),
+    view: choice('name', [...views, 'flow'], 'The view to open; flow is the map'),
     readOnly: flag('Look only: nothing can be changed, received or sent'),
     noMouse,
     snapshot: flag('Print the screen once, without a terminal, and end'),

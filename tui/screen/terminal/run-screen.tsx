@@ -105,6 +105,7 @@ function App({ session, ink, mute }: AppProps) {
   const [isTyped] = useState(() => withoutAnswer((background) => setLook((old) => ({ ...old, background }))));
   const { suspendTerminal } = useApp();
   const isSpoken = useIsScreenReaderEnabled();
+  session.screen.hasMotion = !isSpoken;
   const spoken = useRef({ moment: '', text: '' });
   useInput((input, key) => {
     mute.keyPressed();

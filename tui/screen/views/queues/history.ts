@@ -81,7 +81,7 @@ export function readHistory(
 /** A pane with the chart of a queue or topic, for a view that is about something else. */
 export const historyPane = (screen: Screen, of: Subject): Pane => ({
   draw: (size) => ({
-    title: [span(`${of.kind === 'queue' ? 'Queue' : 'Topic'} `, 'title'), span(of.name, 'accent')],
+    title: [span(`${of.kind[0]!.toUpperCase()}${of.kind.slice(1)} `, 'title'), span(of.name, 'accent')],
     lines: chartLines(readHistory(screen, undefined, of), size),
     foot: spanTabs(screen),
   }),

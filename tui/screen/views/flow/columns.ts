@@ -1,0 +1,49 @@
+// The places of the map's rows and columns. The size and the names decide them, and no live value does.
+import type { Size } from '../../terminal/box.ts';
+import type { Lane } from './lanes.ts';
+
+/** The columns from `left` up to, but without, `right`. */
+export type Range = readonly [left: number, right: number];
+
+/** The widths of the fixed parts, for a map of at least `from` columns. `edge` is the shortest edge. */
+const widths = [
+  { from: 160, senders: 22, receivers: 36, edge: 12, bar: 16 },
+  { from: 100, senders: 14, receivers: 16, edge: 11, bar: 10 },
+  { from: 72, senders: 9, receivers: 11, edge: 8, bar: 0 },
+  { from: 0, senders: 0, receivers: 11, edge: 7, bar: 0 },
+] as const;
+
+export const widthsAt = (width: number) => widths.find(({ from }) => width >= from)!;
+
+/** The rows of each lane, if there are `count` lanes. A tall map that cannot show all keeps a row for the errors. */
+export function laneRowsFor(count: number, { width, height }: Size): number {
+  if (count * 3 <= height && width >= 96) return count * 4 <= height ? 4 : 3;
+  return count * 2 <= height || (count > height && height >= 16) ? 2 : 1;
+}
+
+/** Places the columns. Names get the room that they need, and the edges share the rest. */
+export function columnsOf(lanes: readonly Lane[], width: number, laneRows: number) {
+  const fixed = widthsAt(width);
+  const isBoxed = laneRows > 2;
+  /** The width of the backlog beside a name. With more rows, it stands below the name. */
+  const bar = laneRows === 1 ? fixed.bar : 0;
+  const margin = isBoxed ? 4 : 2 + bar;
+  const subNames = lanes.flatMap(({ noun, name }) => (noun === 'sub' ? name : []));
+  const edges = subNames.length > 0 ? 3 : 2;
+  const room = width - fixed.senders - fixed.receivers;
+  const widest = Math.floor((room - edges * fixed.edge) / (edges - 1));
+  const fit = (names: readonly string[]) =>
+    Math.min(widest, Math.max(isBoxed ? Math.floor(width / 6) : 12, ...names.map(({ length }) => length + margin)));
+  const first = fit(lanes.map(({ topicName, name }) => topicName ?? name));
+  const second = subNames.length > 0 ? fit(subNames) : 0;
+  const edge = Math.min(22, Math.floor((room - first - second) / edges));
+  const left = fixed.senders + edge;
+  return {
+    bar,
+    margin,
+    senders: [0, fixed.senders] as Range,
+    first: [left, left + first] as Range,
+    second: [left + first + edge, left + first + edge + second] as Range,
+    receivers: [width - fixed.receivers, width] as Range,
+  };
+}

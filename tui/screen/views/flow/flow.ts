@@ -1,0 +1,263 @@
+// The map of the flow: senders, queues and topics, subscriptions and receivers, from left to right.
+import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { errorText } from '../../connection.ts';
+import { openDeadLetters } from '../../messages/dead-letters.ts';
+import { type Action, moveActions, type Pane, withSpare } from '../../page.ts';
+import type { Reading } from '../../polls.ts';
+import { verbAction } from '../../run-verb.ts';
+import type { Screen } from '../../screen.ts';
+import type { Box, Size } from '../../terminal/box.ts';
+import { type Line, paragraph, span } from '../../terminal/line.ts';
+import { clamp, counted, formatCount, formatRate } from '../../terminal/numbers.ts';
+import { historyPane } from '../queues/history.ts';
+import { groupActions, nounOf } from '../queues/queues.ts';
+import { lookOf, reasonText } from '../queues/verdict.ts';
+import { type Noun, showResource, words } from '../resources.ts';
+import { laneRowsFor, widthsAt } from './columns.ts';
+import { Drawing, type DrawnLane, type Stop } from './drawing.ts';
+import {
+  byNeed,
+  chooseLanes,
+  everyTopic,
+  type Lane,
+  lanesMax,
+  type Survey,
+  severityOf,
+  survey,
+  troublesOf,
+} from './lanes.ts';
+import { readNeighbours } from './neighbours.ts';
+import { hasDeadBranch, receiverLabel, sendersOf } from './parts.ts';
+
+/** The shortest time between two steps of the dots. The frames of keys come more often. */
+const stepMs = 200;
+/** The time that a person needs to notice that the cursor has jumped. */
+const reactionMs = 1_000;
+
+/** The map as a pane. It fits any size from 56×5 on. */
+export const flowPane = (screen: Screen): Pane => new FlowMap(screen);
+
+const mapPages = new WeakSet<object>();
+
+/** Opens the map as a page of its own. Spare rows chart the selected lane. */
+export function openFlow(screen: Screen): void {
+  if (mapPages.has(screen.page)) return;
+  const map = new FlowMap(screen);
+  const chart: Pane = { draw: (size) => map.chart().draw(size, false) };
+  screen.open({ layout: (area) => withSpare([[map, area]], map.rowsWanted, map.selected && chart, 12) });
+  mapPages.add(screen.page);
+}
+
+class FlowMap implements Pane {
+  readonly #screen: Screen;
+  /** The lanes of the last frame. */
+  #lanes: readonly DrawnLane[] = [];
+  #cursor: { id: string; stop: Stop } = { id: '', stop: 'group' };
+  /** Whether the user has moved the cursor or acted on its lane. Until then, it goes to the worst trouble. */
+  #isHeld = false;
+  #jumpedAt = -Infinity;
+  #width = 0;
+  #phase = 0;
+  #steppedAt = 0;
+  /** The number of things in the broker, which decides how often the node is asked to rank them. */
+  #size = 0;
+
+  constructor(screen: Screen) {
+    this.#screen = screen;
+  }
+
+  get selected(): DrawnLane | undefined {
+    return this.#lanes.find(({ id }) => id === this.#cursor.id);
+  }
+
+  /** The height, with the border, at which every lane has all its rows. */
+  get rowsWanted(): number {
+    return 4 * (this.#read().value?.lanes.length ?? 0) + 5;
+  }
+
+  chart(): Pane {
+    const { noun, name } = this.selected ?? { noun: 'queue', name: '' };
+    return historyPane(this.#screen, { kind: words[noun], name });
+  }
+
+  isLoading(): boolean {
+    const { isLoading = false, error, value } = this.#read();
+    // Keys act on the lanes that were drawn, so they also wait for the first frame.
+    return error === undefined && (isLoading || (this.#lanes.length === 0 && value!.lanes.length > 0));
+  }
+
+  holdCursor(): boolean {
+    const wasSeen = performance.now() - this.#jumpedAt > reactionMs;
+    this.#isHeld = true;
+    this.#jumpedAt = -Infinity;
+    return wasSeen;
+  }
+
+  draw({ width, height }: Size, isFocused: boolean): Box {
+    const { value, error } = this.#read();
+    const title = [span('Flow', 'title')];
+    this.#width = width;
+    if (value === undefined || value.lanes.length === 0) {
+      this.#lanes = [];
+      return { title, lines: emptyLines({ value, error }, width) };
+    }
+    const rows = height - (height >= 12 ? 1 : 0);
+    const laneRows = laneRowsFor(value.lanes.length, { width, height: rows });
+    this.#choose(value, Math.min(lanesMax, Math.floor(rows / laneRows)), isFocused);
+    const drawing = new Drawing({
+      lanes: this.#lanes,
+      width,
+      laneRows,
+      phase: this.#phase,
+      hasAllSubscriptions: value.hasAllSubscriptions,
+      cursor: isFocused ? { lane: this.selected!, stop: this.#stop } : undefined,
+      onClick: ({ id }, stop) => {
+        this.#cursor = { id, stop };
+        this.#isHeld = true;
+      },
+    });
+    if (drawing.isMoving && error === undefined) this.#move();
+    const headings = [drawing.headings, []].slice(0, rows === height ? 0 : Math.max(1, rows - drawing.lines.length));
+    const map = [...headings, ...drawing.lines];
+    const verdict = isFocused ? verdictLines(this.selected!, width).slice(0, height - map.length) : [];
+    return {
+      title,
+      foot: error === undefined ? [span(restText(value, this.#lanes), 'muted')] : [span('not current', 'warn')],
+      lines: [...map, ...Array(height - map.length - verdict.length).fill([]), ...verdict],
+      spoken: `${spokenLane(this.selected!)} ${restText(value, this.#lanes)}`,
+    };
+  }
+
+  actions(): Action[] {
+    const lane = this.selected;
+    if (lane === undefined) return [];
+    const stops = stopsOf(lane, this.#width);
+    const step = (by: number) => () => {
+      this.#cursor.stop = stops[clamp(stops.indexOf(this.#stop) + by, 0, stops.length - 1)]!;
+    };
+    return [
+      { key: 'open', label: 'go there', inFooter: true, run: () => goTo(this.#screen, lane, this.#stop) },
+      ...laneActions(this.#screen, lane),
+      { key: 'left', label: 'left', isInstant: true, run: step(-1) },
+      { key: 'right', label: 'right', isInstant: true, run: step(1) },
+      ...moveActions(this.#lanes.length, (by) => {
+        this.#cursor.id = this.#lanes[clamp(this.#lanes.indexOf(lane) + by, 0, this.#lanes.length - 1)]!.id;
+      }),
+    ];
+  }
+
+  /** The cursor's stop. If its lane lacks that one, the lane's own queue, subscription or topic. */
+  get #stop(): Stop {
+    const lane = this.selected!;
+    return stopsOf(lane, this.#width).includes(this.#cursor.stop) ? this.#cursor.stop : lane.group ? 'group' : 'topic';
+  }
+
+  #read(): Reading<Survey> {
+    const { client } = this.#screen;
+    const everyMs = this.#size > 5_000 ? 3_000 : 1_000;
+    return this.#screen.read('flow', (call) => survey(client, this.#lanes, call), { everyMs });
+  }
+
+  /** Chooses the lanes of a frame. A cursor whose lane has gone moves to the worst one. */
+  #choose({ lanes, totals }: Survey, count: number, isFocused: boolean): void {
+    const chosen = chooseLanes(lanes, this.#lanes, count, isFocused && this.#isHeld ? this.#cursor.id : undefined);
+    this.#lanes = chosen.map((lane) => ({ ...lane, ...readNeighbours(this.#screen, lane) }));
+    this.#size = totals.queue + totals.topic + totals.sub;
+    const worst = chosen.toSorted(byNeed)[0]!;
+    const { selected } = this;
+    if (selected && (this.#isHeld || severityOf(selected) >= severityOf(worst))) return;
+    if (this.#cursor.id !== '') this.#jumpedAt = performance.now();
+    this.#cursor = { id: worst.id, stop: 'group' };
+  }
+
+  /** Moves the dots, and asks for the next frame. So they stop with the first frame that does not draw them. */
+  #move(): void {
+    if (!this.#screen.hasMotion) return;
+    this.#screen.redraw();
+    if (performance.now() - this.#steppedAt < stepMs) return;
+    this.#steppedAt = performance.now();
+    this.#phase += 1;
+  }
+}
+
+function emptyLines({ value, error }: Reading<Survey>, width: number): Line[] {
+  if (error !== undefined) return paragraph(errorText(error), width, 'danger');
+  if (value === undefined) return paragraph('Loading …', width, 'muted');
+  return [
+    [span(' senders ╌╌▶ queues and topics ╌╌▶ workers', 'muted')],
+    ...paragraph('The map shows how messages flow, and where they are stuck.', width),
+    [span(' T', 'key'), span('  start demo traffic')],
+  ];
+}
+
+function stopsOf({ schedules, devices, topicName = everyTopic, group }: DrawnLane, width: number): Stop[] {
+  const stops: (Stop | false)[] = [
+    schedules.length + devices.length > 0 && widthsAt(width).senders > 0 && 'senders',
+    topicName !== everyTopic && 'topic',
+    group !== undefined && 'group',
+    group !== undefined && hasDeadBranch(group) && 'dead',
+  ];
+  return stops.filter((stop) => stop !== false);
+}
+
+function goTo(screen: Screen, { noun, name, topicName, group, schedules }: DrawnLane, stop: Stop): void {
+  if (stop === 'senders') screen.show(schedules.length > 0 ? 'schedules' : 'clients', schedules[0]?.name);
+  else if (stop === 'topic') showResource(screen, 'topic', topicName);
+  else if (stop === 'group') showResource(screen, noun, name);
+  else if (group!.counts.dead > 0) openDeadLetters(screen, nounOf(group!), name);
+  else showResource(screen, 'queue', group!.options.deadTo);
+}
+
+function laneActions(screen: Screen, { group, name }: Lane): Action[] {
+  const copy: Action = { key: 'copy', label: 'copy', run: () => screen.copy(name, name) };
+  if (group === undefined) return [copy];
+  const noun = nounOf(group);
+  return [
+    verbAction(screen, {
+      verb: `${noun} retry`,
+      key: 'retry',
+      label: 'retry now',
+      inFooter: true,
+      values: { name, id: '', search: '' },
+      refusal: !group.retrying && `No message of ${name} waits for a retry.`,
+    }),
+    {
+      key: 'deadLetters',
+      label: 'dead letters',
+      inFooter: group.counts.dead > 0,
+      run: () => openDeadLetters(screen, noun, name),
+    },
+    ...groupActions(screen, noun, group),
+    copy,
+  ];
+}
+
+/** The troubles of a lane in whole sentences, for the rows that the map does not need. */
+const verdictLines = (lane: Lane, width: number): Line[] =>
+  troublesOf(lane).flatMap((reason) =>
+    paragraph(`${lookOf(reason).sign} ${lane.name}: ${reasonText(reason)}`, width, lookOf(reason).token),
+  );
+
+/** Counts the things that are not on the map. */
+function restText({ totals }: Survey, lanes: readonly Lane[]): string {
+  const count = (kind: Noun) => lanes.filter(({ noun }) => noun === kind).length;
+  const topics = new Set(lanes.flatMap(({ topic }) => topic?.name ?? [])).size;
+  const rest = [
+    [totals.queue - count('queue'), 'queue'],
+    [totals.topic - topics, 'topic'],
+    [totals.sub - count('sub'), 'subscription'],
+  ] as const;
+  const texts = rest.filter(([number]) => number > 0).map(([number, noun]) => counted(number, noun));
+  return texts.length === 0 ? '' : `not shown: ${texts.join(', ')}`;
+}
+
+function spokenLane(lane: DrawnLane): string {
+  const { noun, name, group, topic, topicName } = lane;
+  const senders = [sendersOf(lane).known, lane.hasOthers && 'senders'];
+  const source = noun === 'sub' ? `topic ${topicName}` : senders.filter(Boolean).join(' and ');
+  const rate = formatRate(group?.rates.inPerSecond ?? topic!.inPerSecond);
+  const arrival = `The ${words[noun]} ${name} gets ${rate} a second from ${source}.`;
+  if (group === undefined) return arrival;
+  const exit = `${formatRate(group.rates.outPerSecond)} a second go to ${receiverLabel(group, 100).text}.`;
+  return [arrival, `${formatCount(waitingIn(group))} waiting.`, exit, ...troublesOf(lane).map(reasonText)].join(' ');
+}

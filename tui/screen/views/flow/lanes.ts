@@ -1,0 +1,116 @@
+// The lanes of the map: which queues, topics and subscriptions it shows, and in which order.
+import type { ListSort } from '../../../../proto/list-search.ts';
+import { causes, type Reason } from '../../../../proto/verdict.ts';
+import type { Chasqui, Topic } from '../../../client/client.ts';
+import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { type Listed, listWindow } from '../../../commands/overview.ts';
+import type { CallOptions } from '../../polls.ts';
+import { type Group, nounOf } from '../queues/queues.ts';
+import { troublesIn } from '../queues/verdict.ts';
+import type { Noun } from '../resources.ts';
+
+/** One way through the broker: a queue, a subscription with its topic, or a topic alone. */
+export interface Lane {
+  readonly id: string;
+  readonly noun: Noun;
+  readonly name: string;
+  /** The name of the topic, or `*` for a filter that reads all topics. Undefined for a queue. */
+  readonly topicName?: string;
+  readonly topic?: Topic | undefined;
+  readonly group?: Group;
+}
+
+/** The lanes that the map can choose from, and the size of the whole broker. */
+export interface Survey {
+  readonly lanes: readonly Lane[];
+  readonly totals: Readonly<Record<Noun, number>>;
+  /** Whether the lanes include every subscription that the user may see. */
+  readonly hasAllSubscriptions: boolean;
+}
+
+export const everyTopic = '*';
+/** The most lanes on the map, and the most items that one list fetches. */
+export const lanesMax = 40;
+
+/** Fetches the troubled and the busiest of each kind, and the `shown` lanes even if they are neither. */
+export async function survey(client: Chasqui, shown: readonly Lane[], call: CallOptions): Promise<Survey> {
+  const namesOf = (noun: Noun) => shown.filter((lane) => lane.noun === noun).map(({ name }) => name);
+  const topicNames = shown.flatMap(({ topicName = everyTopic }) => (topicName === everyTopic ? [] : topicName));
+  const [queues, subs, topics] = await Promise.all([
+    fetchKind(client, 'queue', namesOf('queue'), call),
+    fetchKind(client, 'sub', namesOf('sub'), call),
+    fetchKind(client, 'topic', topicNames, call),
+  ]);
+  const groups = [...queues.items.values(), ...subs.items.values()].map((group): Lane => {
+    const lane = { ...identity(nounOf(group), group.name), group };
+    if (!('filter' in group)) return lane;
+    const topicName = group.filter.replace(/\/.*/s, '').replace(/^[+#]$/, everyTopic);
+    return { ...lane, topicName, topic: topics.items.get(topicName) };
+  });
+  const alone = [...topics.items.values()]
+    .filter(({ name }) => !groups.some(({ topicName }) => topicName === name))
+    .map((topic) => ({ ...identity('topic', topic.name), topicName: topic.name, topic }));
+  return {
+    lanes: [...groups, ...alone],
+    totals: { queue: queues.total, topic: topics.total, sub: subs.total },
+    hasAllSubscriptions: subs.items.size >= subs.total,
+  };
+}
+
+const identity = (noun: Noun, name: string) => ({ id: `${noun} ${name}`, noun, name });
+
+async function fetchKind<N extends Noun>(client: Chasqui, noun: N, shown: readonly string[], call: CallOptions) {
+  const list = (sort: ListSort) => listWindow(client, noun, { sort, order: 'desc', limit: lanesMax, seconds: 5 }, call);
+  const { items: first, total } = await list(noun === 'topic' ? 'in' : 'trouble');
+  const isCut = total > first.length;
+  const busiest = isCut && noun !== 'topic' ? (await list('rate')).items : [];
+  const items = new Map([...busiest, ...first].map((item) => [item.name, item]));
+  const missing = isCut ? [...new Set(shown)].filter((name) => !items.has(name)) : [];
+  // A lane that was deleted, or that the user may not see any more, leaves the map.
+  for (const answer of await Promise.allSettled(missing.map((name) => fetchOne(client, noun, name, call))))
+    if (answer.status === 'fulfilled') items.set(answer.value.name, answer.value as Listed[N]);
+  return { items, total };
+}
+
+async function fetchOne(client: Chasqui, noun: Noun, name: string, call: CallOptions): Promise<Listed[Noun]> {
+  if (noun === 'topic') return await client.topics.info(name, call);
+  const groups = noun === 'queue' ? client.queues : client.subscriptions;
+  const [info, why] = await Promise.all([groups.info(name, call), groups.why(name, call)]);
+  return { ...info, why };
+}
+
+export const troublesOf = ({ group }: Lane): readonly Reason[] => troublesIn(group?.why ?? []);
+
+/** A number that is larger for worse trouble, and 0 without any. */
+export function severityOf(lane: Lane): number {
+  const [worst] = troublesOf(lane);
+  return worst === undefined ? 0 : causes.length - causes.indexOf(worst.cause);
+}
+
+const rateOf = ({ group, topic }: Lane): number =>
+  group ? group.rates.inPerSecond + group.rates.outPerSecond : topic!.inPerSecond;
+const backlogOf = ({ group }: Lane): number => (group ? waitingIn(group) : 0);
+
+/** Sorts the worst lane first, then the busiest. */
+export const byNeed = (a: Lane, b: Lane): number =>
+  severityOf(b) - severityOf(a) || rateOf(b) - rateOf(a) || backlogOf(b) - backlogOf(a) || a.id.localeCompare(b.id);
+
+/** Queues stand above topics, and a subscription stands with its topic. No live value has a say. */
+const placeOf = ({ topicName, name }: Lane): string =>
+  topicName === undefined ? `0 ${name}` : `1 ${topicName} ${name}`;
+
+/**
+ * Chooses `count` lanes, in the order of the map. A `shown` lane gives way only to a lane in worse trouble, or to a much
+ * busier one, so that the rows stay where they are. The `pinned` lane always stays.
+ */
+export function chooseLanes(all: readonly Lane[], shown: readonly Lane[], count: number, pinned?: string): Lane[] {
+  const ids = new Set(shown.map(({ id }) => id));
+  const weight = (lane: Lane) => (ids.has(lane.id) ? 4 * rateOf(lane) + 2 : rateOf(lane));
+  const isPinned = ({ id }: Lane) => Number(id === pinned);
+  return all
+    .toSorted(
+      (a, b) => isPinned(b) - isPinned(a) || severityOf(b) - severityOf(a) || weight(b) - weight(a) || byNeed(a, b),
+    )
+    .slice(0, count)
+    .sort((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1));
+}

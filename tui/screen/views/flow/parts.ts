@@ -1,0 +1,124 @@
+// The parts that the map is drawn from: edges, bars and the words at their ends.
+import type { Reason } from '../../../../proto/verdict.ts';
+import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { timingText } from '../../../commands/schedule/schedule-text.ts';
+import { type Line, type Span, span } from '../../terminal/line.ts';
+import { clamp, counted, formatRate, formatShort } from '../../terminal/numbers.ts';
+import { textWidth, truncateText } from '../../terminal/text.ts';
+import type { Token } from '../../terminal/theme.ts';
+import type { Group } from '../queues/queues.ts';
+import { lookOf } from '../queues/verdict.ts';
+import { type Lane, troublesOf } from './lanes.ts';
+import type { Neighbours } from './neighbours.ts';
+
+/** The way of messages between two things on the map. */
+export interface Edge {
+  /** Messages per second. Undefined if the node does not report it. */
+  readonly rate: number | undefined;
+  /** The colour of the dots. */
+  readonly token: Token;
+  readonly trouble?: Reason | undefined;
+}
+
+/** Whether a rate is shown as more than 0. */
+export const flows = (rate = 0): boolean => rate >= 0.05;
+
+/** The distance between two dots. It halves as the rate grows, so a new rate adds dots and moves none. */
+const gapOf = (rate = 0): number => (rate < 1 ? 24 : rate < 5 ? 12 : rate < 25 ? 6 : 3);
+
+export const wireToken = ({ trouble }: Edge): Token => (trouble ? lookOf(trouble).token : 'border');
+
+/** Draws an edge that ends in an arrow. Its dots move one column to the right when `phase` grows by one. */
+export function edgeLine({ rate, token, trouble }: Edge, width: number, phase: number): Line {
+  const look = trouble && lookOf(trouble).token;
+  const stroke = look === 'danger' ? '━' : flows(rate) || rate === undefined ? '─' : '╌';
+  const gap = gapOf(rate);
+  const wire = (length: number) => span(stroke.repeat(length), look ?? 'border');
+  const line: Span[] = [];
+  let drawn = 0;
+  for (let at = phase % gap; flows(rate) && at < width - 1; at += gap) {
+    line.push(wire(at - drawn), span('●', look ?? token));
+    drawn = at + 1;
+  }
+  return [...line, wire(width - 1 - drawn), span('▶', look ?? (flows(rate) ? token : 'border'))];
+}
+
+export function rateLabel({ rate, token, trouble }: Edge): Span {
+  if (rate === undefined) return span('');
+  return span(`${formatRate(rate)}/s`, trouble ? lookOf(trouble).token : flows(rate) ? token : 'muted');
+}
+
+/** The backlog at which the bar of a queue without a limit is full. Each tenfold backlog fills a quarter more. */
+const fullBacklog = 10_000;
+
+/** Draws the backlog as a bar and a count. */
+export function backlogLine(group: Group, width: number, token: Token): Line {
+  const waiting = waitingIn(group);
+  const limit = group.options.maxLength * ('filter' in group ? group.partitions.length : 1);
+  const share = limit > 0 ? waiting / limit : Math.log(1 + waiting) / Math.log(fullBacklog);
+  const word = width >= 19 ? ' waiting' : '';
+  const cells = Math.max(0, width - word.length - 5);
+  const filled = clamp(Math.round(share * cells), Math.min(waiting, cells, 1), cells);
+  return [
+    span('■'.repeat(filled), token),
+    span('·'.repeat(cells - filled), 'muted'),
+    span(formatShort(waiting).padStart(5), waiting > 0 ? 'plain' : 'muted'),
+    span(word, 'muted'),
+  ];
+}
+
+/** The causes that stop messages on their way in, and those that concern dead letters. */
+const inCauses = ['no_leader', 'not_enough_copies', 'full', 'dedup_full'];
+const deadCauses = ['dead_letters', 'dead_not_moved'];
+
+/** The worst trouble of each edge of a lane. `worst` leaves out dead letters, because their branch names them. */
+export function troublesByEdge(lane: Lane) {
+  const troubles = troublesOf(lane);
+  return {
+    worst: troubles.find(({ cause }) => cause !== 'dead_letters'),
+    in: troubles.find(({ cause }) => inCauses.includes(cause)),
+    out: troubles.find(({ cause }) => !inCauses.includes(cause) && !deadCauses.includes(cause)),
+    dead: troubles.find(({ cause }) => deadCauses.includes(cause)),
+  };
+}
+
+/** The first text that fits. If none does, the last one is cut. */
+const fitting = (texts: readonly string[], width: number): string =>
+  truncateText(texts.find((text) => textWidth(text) <= width) ?? texts.at(-1)!, width);
+
+/** The error of a trouble. Without one, the node's sentence, or its first words. */
+export function troubleLabel(reason: Reason, width: number): Span {
+  const { sign, token } = lookOf(reason);
+  const { facts, sentence } = reason;
+  const texts = facts.error ? [String(facts.error)] : [sentence.replace(/\.$/, ''), sentence.replace(/[:,] .*/s, '')];
+  return span(`${sign} ${fitting(texts, width - 2)}`, token);
+}
+
+/** The words for the known senders of a lane. `known` is empty if there are none. `kind` is a shorter word for it. */
+export function sendersOf({ schedules, devices }: Neighbours): { known: string; kind: string; details: string } {
+  const [schedule] = schedules;
+  if (!schedule) return { known: devices.length > 0 ? 'devices' : '', kind: 'devices', details: devices.join(', ') };
+  if (schedules.length > 1) return { known: counted(schedules.length, 'schedule'), kind: 'schedule', details: '' };
+  const state = schedule.paused ? 'paused' : schedule.stopped && 'stopped';
+  return { known: schedule.name, kind: 'schedule', details: state || timingText(schedule) };
+}
+
+/** The receivers of a queue or subscription. A worker that polls is not counted between its calls. */
+export function receiverLabel({ options: { webhook }, consumers, rates }: Group, width: number): Span {
+  if (webhook) return span(fitting([`webhook ${URL.parse(webhook)?.hostname ?? ''}`, 'webhook'], width));
+  if (consumers > 0) return span(fitting([counted(consumers, 'worker'), 'workers'], width));
+  return flows(rates.outPerSecond) ? span('workers') : span('no workers', 'muted');
+}
+
+export const hasDeadBranch = ({ counts, options }: Group): boolean => counts.dead > 0 || !!options.deadTo;
+
+/** The dead letters with their latest error, or the queue that they move to. Undefined if there is neither. */
+export function deadLabel(group: Group, trouble: Reason | undefined, width: number): Span | undefined {
+  if (!hasDeadBranch(group)) return undefined;
+  const { dead } = group.counts;
+  const { deadTo } = group.options;
+  const counts = [counted(dead, 'dead letter'), `${formatShort(dead)} dead`];
+  const withError = trouble?.facts.error ? counts.map((count) => `${count}: ${trouble.facts.error}`) : [];
+  const texts = dead > 0 ? [...withError, ...counts] : [`dead letters to ${deadTo}`, `dead to ${deadTo}`];
+  return span(fitting(texts, width), trouble ? lookOf(trouble).token : 'muted');
+}

@@ -35,6 +35,8 @@ export const addressTreeFeatureLevel = 5;
 
 /** The feature level from which each message has a mark, and the log keeps the copies of moved dead letters. */
 export const marksFeatureLevel = 6;
+/** The feature level from which every leader lists its latest messages. */
+export const latestFeatureLevel = 6;
 
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;

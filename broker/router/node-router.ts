@@ -28,10 +28,11 @@ import { Overview } from './lists/overview.ts';
 import { statistics } from './lists/statistics.ts';
 import type { QueueView } from './lists/view-types.ts';
 import { groupView, groupViews } from './lists/views.ts';
-import type { FeedQuery, FeedView } from './messages/feed-types.ts';
+import type { FeedQuery, FeedView, LatestQuery } from './messages/feed-types.ts';
 import { type FeedNodes, gatherFeed } from './messages/gather-feed.ts';
 import type { MessageStatus, OutgoingMessage, SendIdentity } from './messages/message-types.ts';
 import { checkedAgain, pollFeed } from './messages/poll-feed.ts';
+import { readLatest } from './messages/read-latest.ts';
 import { messageStatus } from './messages/read-messages.ts';
 import { readEnds } from './messages/read-results.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
@@ -181,6 +182,10 @@ export class NodeRouter implements Router {
       return (await membership.calls.ask(node, call, signal)) as FeedView;
     };
     return checkedAgain(this.#directory, actor, query, await gatherFeed({ own, others, ask, after }, query, signal));
+  }
+
+  latest(actor: Actor, query: LatestQuery) {
+    return readLatest(this.#directory, actor, query);
   }
 
   async cluster(_actor: Actor): Promise<ClusterView> {

@@ -9,7 +9,7 @@ import type { EventsView } from './gather-events.ts';
 import type { GroupCalls, SubscriptionCalls } from './group-types.ts';
 import type { ListPage, ListRequest, OverviewCalls, StatsQuery, StatsView } from './lists/list-types.ts';
 import type { QueueView } from './lists/view-types.ts';
-import type { FeedQuery, FeedView } from './messages/feed-types.ts';
+import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './messages/feed-types.ts';
 import type { MessageStatus, OutgoingMessage, SendIdentity, SendResult } from './messages/message-types.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
 import type { QueueDefinitions } from './queue-definitions.ts';
@@ -50,6 +50,8 @@ export interface Router {
   stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView>;
   /** Watches new messages without consuming them. Ends with no messages when `signal` aborts. */
   feed(actor: Actor, query: FeedQuery, signal: AbortSignal): Promise<FeedView>;
+  /** Lists the latest messages, newest first. They may have been consumed. */
+  latest(actor: Actor, query: LatestQuery): Promise<FeedMessage[]>;
   cluster(actor: Actor): Promise<ClusterView>;
   settings(actor: Actor): Promise<ClusterSettings>;
   /** Changes the given settings of the whole cluster. For admins. */

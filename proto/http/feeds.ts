@@ -16,11 +16,15 @@ import {
 /** Long enough for one position per node, in the largest cluster with the longest node names. */
 export const feedCursorMax = 12_000;
 
-/** The fields that name a feed. A request has exactly one of them. */
-const feedName = {
+const sourceName = {
   queue: Type.Optional(QueueName),
   subscription: Type.Optional(QueueName),
   topic: Type.Optional(TopicName),
+};
+
+/** The fields that name a feed. A request has exactly one of them. */
+const feedName = {
+  ...sourceName,
   filter: optionalString({
     maxLength: limits.addressBytesMax,
     description: 'A filter for topic addresses, such as orders/* or orders/#',
@@ -78,3 +82,15 @@ export const FeedPage = component('FeedPage', {
   ),
 });
 export type FeedPage = { messages: FeedMessage[]; cursor: string; dropped: number; gap?: true };
+
+/** `GET /v1/feed/latest` */
+export const LatestQuery = exact({
+  ...sourceName,
+  since: Type.Optional({ ...Instant, description: 'Leaves out the messages that were sent before this time' }),
+  limit: optionalInteger({ minimum: 1, maximum: limits.browsePayloadsMax, description: 'default 20' }),
+  payloadText: PayloadText,
+});
+export type LatestQuery = Static<typeof LatestQuery>;
+
+export const LatestMessages = component('LatestMessages', { messages: Type.Array(Type.Ref('FeedMessage')) });
+export type LatestMessages = { messages: FeedMessage[] };

@@ -87,7 +87,7 @@ export const pollPaths = { one: (id: string) => `/v1/polls/${segment(id)}` } as 
 export const pollHeader = 'chasqui-poll';
 
 export const statsPaths = { stats: '/v1/stats', history: '/v1/history' } as const;
-export const feedPaths = { feed: '/v1/feed', tickets: '/v1/feed/tickets' } as const;
+export const feedPaths = { feed: '/v1/feed', latest: '/v1/feed/latest', tickets: '/v1/feed/tickets' } as const;
 
 export const clusterPaths = {
   cluster: '/v1/cluster',

@@ -1,5 +1,5 @@
 import type * as api from '../../proto/http/cluster.ts';
-import type { FeedTicket } from '../../proto/http/feeds.ts';
+import type { FeedTicket, LatestMessages, LatestQuery } from '../../proto/http/feeds.ts';
 import type { History, HistoryQuery } from '../../proto/http/history.ts';
 import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
@@ -162,6 +162,11 @@ export class Chasqui implements AsyncDisposable {
     options: FeedOptions = {},
   ): AsyncGenerator<FeedMessage<Payload>, void, undefined> {
     return this.#feed({ filter }, options);
+  }
+
+  /** Returns the latest messages of all queues and topics, or of one, newest first. They may have been consumed. */
+  latestMessages(query: LatestQuery = {}, options: CallOptions = {}): Promise<LatestMessages> {
+    return this.#calls.ask({ ...options, method: 'GET', path: feedPaths.latest, query, repeatable: true });
   }
 
   /**

@@ -24,7 +24,12 @@ export type {
   KeyReplacement,
 } from '../../proto/http/cluster.ts';
 export type { Receiver, RouteExplanation } from '../../proto/http/explain.ts';
-export type { FeedMessage as FeedMessageJson, FeedTicket } from '../../proto/http/feeds.ts';
+export type {
+  FeedMessage as FeedMessageJson,
+  FeedTicket,
+  LatestMessages,
+  LatestQuery,
+} from '../../proto/http/feeds.ts';
 export type { History, HistoryQuery } from '../../proto/http/history.ts';
 export type {
   BrowsedMessage,

@@ -243,6 +243,7 @@ export const apiExamples = {
     cursor: 'f1-17',
     dropped: 0,
   } satisfies feeds.FeedPage,
+  LatestMessages: { messages: [{ ...message, payload: { n: 1 }, queue: 'orders' }] } satisfies feeds.LatestMessages,
   FeedTicketRequest: { queue: 'orders' } satisfies feeds.FeedTicketRequest,
   FeedTicket: { ticket: 'q3JxWm0h…', expiresAt: at('08:01:30') } satisfies feeds.FeedTicket,
   CreateSchedule: { ...nightly, message: { payload: { kind: 'daily' } } } satisfies schedules.CreateSchedule,

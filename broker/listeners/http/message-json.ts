@@ -202,6 +202,10 @@ export function feedPageJson({ messages, cursor, dropped, gap }: FeedView, asTex
   return pageJson(messages, asText, feedFields, `${optionalFields({ cursor, dropped })}${gap ? ',"gap":true' : ''}`);
 }
 
+export function latestMessagesJson(messages: readonly FeedMessage[], asText?: AsText): Buffer {
+  return pageJson(messages, asText, feedFields, '');
+}
+
 export function messageStatusJson(status: MessageStatus, asText?: AsText): Buffer {
   const groups = status.groups.map((group) => ({ ...withInstants(group), events: group.events?.map(withInstants) }));
   const out = new JsonChunks([status]);

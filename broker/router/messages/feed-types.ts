@@ -15,6 +15,13 @@ export interface FeedQuery extends FeedOf {
   readonly waitMs: number;
 }
 
+/** A request for the latest messages of one queue, subscription or topic, or of all. */
+export interface LatestQuery extends Omit<FeedOf, 'filter'> {
+  /** The time of the oldest wanted message. */
+  readonly since: number;
+  readonly limit: number;
+}
+
 /** A newly published message, as a live feed shows it. It may have been consumed since. */
 export interface FeedMessage extends StoredMessage {
   readonly queue: string | undefined;

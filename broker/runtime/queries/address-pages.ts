@@ -22,7 +22,7 @@ export const addressAnswers = {
   async addressSlice(source: QuerySource, query: QueryOf<'addressSlice'>): Promise<Answers['addressSlice']> {
     const { kept, keptBytes } = topicIn(source, query.topic);
     const count = Math.min(slice.rows, Math.ceil((slice.bytes * (kept + 1)) / (keptBytes + 1)));
-    const offsets = await lastMatches(source, query, count);
+    const offsets = await lastMatches(source, query.topic, query, count);
     const sightings: Sighting[] = [];
     for await (const { offset, entry } of readEntries(source, offsets)) {
       const { address, retain, payload } = entry.message!;

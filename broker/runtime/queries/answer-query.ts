@@ -1,6 +1,7 @@
 import { scheduleParts } from '../schedules/schedule-parts.ts';
 import { addressAnswers } from './address-pages.ts';
 import { browseGroup } from './browse-group.ts';
+import { readLatest } from './latest-messages.ts';
 import { readLive } from './live-pages.ts';
 import { messageEnds } from './message-ends.ts';
 import { locateMessage, messageStatus } from './message-status.ts';
@@ -33,6 +34,7 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   locate: locateMessage,
   topicPage: readTopicPage,
   newest: readNewest,
+  latest: readLatest,
   retained: readRetained,
   ...addressAnswers,
   live: readLive,

@@ -163,6 +163,14 @@ export type PartitionQuery =
       readonly leaderEpoch?: number | undefined;
       readonly waitMs: number;
     }
+  /** Lists the latest messages of the queue, subscription or topic with id `of`, or of all, newest first. */
+  | {
+      readonly type: 'latest';
+      readonly of: number | undefined;
+      readonly shownTo: Actor;
+      readonly since: number;
+      readonly limit: number;
+    }
   /** Lists the latest messages of a topic, newest first. */
   | (TopicSelection & { readonly type: 'newest'; readonly limit: number });
 
@@ -394,6 +402,7 @@ export interface Answers extends AddressAnswers {
   readonly locate: { readonly from: number; readonly size: number };
   readonly topicPage: PageOf<ReadRow>;
   readonly newest: readonly ReadRow[];
+  readonly latest: readonly ReadRow[];
   readonly retained: {
     readonly rows: readonly ReadRow[];
     /** Where the next page starts. Undefined at the end. */

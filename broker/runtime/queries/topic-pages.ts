@@ -29,10 +29,10 @@ export async function readTopicPage(source: QuerySource, query: QueryOf<'topicPa
 /** The most messages examined in a search for a topic's latest messages. */
 const examinedMax = 10_000;
 
-/** The number of messages in one read when a topic is read backwards. */
-const sliceRows = 16;
+/** The number of messages in one read when a log is read backwards. */
+export const sliceRows = 16;
 /** Read limits that fit a slice of the largest messages. A read that stopped early would miss the newest ones. */
-const wholeSlice = { rows: sliceRows, bytes: 2 * sliceRows * limits.payloadBytesMax };
+export const wholeSlice = { rows: sliceRows, bytes: 2 * sliceRows * limits.payloadBytesMax };
 
 /**
  * Reads a topic's latest messages in this partition, newest first. Rejects an unknown topic, or a bad filter or search.
@@ -45,7 +45,7 @@ export async function readNewest(source: QuerySource, query: QueryOf<'newest'>):
   let examined = 0;
   let read = 0;
   while (found.length < limit && examined < examinedMax && read < readAtOnce.bytes) {
-    const offsets = await lastMatches(source, { topic, from: 0, below }, sliceRows);
+    const offsets = await lastMatches(source, topic, { from: 0, below }, sliceRows);
     if (offsets.length === 0) break;
     const rows = await source.storage.readOffsets(source.partition, offsets, wholeSlice);
     for (const { offset, bytes } of rows.toReversed()) {
@@ -59,22 +59,25 @@ export async function readNewest(source: QuerySource, query: QueryOf<'newest'>):
   return found.slice(0, limit);
 }
 
-type Range = Readonly<Record<'topic' | 'from' | 'below', number>>;
+type Range = Readonly<Record<'from' | 'below', number>>;
 
-/** The offsets of a topic's last `count` messages in [from, below), ascending. It widens its search until it has enough. */
-export async function lastMatches(source: QuerySource, range: Range, count: number): Promise<number[]> {
-  const first = Math.max(range.from, topicIn(source, range.topic).trimmed);
+/**
+ * The offsets of the last `count` messages of a queue, subscription or topic in [from, below), ascending. It widens its
+ * search until it has enough.
+ */
+export async function lastMatches(source: QuerySource, id: number, range: Range, count: number): Promise<number[]> {
+  const first = Math.max(range.from, source.log.fold.groups.has(id) ? 0 : topicIn(source, id).trimmed);
   for (let width = 4 * count; ; width *= 8) {
     const from = Math.max(first, range.below - width);
-    const found = await lastBetween(source, { ...range, from }, count);
+    const found = await lastBetween(source, id, { ...range, from }, count);
     if (found.length >= count || from === first) return found;
   }
 }
 
-async function lastBetween(source: QuerySource, { topic, from, below }: Range, count: number): Promise<number[]> {
+async function lastBetween(source: QuerySource, id: number, { from, below }: Range, count: number): Promise<number[]> {
   let last: number[] = [];
   for (let position = from; position < below; ) {
-    const run = await matchesFrom(source, topic, position, Math.max(count, readAtOnce.rows));
+    const run = await matchesFrom(source, id, position, Math.max(count, readAtOnce.rows));
     if (run === undefined) break;
     last = [...last, ...run.offsets.filter((offset) => offset < below)].slice(-count);
     position = run.offsets.at(-1)! + 1;

@@ -157,6 +157,7 @@ const table: Readonly<Record<string, Row>> = {
   waitForMessages: { needs: 'consume', json: ({ queued }) => ({ ids: [queued] }), refusal: 'message_not_found' },
   endPoll: { needs: 'an account' },
   feed: { needs: 'watch', query: ({ queue }) => `?queue=${queue}` },
+  latestMessages: { needs: 'consume', query: ({ queue }) => `?queue=${queue}` },
   createFeedTicket: { needs: 'watch', json: ({ subscription }) => ({ subscription }) },
   getTopic: { needs: 'see' },
   topicHistory: { needs: 'see' },

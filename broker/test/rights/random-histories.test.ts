@@ -26,7 +26,16 @@ test('in random histories, no message, chart or mark reaches a reader whom the r
     }
     if (process.env.SEEDS) return;
     // A broker that refused everything would pass the checks above.
-    assert.equal([...reached.keys()].sort(), ['chart', 'feed', 'history', 'mqtt', 'queue', 'retained', 'subscription']);
+    assert.equal([...reached.keys()].sort(), [
+      'chart',
+      'feed',
+      'history',
+      'latest',
+      'mqtt',
+      'queue',
+      'retained',
+      'subscription',
+    ]);
   }));
 
 test.run();

@@ -24,6 +24,7 @@ type JsonMessage = { payloadBase64?: string; payload?: string };
 const weights = {
   ...{ create: 5, delete: 1.5, makePrivate: 1, grant: 6, revoke: 3, disable: 0.4, handOver: 0.6, createToken: 1 },
   ...{ publish: 14, send: 4, read: 10, receive: 10, watch: 2, poll: 8, connect: 6, chart: 6, purge: 1 },
+  latest: 4,
 };
 const paths = { queue: '/queues', topic: '/topics', subscription: '/subscriptions' };
 
@@ -236,6 +237,14 @@ export class RandomHistory {
     const visible = [...this.#messages.values()].filter(({ source }) => !source.isDeleted && mayChart(source));
     const counted = body.in.reduce((sum: number, count: number | null) => sum + (count ?? 0), 0);
     assert.ok(counted <= visible.length, `the broker's chart counts hidden messages for ${describe(player)}`);
+  }
+
+  /** Lists the latest messages of everything, or of one thing. */
+  async latest(): Promise<void> {
+    const [player, thing] = [this.#player(), this.#thing()];
+    const of = thing && this.#random.chance(0.5) ? { [thing.kind]: thing.name } : {};
+    const { body } = await this.#call(player, 'GET', `/feed/latest?${new URLSearchParams({ ...of, limit: '100' })}`);
+    this.#check('latest', player, idsOf(body), (message) => this.#model.mayGet(player, 'consume', message, ''));
   }
 
   async watch(): Promise<void> {

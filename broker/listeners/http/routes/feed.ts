@@ -1,7 +1,16 @@
 import type { FastifyRequest } from 'fastify';
 import { Type } from 'typebox';
-import { FeedHeaders, FeedPage, FeedQuery, FeedTicket, FeedTicketRequest } from '../../../../proto/http/feeds.ts';
+import {
+  FeedHeaders,
+  FeedPage,
+  FeedQuery,
+  FeedTicket,
+  FeedTicketRequest,
+  LatestMessages,
+  LatestQuery,
+} from '../../../../proto/http/feeds.ts';
 import { limits } from '../../../../proto/limits.ts';
+import { parseTime } from '../../../../proto/typed-time.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { invalidField } from '../../../router/input-checks.ts';
@@ -10,7 +19,7 @@ import { apiExamples } from '../api-examples.ts';
 import { routesOf } from '../describe-route.ts';
 import { streamFeed } from '../events/feed-stream.ts';
 import { withInstants } from '../instant.ts';
-import { feedPageJson } from '../message-json.ts';
+import { feedPageJson, latestMessagesJson } from '../message-json.ts';
 import type { HttpEdge } from '../request-handling.ts';
 
 const route = routesOf('messages');
@@ -51,6 +60,23 @@ export const feedRoutes = [
       const waitMs = cursor === undefined ? 0 : (requestedMs ?? 0);
       using call = edge.waiting.begin(reply, identity, waitMs);
       return feedPageJson(await edge.router.feed(identity, { ...feed, cursor, waitMs }, call.signal), payloadText);
+    },
+  }),
+
+  route('GET /v1/feed/latest', 'latestMessages', {
+    summary: 'List the latest messages of all queues and topics, or of one',
+    description: [
+      'Returns the newest message first. Give at most one of `queue`, `subscription` and `topic`. You see a message if you may look at the messages of its queue or topic. It may have been consumed or deleted since it was sent.',
+      'The list is shorter than `limit` if its payloads reach 1 MiB. Without a name, it covers the last 2,000 log entries of each partition that answers.',
+    ].join('\n\n'),
+    querystring: LatestQuery,
+    answers: { 200: { description: 'The latest messages', schema: LatestMessages } },
+    errors: ['invalid_name', 'upgrade_needed', ...notFound],
+    handle: async ({ router }, { identity, query: { since, limit = 20, payloadText, ...of } }) => {
+      if (Object.keys(of).length > 1) throw invalidField('/query', 'takes only one of queue, subscription and topic');
+      const from = since === undefined ? 0 : parseTime(since);
+      if (Number.isNaN(from)) throw invalidField('/query/since', 'is not a valid time');
+      return latestMessagesJson(await router.latest(identity, { ...of, since: from, limit }), payloadText);
     },
   }),
 

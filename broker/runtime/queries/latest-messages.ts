@@ -1,0 +1,55 @@
+import { Entry, type IMessage } from '../../../proto/log-messages.ts';
+import { may } from '../../core/catalog/may.ts';
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import type { QueryOf } from './partition-query.ts';
+import type { QuerySource } from './query-source.ts';
+import { lastMatches, sliceRows, wholeSlice } from './topic-pages.ts';
+
+/** The most log entries, and bytes of them, that one partition examines for its latest messages. */
+const examinedMax = { rows: 2_000, bytes: 512 * 1024 };
+
+/** Reads a partition's latest messages, newest first. The router must still check the rights to topics. */
+export async function readLatest(source: QuerySource, query: QueryOf<'latest'>): Promise<ReadRow[]> {
+  const found: ReadRow[] = [];
+  const examined = { rows: 0, bytes: 0 };
+  for await (const row of rowsBackwards(source, query.of)) {
+    const { timestamp, message } = Entry.decode(row.bytes);
+    if (timestamp && timestamp < query.since) break;
+    if (message && isShown(source, query, row.offset, message)) found.push(row);
+    examined.rows += 1;
+    examined.bytes += row.bytes.length;
+    if (found.length >= query.limit || examined.rows >= examinedMax.rows || examined.bytes >= examinedMax.bytes) break;
+  }
+  return found;
+}
+
+/** Yields the entries of the log from its end, or only the messages of the queue, subscription or topic with id `of`. */
+async function* rowsBackwards(source: QuerySource, of: number | undefined): AsyncGenerator<ReadRow> {
+  const { log, storage, partition } = source;
+  const subject = of === undefined ? undefined : (log.fold.groups.get(of) ?? log.fold.topics.get(of));
+  let below = of === undefined ? log.highWatermark : (subject?.nextMatchFrom ?? 0);
+  // One entry comes first, because most polls end at the newest.
+  for (let count = 1; below > 0; count = sliceRows) {
+    const offsets =
+      of === undefined
+        ? Array.from({ length: Math.min(count, below) }, (_, index) => below - 1 - index).reverse()
+        : await lastMatches(source, of, { from: 0, below }, sliceRows);
+    const cached = offsets.flatMap((offset) => {
+      const bytes = source.cached(offset);
+      return bytes === undefined ? [] : [{ offset, bytes }];
+    });
+    const rows = cached.length === offsets.length ? cached : await storage.readOffsets(partition, offsets, wholeSlice);
+    // Older entries are pruned.
+    if (rows.length === 0 && offsets.length !== 1) return;
+    for (const { offset, bytes } of rows.toReversed()) yield { offset, bytes };
+    below = offsets[0]!;
+  }
+}
+
+/** Whether a message can still be read, and by this caller. Only the catalog knows which topics are private. */
+function isShown({ log }: QuerySource, { shownTo }: QueryOf<'latest'>, offset: number, { stream }: IMessage): boolean {
+  const topic = log.fold.topics.get(stream ?? 0);
+  if (topic !== undefined) return offset >= topic.trimmed;
+  const queue = log.fold.groups.get(stream ?? 0)?.definition;
+  return queue !== undefined && may(shownTo, 'browse', { name: queue.name, owner: queue.owner, options: queue });
+}

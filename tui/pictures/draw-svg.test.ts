@@ -19,6 +19,13 @@ test('borders and bars are drawn as shapes', () => {
   assert.match(svg, 'd="M36 70v-23M48 70v-3"');
 });
 
+test('Braille is drawn as dots, with one line for each run of them', () => {
+  const svg = draw('\n世⣀⣿ ⢀x');
+  assert.not.match(svg, /[\u2800-\u28ff]/);
+  assert.match(svg, '<path class="dots" stroke="#d7dae0" d="M6 4h2M6 5h2M6 6h2M4 7h4m3 0h1"/>');
+  assert.match(svg, /x="90" [^>]*>x</);
+});
+
 test('inverse text swaps its colour with the background, dark or light', () => {
   const styled = '\u001b[7mx\u001b[27m\u001b[1;32my';
   assert.match(draw(styled), /<rect [^>]*fill="#d7dae0".*"#16181d"[^>]*>x<.*"#98c379" font-weight="bold"[^>]*>y</s);

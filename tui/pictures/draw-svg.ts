@@ -1,3 +1,4 @@
+import { dotsOf } from '../screen/terminal/braille.ts';
 import { graphemes, textWidth } from '../screen/terminal/text.ts';
 import type { Colour, Run } from './read-cells.ts';
 
@@ -46,6 +47,7 @@ export function drawSvg(frames: readonly Run[][][], { title, isLight, frameMs = 
     `<svg xmlns="http://www.w3.org/2000/svg" width="${Math.round(width * pixelsPerUnit)}" height="${Math.round(height * pixelsPerUnit)}" viewBox="0 0 ${width} ${height}" xml:space="preserve">`,
     `<title>${escapeXml(title)}</title>`,
     `<style>svg{font:20px ui-monospace,Menlo,Consolas,'DejaVu Sans Mono',monospace}text{white-space:pre}path{fill:none}`,
+    dotStyle,
     '.later{visibility:hidden}@media (prefers-reduced-motion:no-preference){',
     ...frames.slice(1).map((_, index) => keyframes(index + 1)),
     `}</style><rect width="100%" height="100%" rx="12" fill="${palette[0]}"/>`,
@@ -80,6 +82,26 @@ const strokes: Readonly<Record<string, readonly [width: number, dx: number, dy: 
   ...Object.fromEntries([...'▁▂▃▄▅▆▇█'].map((bar, index) => [bar, [11, 6, 26, `v-${Math.round(3.25 * (index + 1))}`]])),
 };
 
+/** The style of Braille. Its paths count in dots, and a dashed line draws a whole row of them. */
+const dotStyle =
+  `.dots{transform:translate(${margin}px,${margin + cell.height / 8}px) scale(${cell.width / 2},${cell.height / 4});` +
+  'stroke-width:.68;stroke-linecap:round;stroke-dasharray:.01 .99;stroke-dashoffset:.5}';
+
+/** The path of all Braille in a text that begins at this cell. It has one line for each run of dots. */
+function dotPath(text: string, column: number, row: number): string {
+  const dotRows: string[] = ['', '', '', ''];
+  let x = 2 * column;
+  for (const each of graphemes(text)) {
+    for (const dot of dotsOf(each) ?? []) dotRows[dot.row] = `${dotRows[dot.row]!.padEnd(x + dot.column)}o`;
+    x += 2 * textWidth(each);
+  }
+  const lineOf = (dots: string, y: number): string =>
+    dots.replace(/( *)(o+)/g, (_, gap: string, run: string, at: number) =>
+      at === 0 ? `M${gap.length} ${4 * row + y}h${run.length}` : `m${gap.length} 0h${run.length}`,
+    );
+  return dotRows.map(lineOf).join('');
+}
+
 function drawRun({ text, style }: Run, left: number, top: number, palette: readonly string[]): string[] {
   const css = (colour: Colour) => (typeof colour === 'number' ? palette[colour + 2] : colour);
   const [front, back] = [css(style.foreground) ?? palette[1], css(style.background)];
@@ -87,7 +109,7 @@ function drawRun({ text, style }: Run, left: number, top: number, palette: reado
   const faint = style.dim ? ' opacity=".6"' : '';
   const font = `${style.bold ? ' font-weight="bold"' : ''}${style.underline ? ' text-decoration="underline"' : ''}`;
   let end = left;
-  const drawn = pieces(text).flatMap((piece) => {
+  const drawn = pieces(text.replace(/[\u2800-\u28ff]/g, ' ')).flatMap((piece) => {
     const x = end;
     end += textWidth(piece) * cell.width;
     const [thickness] = strokes[piece[0]!] ?? [];
@@ -95,6 +117,8 @@ function drawRun({ text, style }: Run, left: number, top: number, palette: reado
     const place = `x="${x}" y="${top + 20}"${piece.length > 2 ? ` textLength="${end - x}"` : ''}`;
     return piece.trim() === '' ? [] : `<text fill="${ink}"${faint}${font} ${place}>${escapeXml(piece)}</text>`;
   });
+  const dots = dotPath(text, (left - margin) / cell.width, (top - margin) / cell.height);
+  if (dots !== '') drawn.push(`<path class="dots" stroke="${ink}"${faint} d="${dots}"/>`);
   if (paper) drawn.push(`<rect x="${left}" y="${top}" width="${end - left}" height="${cell.height}" fill="${paper}"/>`);
   return drawn;
 }

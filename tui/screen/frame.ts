@@ -70,7 +70,7 @@ function drawPanes(screen: Screen): DrawnPane[] {
 }
 
 function dimmed({ title, foot = [], lines }: Box): Box {
-  const dim = (line: Line): Line => [span(lineText(line), 'muted')];
+  const dim = (line: Line): Line => [span(lineText(line), 'behind-dialog')];
   return { title: dim(title), foot: dim(foot), lines: lines.map(dim) };
 }
 
@@ -115,7 +115,7 @@ function spokenText({ panes, footer }: Picture): string {
     `Keys: ${lineText(footer.at(-1)!)}`,
   ];
   return texts
-    .map((text) => text.replace(/[\s\u2500-\u259f·]+/g, ' ').trim())
+    .map((text) => text.replace(/[\s\u2500-\u259f\u2800-\u28ff·]+/g, ' ').trim())
     .filter((text) => text !== '')
     .join('\n');
 }

@@ -46,14 +46,14 @@ test('the chart goes on when a node is killed, with its mark, and the node has t
       await terminal.until(/waiting +12 /);
       // A clean stop writes a checkpoint, so after the kill n3 cannot count the first messages from its log.
       await cluster.kill('n3', 'SIGTERM');
-      await terminal.until(/n3 stopped ▼|▼ n3 stopped/);
+      await terminal.until(/n3 stopped.* ▼|▼ .*n3 stopped/);
       await startAndLead(cluster);
       await cluster.kill('n3');
-      await terminal.until(/n3 down ▼|▼ n3 down/);
+      await terminal.until(/n3 down.* ▼|▼ .*n3 down/);
       await sendToAll();
       await untilCounted(client, 24);
-      // The backlog has no hole after its first bar.
-      await terminal.until(/waiting +24 ·*▁*█{2,} │/);
+      // The backlog has no hole after it has risen: the lowest row of its curve has no zero and no unknown time.
+      await terminal.until(/waiting +24 [^└]* ·*[⢀⣀]*[^ ⣀·]{2,}└ 0/);
       await startAndLead(cluster);
       await untilCounted(client, 24);
     });

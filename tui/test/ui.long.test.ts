@@ -102,7 +102,7 @@ const withHistory = ({ source }: RegExp) =>
 
 /** Charts grow and their times move while the test looks. */
 const withoutCharts = (screen: string): string =>
-  screen.replace(/[▁▂▃▄▅▆▇█·]+|\d\d:\d\d:\d\d/g, '').replace(/ +/g, ' ');
+  screen.replace(/[▁-█\u2800-\u28ff·]+|└?\d\d:\d\d(:\d\d)?/g, '').replace(/ +/g, ' ');
 
 test('ten kilobytes are pasted as one text, and sent as they are', () =>
   withUp(wide, async ({ terminal }) => {

@@ -1,7 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { inTimeZone } from '../test/in-time-zone.ts';
 import { type Chart, chartLines, inAndOut, minuteSparkline, rateLine } from './charts.ts';
-import { lineText } from './line.ts';
+import { lineText, lineWidth } from './line.ts';
 
 const series = inAndOut({ inPerSecond: 25, outPerSecond: 5 }, { in: [0, 100, 0, null, 0], out: [0, 50, 1, null, 0] });
 
@@ -19,29 +20,74 @@ const chart: Chart = {
 const draw = (of: Chart, width: number, height: number) =>
   chartLines(of, { width, height }).map((line) => lineText(line).trimEnd());
 
-test('a burst is one bar, the rates share a scale, and unknown steps are dots', () => {
-  assert.equal(draw(chart, 22, 5).slice(0, 4), [
-    ' waiting     49 ▁▆▆·▆',
-    ' in        25/s ▁▆▁·▁',
-    ' done      13/s ▁▃▂·▁',
-    ' failed     0/s ▁▁▁·▁',
+const flat = (steps: number, stepSeconds: number, from: number): Chart => ({
+  from,
+  stepSeconds,
+  series: [{ name: 'in', samples: Array(steps).fill(1) }],
+  marks: [],
+});
+
+test('each curve has its own round top, zero is a thin line, and unknown steps are dots', () => {
+  const doubled = chart.series.map((one) => ({ ...one, samples: one.samples.flatMap((sample) => [sample, sample]) }));
+  assert.equal(draw({ ...chart, series: doubled }, 28, 5).slice(0, 4), [
+    ' waiting    49 ⣀⣿⣿·⣿┌ 50',
+    ' in        0/s ⣀⣿⣀·⣀┌ 100/s',
+    ' done    0.3/s ⣀⣿⣤·⣀┌ 50/s',
+    ' failed    0/s ⣀⣀⣀·⣀┌ 1/s',
   ]);
   assert.is(lineText(rateLine(series, 6)), '  in ·▁▇▁·▁ 25/s  out ·▁▄▂·▁ 5.0/s');
 });
 
-test('a chart fills its area, names the real peaks, and gives none for a series of zeros', () => {
-  for (const height of [5, 8, 9, 20]) assert.is(draw(chart, 60, height).length, height);
-  const rows = draw(chart, 60, 12);
-  assert.equal(rows.join('\n').match(/peak +\S+/g), ['peak 50', 'peak 100/s', 'peak 50/s']);
-  assert.match(rows.at(-1)!, /^ {16}└12:00:00 .* now$/);
-  assert.is(rows.at(-2)!.length, 59);
+test('the top is the next round number, for rare and for huge traffic', () => {
+  const topOf = (sample: number) =>
+    /┌ (.*)/.exec(draw({ ...chart, series: [{ name: 'in', samples: [sample] }] }, 60, 5)[1]!)![1];
+  assert.is(
+    [0.001, 0.25, 1.2, 7, 11, 18, 223, 1_001, 2e6].map(topOf).join(' '),
+    '0.01/s 0.3/s 2/s 8/s 15/s 20/s 300/s 1.5k/s 2M/s',
+  );
 });
 
-test('each mark has an arrow at its time, and a text if there is room on either side', () => {
-  const at = (ms: number, text: string) => ({ at: chart.from + ms, text });
-  const marks = [at(0, 'paused'), at(4_000, 'purged'), at(4_200, 'resumed'), at(4_900, 'n1 down')];
-  const [row] = draw({ ...chart, marks }, 117, 12);
-  assert.is(row, `${' '.repeat(16)}▼ paused${' '.repeat(65)}purged ▼   ▼     n1 down ▼`);
+test('a burst of one second reaches its real height at every width', () => {
+  const samples = Array.from({ length: 120 }, (_, second) => (second === 77 ? 100 : 0));
+  for (let width = 40; width <= 200; width++) {
+    const [, top] = draw({ ...chart, series: [{ name: 'in', samples }] }, width, 5);
+    assert.match(top!, /[⡆⢰⣆⣰⣶].*┌ 100\/s/, `width ${width}`);
+  }
+});
+
+test('a chart fills its area, and its values do not choose its layout', () => {
+  const idle = { ...chart, series: chart.series.map(({ name }) => ({ name, samples: [0, 0, 0, 0, 0] })) };
+  for (const height of [5, 8, 9, 20]) {
+    for (const width of [40, 118]) {
+      const [lines, idleLines] = [chart, idle].map((each) => chartLines(each, { width, height }));
+      assert.is(lines!.length, height);
+      assert.ok(lines!.every((line) => lineWidth(line) <= width));
+      const scaleOf = (line: Parameters<typeof lineText>[0]) => lineText(line)[width - 8];
+      assert.equal(lines!.map(scaleOf), idleLines!.map(scaleOf));
+    }
+  }
+});
+
+test('the ticks are round local times that move to the left, and the zone has a name', () => {
+  using _ = inTimeZone('Asia/Kolkata');
+  const noon = Date.parse('2030-01-01T12:00:00+05:30');
+  const axis = (of: Chart) => draw(of, 83, 5).at(-1)!;
+  const [first, later] = [7_000, 11_000].map((ms) => axis(flat(120, 1, noon + ms)));
+  assert.match(first!, /^ time UTC\+5:30 +└12:00:30 +└12:01:00 +└12:01:30 +now$/);
+  assert.is(later!.indexOf('└12:01:00'), first!.indexOf('└12:01:00') - 2);
+  assert.equal(axis(flat(120, 30, noon + 90_000)).match(/(?<=└)\S+/g), ['12:10', '12:20', '12:30', '12:40', '12:50']);
+  assert.equal(axis(flat(144, 600, noon + 600_000)).match(/(?<=└)\S+/g), ['18:00', '00:00', '06:00']);
+});
+
+test('each arrow has words, and marks that are close share an arrow', () => {
+  const marksAt = (width: number, ...marks: [number, string][]) =>
+    draw({ ...chart, marks: marks.map(([ms, text]) => ({ at: chart.from + ms, text })) }, width, 12)[0]!;
+  assert.is(
+    marksAt(123, [0, 'paused'], [3_800, 'purged'], [3_900, 'resumed'], [4_950, 'n1 down']),
+    `${' '.repeat(15)}▼ paused${' '.repeat(54)}purged, resumed ▼${' '.repeat(12)}n1 down ▼`,
+  );
+  const many = Array.from({ length: 9 }, (_, index): [number, string] => [4_000 + index, `queue-${index} paused`]);
+  assert.match(marksAt(60, ...many), /^ +queue-8 paused \+8 more ▼$/);
 });
 
 test('the chart in a list keeps a burst of one second, and is empty without traffic', () => {

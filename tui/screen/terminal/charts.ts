@@ -1,8 +1,9 @@
 import type { Measure } from '../../../proto/history-spans.ts';
 import type { Size } from './box.ts';
-import { type Line, overlayLine, type Span, span } from './line.ts';
-import { clamp, formatRate, formatShort, formatTime } from './numbers.ts';
-import { truncateText } from './text.ts';
+import { curveRows, type Label, labelLine, type Stroke, scaleLabel, timeTicks, unknown, zoneName } from './curves.ts';
+import { type Line, span } from './line.ts';
+import { clamp, formatRate, formatShort } from './numbers.ts';
+import { textWidth, truncateText } from './text.ts';
 
 /** The number of messages in each second, oldest first. `null` is a second about which nothing is known. */
 export type Samples = readonly (number | null)[];
@@ -14,9 +15,6 @@ interface Series {
   readonly samples: Samples;
 }
 
-const eighths = ' ▁▂▃▄▅▆▇█';
-const unknown = '·';
-
 const highest = (samples: Samples): number => Math.max(0, ...samples.map((sample) => sample ?? 0));
 const lastOf = (samples: Samples, count: number): Samples =>
   Array.from({ length: count }, (_, index) => samples[samples.length - count + index] ?? null);
@@ -24,27 +22,20 @@ const lastOf = (samples: Samples, count: number): Samples =>
 const topOf = (series: readonly Series[], seconds: number): number =>
   highest(series.flatMap(({ samples }) => lastOf(samples, seconds)));
 
-/** Draws a bar for each sample, the top row first. Zero is a thin line, and any traffic is higher than that. */
-function bars(samples: Samples, top: number, height: number): string[] {
-  // A full block in a one-row chart would touch the row above.
-  const steps = height === 1 ? 7 : 8 * height;
-  return Array.from({ length: height }, (_, row) => {
-    const below = (height - 1 - row) * 8;
-    const cell = (sample: number | null): string => {
-      if (sample === null) return below === 0 ? unknown : ' ';
-      const level = sample === 0 ? 1 : Math.max(2, Math.round((sample / top) * steps));
-      return eighths[Math.max(0, Math.min(8, level - below))]!;
-    };
-    return samples.map(cell).join('');
-  });
-}
+/** The height of a sample, from 0 to `highestLevel`. Only zero is at the bottom, so that any traffic shows. */
+const levelOf = (sample: number, top: number, highestLevel: number): number =>
+  sample > 0 ? clamp(Math.round((sample / top) * highestLevel), 1, highestLevel) : 0;
+
+/** Draws a bar for each sample in one row. Blocks have more heights than Braille. A full one would touch the row above. */
+const bars = (samples: Samples, top: number): string =>
+  samples.map((sample) => (sample === null ? unknown : '▁▂▂▃▄▅▆▇'[levelOf(sample, top, 7)])).join('');
 
 /** The last minute in twelve bars. Each shows the busiest of its five seconds. Empty if nothing came. */
 export function minuteSparkline(samples: Samples): string {
   const minute = lastOf(samples, 60);
   const parts = Array.from({ length: 12 }, (_, index) => minute.slice(5 * index, 5 * index + 5));
   const peaks = parts.map((part) => (part.every((sample) => sample === null) ? null : highest(part)));
-  return highest(minute) === 0 ? '' : bars(peaks, highest(minute), 1)[0]!;
+  return highest(minute) === 0 ? '' : bars(peaks, highest(minute));
 }
 
 /** Rates in one row, each with a chart of `seconds` bars. The charts share one scale. */
@@ -52,7 +43,7 @@ export function rateLine(series: readonly Series[], seconds: number): Line {
   const top = topOf(series, seconds);
   return series.flatMap(({ name, perSecond, samples }) => [
     span(`  ${name} `, 'muted'),
-    span(seconds === 0 ? '' : `${bars(lastOf(samples, seconds), top, 1)[0]} `, `chart-${name}`),
+    span(seconds === 0 ? '' : `${bars(lastOf(samples, seconds), top)} `, `chart-${name}`),
     span(`${formatRate(perSecond)}/s`),
   ]);
 }
@@ -65,112 +56,143 @@ export interface Chart {
   readonly marks: readonly { readonly at: number; readonly text: string }[];
 }
 
-const tokens = { backlog: 'accent', in: 'chart-in', done: 'chart-out', failed: 'danger' } as const;
-const labelWidth = 16;
+const tokens = { backlog: 'chart-backlog', in: 'chart-in', done: 'chart-out', failed: 'chart-failed' } as const;
+/** The columns before a curve, for its name and present value, and those after it, for its scale. */
+const labelWidth = 15;
+const scaleWidth = 8;
 
 function mean(samples: Samples): number | null {
   const known = samples.filter((sample) => sample !== null);
   return known.length === 0 ? null : known.reduce((sum, sample) => sum + sample) / known.length;
 }
 
-/** Stretches or squeezes each series to `columns` bars. The rates share one scale, so that they can be compared. */
-function plots({ series, stepSeconds }: Chart, columns: number) {
-  const fitted = series.map(({ name, samples }) => {
-    const stepAt = (column: number) => Math.floor((column * samples.length) / columns);
-    const parts = Array.from({ length: columns }, (_, x) =>
-      samples.slice(stepAt(x), Math.max(stepAt(x) + 1, stepAt(x + 1))),
-    );
-    const isRate = name !== 'backlog';
-    const text = (value: number | null) =>
-      value === null ? '?' : isRate ? `${formatRate(value)}/s` : formatShort(value);
-    const now = text(mean(samples.slice(isRate && stepSeconds === 1 ? -5 : -1)));
-    return {
-      label: isRate ? name : 'waiting',
-      isRate,
-      now,
-      peak: text(highest(samples)),
-      values: parts.map(mean),
-      token: tokens[name],
-    };
+/** The period of a chart, cut into equal slots. Slots are fixed in time, so a curve keeps its shape while it moves. */
+function slotsOf({ from, stepSeconds, series }: Chart, count: number) {
+  const periodMs = series[0]!.samples.length * stepSeconds * 1_000;
+  const slotMs = periodMs / count;
+  const until = Math.ceil((from + periodMs) / slotMs) * slotMs;
+  return { from: until - periodMs, until, slotMs };
+}
+
+/** Fits a series into `count` slots. A slot shows its highest sample. Between two samples, the curve is straight. */
+function fitted(chart: Chart, samples: Samples, count: number): Samples {
+  const { from, slotMs } = slotsOf(chart, count);
+  const indexAt = (slot: number) => (from + slot * slotMs - chart.from) / (1_000 * chart.stepSeconds) - 0.5;
+  return Array.from({ length: count }, (_, slot) => {
+    const inside = samples.slice(Math.max(0, Math.ceil(indexAt(slot))), Math.ceil(indexAt(slot + 1)));
+    if (inside.length > 0) return mean(inside) === null ? null : highest(inside);
+    const index = clamp(indexAt(slot + 0.5), 0, samples.length - 1);
+    const before = samples[Math.floor(index)] ?? null;
+    const after = samples[Math.ceil(index)] ?? null;
+    return before === null || after === null ? samples[Math.round(index)]! : before + (after - before) * (index % 1);
   });
-  return fitted.map((plot) => {
-    const top = highest(fitted.flatMap(({ isRate, values }) => (isRate === plot.isRate ? values : [])));
-    const isFlat = highest(plot.values) === 0;
-    return {
-      ...plot,
-      isFlat,
-      token: isFlat ? 'muted' : plot.token,
-      draw: (rows: number) => bars(plot.values, roundUp(top), rows),
-    } as const;
-  });
+}
+
+/** The name, the present value, the top and the colour of a series. */
+function describe({ stepSeconds }: Chart, { name, samples }: Chart['series'][number]) {
+  const isRate = name !== 'backlog';
+  const unit = isRate ? '/s' : '';
+  const now = mean(samples.slice(isRate && stepSeconds === 1 ? -5 : -1));
+  const top = roundUp(highest(samples) || 1);
+  return {
+    label: isRate ? name : 'waiting',
+    now: now === null ? '?' : formatShort(now, isRate) + unit,
+    top,
+    topText: (top < 1 ? String(top) : formatShort(top).replace('.0', '')) + unit,
+    token: highest(samples) === 0 ? 'muted' : tokens[name],
+  } as const;
+}
+
+/** Rounds up to a round number, which keeps a scale steady. */
+function roundUp(value: number): number {
+  const power = Math.max(-2, Math.floor(Math.log10(value)));
+  const steps = power > 0 ? [1, 1.5, 2, 3, 4, 5, 6, 8, 10] : [1, 2, 3, 4, 5, 6, 8, 10];
+  return steps.map((step) => Number(`${step}e${power}`)).find((top) => top >= value)!;
 }
 
 /** All series in one row, each with its present value. */
 export function sparkLine(chart: Chart, width: number): Line {
-  const columns = Math.max(0, Math.floor(width / chart.series.length) - 13);
-  return plots(chart, Math.min(40, columns)).flatMap(({ label, now, token, draw }, index) => [
-    span(`${index === 0 ? '' : '  '}${label} `, 'muted'),
-    span(draw(1)[0]!, token),
-    span(` ${now}`),
+  const columns = clamp(Math.floor(width / chart.series.length) - 13, 0, 40);
+  return chart.series.flatMap((series, index) => {
+    const { label, now, top, token } = describe(chart, series);
+    return [
+      span(`${index === 0 ? '' : '  '}${label} `, 'muted'),
+      span(bars(fitted(chart, series.samples, columns), top), token),
+      span(` ${now}`),
+    ];
+  });
+}
+
+/** Draws the marks, a curve with its own scale for each series, and the time axis. A low chart has its marks on the axis. */
+export function chartLines(chart: Chart, { width, height }: Size): Line[] {
+  const columns = Math.max(1, width - labelWidth - scaleWidth);
+  const count = chart.series.length;
+  const hasMarkRow = height > 2 * count;
+  const rows = Math.max(count, height - (hasMarkRow ? 2 : 1));
+  const curves = chart.series.flatMap((series, index) =>
+    curveLines(chart, series, { width: columns, height: Math.ceil((rows - index) / count) }),
+  );
+  const { from, until } = slotsOf(chart, 2 * columns);
+  const columnOf = (at: number) => clamp(Math.floor(((at - from) / (until - from)) * columns), 0, columns - 1);
+  const marks = markLabels(
+    chart.marks.map(({ at, text }) => ({ column: labelWidth + columnOf(at), text })),
+    width - 1,
+  );
+  const axis = [
+    { text: span(`time ${zoneName(until)}`, 'muted'), column: 1 },
+    { text: span('now', 'muted'), column: labelWidth + columns },
+    ...timeTicks(from, until, columns).map(({ text, column }) => ({ text, column: labelWidth + column })),
+  ];
+  if (!hasMarkRow) return [...curves, labelLine([...marks, ...axis], width)];
+  return [labelLine(marks, width), ...curves, labelLine(axis, width)];
+}
+
+/** Draws one series as a filled curve. `width` is that of the curve alone. */
+function curveLines(chart: Chart, series: Chart['series'][number], { width, height }: Size): Line[] {
+  const { label, now, top, topText, token } = describe(chart, series);
+  // The highest dots stay empty, as a gap to the curve above. A single row cannot spare them.
+  const highestLevel = Math.max(3, 4 * height - 2);
+  const strokes = fitted(chart, series.samples, 2 * width).map(
+    (sample): Stroke => (sample === null ? null : [0, levelOf(sample, top, highestLevel)]),
+  );
+  const name = [span(` ${label}`, token), span(`${now} `.padStart(labelWidth - label.length - 1), 'title')];
+  return curveRows(strokes, height).map((dots, row) => [
+    ...(row === 0 ? name : [span(' '.repeat(labelWidth))]),
+    { ...span(dots, token), shade: 1 - (row + 0.5) / height },
+    scaleLabel(row, height, topText, '0'),
   ]);
 }
 
-/** Draws the marks, the series with their present and highest values, and the time axis. Zeros take only one row. */
-export function chartLines(chart: Chart, { width, height }: Size): Line[] {
-  const columns = width - labelWidth - 1;
-  const all = plots(chart, columns);
-  const hasMarkRow = height > 2 * all.length;
-  const tall = all.some(({ isFlat }) => !isFlat) ? all.filter(({ isFlat }) => !isFlat) : all;
-  const spare = Math.max(0, height - all.length - (hasMarkRow ? 2 : 1));
-  const lines = all.flatMap((plot) => {
-    const place = tall.indexOf(plot);
-    const rows = 1 + (place < 0 ? 0 : Math.ceil((spare - place) / tall.length));
-    const now = [span(` ${plot.label}`.padEnd(8), plot.token), span(`${plot.now} `.padStart(8), 'title')];
-    const peak = (row: number) => (row === rows - 2 && !plot.isFlat ? `peak ${plot.peak} ` : '').padStart(labelWidth);
-    const label = (row: number) => (row === rows - 1 ? now : [span(peak(row), 'muted')]);
-    return plot.draw(rows).map((text, row) => [...label(row), span(text, plot.token)]);
-  });
-  const [marks, times] = axisTexts(chart, columns);
-  if (!hasMarkRow) return [...lines, placeTexts([...marks, ...times], width)];
-  return [placeTexts(marks, width), ...lines, placeTexts(times, width)];
-}
+/** The blanks between two marks, which show to which arrow the words belong. */
+const markGap = 3;
 
-/** A text, and the columns at which it may begin. */
-type Floating = readonly [text: Span, ...columns: number[]];
-
-/** The marks and the times of the axis, most important first: the arrows, then the texts of the newest marks. */
-function axisTexts({ from, stepSeconds, series, marks }: Chart, columns: number): [Floating[], Floating[]] {
-  const columnMs = (series[0]!.samples.length * stepSeconds * 1000) / columns;
-  const columnOf = (at: number) => labelWidth + clamp(Math.floor((at - from) / columnMs), 0, columns - 1);
-  const arrows = marks.map(({ at }): Floating => [span('▼', 'warn'), columnOf(at)]);
-  const texts = marks.toReversed().map(({ at, text }): Floating => {
-    const words = ` ${truncateText(text, 30)} `;
-    return [span(words, 'warn'), columnOf(at) + 1, columnOf(at) - words.length];
-  });
-  const times = Array.from({ length: Math.ceil(columns / 16) }, (_, index): Floating => {
-    const time = formatTime(from + 16 * index * columnMs).slice(0, stepSeconds === 1 ? 8 : 5);
-    return [span(`└${time} `, 'muted'), labelWidth + 16 * index];
-  });
-  return [arrows.concat(texts), [[span('now', 'muted'), labelWidth + columns - 3], ...times]];
-}
-
-/** Puts each text at the first of its columns where it covers no earlier text. Without one, the text is left out. */
-function placeTexts(texts: readonly Floating[], width: number): Line {
-  const taken = new Array<boolean>(width).fill(false);
-  let line: Line = [span(' '.repeat(width))];
-  for (const [text, ...columns] of texts) {
-    const start = columns.find((first) => [...text.text].every((_, index) => taken[first + index] === false));
-    if (start === undefined) continue;
-    taken.fill(true, start, start + text.text.length);
-    line = overlayLine(line, start, [text]);
+/** Gives each arrow its words. A mark that lies under the words of a newer one joins that one's arrow. */
+function markLabels(marks: readonly { column: number; text: string }[], width: number): Label[] {
+  const older = marks.toSorted((a, b) => a.column - b.column);
+  const labels: Label[] = [];
+  while (older.length > 0) {
+    const { column, text } = older.pop()!;
+    const end = labels.length === 0 ? width : labels.at(-1)!.column - markGap;
+    const texts = [text];
+    let label = markLabel(texts, column, end);
+    while (older.length > 0 && older.at(-1)!.column >= label.column - markGap) {
+      texts.unshift(older.pop()!.text);
+      label = markLabel(texts, column, end);
+    }
+    labels.push(label);
   }
-  return line;
+  return labels;
 }
 
-/** Rounds up to a round number, which keeps a scale steady and leaves some space above the bars. */
-function roundUp(value: number): number {
-  const power = 10 ** Math.floor(Math.log10(value || 1));
-  return power * [1.2, 1.5, 2, 3, 4, 6, 8, 12].find((step) => step * power > 1.1 * value)!;
+/** An arrow at `column` with the words of its marks: after it if they end before `end`, else before it. */
+function markLabel(texts: readonly string[], column: number, end: number): Label {
+  const room = Math.min(40, Math.max(end - column, column) - 2);
+  const all = texts.join(', ');
+  const more = texts.length > 1 ? ` +${texts.length - 1} more` : '';
+  const words = textWidth(all) <= room ? all : truncateText(texts.at(-1)!, room - more.length) + more;
+  const wide = textWidth(words);
+  if (column + 2 + wide <= end) return { text: span(`▼ ${words}`, 'warn'), column };
+  return { text: span(`${words} ▼`, 'warn'), column: column - wide - 1 };
 }
 
 interface Rates {

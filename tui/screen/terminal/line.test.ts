@@ -28,7 +28,7 @@ test('a character that is cut through leaves blanks on both sides', () => {
 });
 
 test('blanks take no escape sequences, unless their style can be seen', () => {
-  const painted = (...line: ReturnType<typeof span>[]) => paintLine(line, { colors: 256 }).replaceAll('\u001b', '');
+  const painted = (...line: ReturnType<typeof span>[]) => paintLine(line, { colors: 16 }).replaceAll('\u001b', '');
   const [zero, gap] = [span('·', 'muted'), span('  ')];
   assert.is(painted(zero, gap, zero, gap), '[2m·  ·[22m  ');
   assert.is(painted(span('a', 'cursor'), gap, span('b', 'cursor')), '[7ma[27m  [7mb[27m');

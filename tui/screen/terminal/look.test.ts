@@ -23,6 +23,19 @@ test('ASCII replaces each character with as many columns', () => {
   );
 });
 
+test('ASCII keeps the height of a curve of Braille dots', () => {
+  assert.is(toAscii('⣀⣠⣤⣶⣿ ⠉⠒⠤'), '_::=# "--');
+});
+
+test('a curve has a gradient, and labels are a readable grey, if the terminal has 256 colours', () => {
+  const row = [span('a', 'muted'), ...[0, 0.9].map((shade) => ({ ...span('⣿', 'chart-in'), shade }))];
+  const painted = (look: Look) => paintLine(row, look).replaceAll('\u001b', '');
+  assert.is(painted({ colors: 256 }), '[38;5;246ma[38;5;35m⣿[38;5;155m⣿[39m');
+  assert.is(painted({ colors: 256, background: 255 }), '[38;5;242ma[38;5;71m⣿[38;5;22m⣿[39m');
+  assert.is(painted({ colors: 16 }), '[2ma[22m[32m⣿⣿[39m');
+  assert.is(painted({ colors: 0 }), '[2ma[22m⣿⣿');
+});
+
 test('the selected row keeps its colours on a tint that suits the background', () => {
   const row = [span('a'), span('!', 'warn'), span('▂', 'chart-in')].map((each) => ({ ...each, isSelected: true }));
   const painted = (look: Look) => paintLine(row, look).replaceAll('\u001b', '');

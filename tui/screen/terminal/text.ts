@@ -4,7 +4,7 @@ import { safeText } from '../../commands/print/safe-text.ts';
 const segmenter = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
 
 /** ASCII, Latin and Cyrillic letters, and the characters of borders, charts and signs. */
-const oneColumnEach = /^[\x20-\x7e\xc0-\u024f\u0400-\u045f\u2500-\u25fc·…‖•★✔✖←↑→↓]*$/;
+const oneColumnEach = /^[\x20-\x7e\xc0-\u024f\u0400-\u045f\u2500-\u25fc\u2800-\u28ff·…‖•★✔✖←↑→↓]*$/;
 
 /** Whether each character takes one column. Such text skips the slow split into graphemes. */
 const isPlain = (text: string): boolean => oneColumnEach.test(text);

@@ -16,6 +16,7 @@ const styles = {
   ok: [green],
   warn: [yellow],
   danger: [red, bold],
+  'behind-dialog': [dim],
   border: [dim],
   'border-focused': [cyan],
   key: [cyan, bold],
@@ -23,8 +24,10 @@ const styles = {
   'selected-elsewhere': [bold],
   tab: [inverse, bold],
   cursor: [inverse],
+  'chart-backlog': [cyan],
   'chart-in': [green],
   'chart-out': [magenta],
+  'chart-failed': [red],
   'json-name': [cyan],
   'json-string': [green],
   'json-number': [yellow],
@@ -47,17 +50,38 @@ export interface Styled {
   readonly isMatch?: boolean;
   /** Whether the text is in the selected row. It keeps its colour, on a tinted background. */
   readonly isSelected?: boolean;
+  /** The height of the text in its chart, from 0 to below 1. It chooses a colour of the gradient. */
+  readonly shade?: number;
 }
 
 /** The darker colours for a light background, on which the terminal's own are faint. */
 const onLight: Readonly<Record<number, string>> = { [green]: '38;5;28', [yellow]: '38;5;130', [cyan]: '38;5;24' };
 
-/** The SGR parameters of a text. Bold, dim, underline and inverse also apply without colours. */
-export function styleOf({ token = 'plain', isMatch, isSelected }: Styled, { colors, background = 24 }: Look): string[] {
-  const isLight = colors === 256 && background > 127;
-  const own = [...styles[token], ...(isMatch ? [underline] : [])]
+/** The gradients of the charts in the palette of 256 colours, from the bottom to the top. */
+const gradients: Partial<Record<Token, Record<'dark' | 'light', readonly number[]>>> = {
+  'chart-backlog': { dark: [32, 38, 44, 45, 87], light: [38, 32, 31, 25, 19] },
+  'chart-in': { dark: [35, 41, 77, 113, 155], light: [71, 35, 29, 28, 22] },
+  'chart-out': { dark: [98, 134, 170, 206, 212], light: [134, 128, 127, 91, 54] },
+  'chart-failed': { dark: [160, 196, 203, 209, 215], light: [203, 196, 160, 124, 88] },
+};
+
+/** The style of a text before it is selected or underlined. Labels get a grey, because dim text is too faint in some themes. */
+function baseStyleOf({ token = 'plain', isSelected, shade }: Styled, { colors }: Look, isLight: boolean): string[] {
+  const gradient = gradients[token]?.[isLight ? 'light' : 'dark'];
+  if (colors === 256 && gradient && shade !== undefined)
+    return [`38;5;${gradient[Math.floor(shade * gradient.length)]}`];
+  if (colors === 256 && token === 'muted' && !isSelected) return [isLight ? '38;5;242' : '38;5;246'];
+  return styles[token]
     .filter((parameter) => colors > 0 || parameter < red)
     .map((parameter) => (isLight && onLight[parameter]) || String(parameter));
+}
+
+/** The SGR parameters of a text. Bold, dim, underline and inverse also apply without colours. */
+export function styleOf(styled: Styled, look: Look): string[] {
+  const { token = 'plain', isMatch, isSelected } = styled;
+  const { colors, background = 24 } = look;
+  const isLight = colors === 256 && background > 127;
+  const own = [...baseStyleOf(styled, look, isLight), ...(isMatch ? [String(underline)] : [])];
   if (!isSelected && token !== 'selected') return own;
   // An inverse chart would look upside down.
   if (colors === 0) return token.startsWith('chart') ? own : [String(inverse), ...(isMatch ? [String(underline)] : [])];

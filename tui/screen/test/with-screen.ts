@@ -12,6 +12,7 @@ import type { KeyEvent } from '../terminal/input.ts';
 import { lineText, lineWidth, paintLine } from '../terminal/line.ts';
 import type { Look } from '../terminal/look.ts';
 import { views } from '../views/views.ts';
+import { inTimeZone } from './in-time-zone.ts';
 
 export interface Setup extends Partial<ScreenOptions> {
   readonly views?: readonly View[];
@@ -100,6 +101,7 @@ export class TestScreen implements AsyncDisposable {
    */
   async expectFrames(name: string, sizes = ['80x24', '120x40', '200x60']): Promise<void> {
     const before = this.screen.size;
+    using _ = inTimeZone('UTC');
     for (const size of sizes) {
       const [width, height] = size.split('x').map(Number) as [number, number];
       const text = `${await this.resize(width, height)}\n`.replace(/\d\d:\d\d:\d\d/g, '12:00:00');

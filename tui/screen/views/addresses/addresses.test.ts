@@ -31,8 +31,8 @@ test('an address shows its sender, its receivers, a plot for each number, and wh
     const text = await ui.until(/temperature 21.5 → 23/);
     assert.match(text, /climate +23 · 230 · 231 · auto/);
     assert.match(text, /by ana, MQTT client sensor.*MQTT client ana\/panel: filter home\/#/s);
-    assert.match(text, /temperature +23 +▁▁████ +20–23/);
-    assert.match(text, /power\.volts\.1 +231 +▃{6}/);
+    assert.match(text, /temperature +23 +[⠁-⣿]+┌ 23 .*[⠁-⣿] +└ 20 /s);
+    assert.match(text, /power\.volts\.1 +231 [ ·⠠]+⠤{6,} .*\n.*│ UTC\S* +└\d\d:\d\d:\d\d /);
     await ui.expectFrames('addresses');
   }));
 

@@ -3,6 +3,7 @@ import { bytesText } from '../../../commands/print/units.ts';
 import type { Message } from '../../messages/message.ts';
 import { formatsOf, previewLines, summaryOf } from '../../messages/payload.ts';
 import type { Size } from '../../terminal/box.ts';
+import { curveRows, labelLine, type Stroke, scaleLabel, timeTicks, zoneName } from '../../terminal/curves.ts';
 import { type Line, span } from '../../terminal/line.ts';
 import { clamp, formatTime } from '../../terminal/numbers.ts';
 import { fitText, textWidth } from '../../terminal/text.ts';
@@ -43,46 +44,79 @@ function fieldsOf(value: Value): Map<string, string> {
 
 const numberOf = (text = ''): number => (/^-?\d+(\.\d+)?(e[-+]?\d{1,2})?$/i.test(text) ? Number(text) : Number.NaN);
 
-/** Plots numbers between their lowest and highest. A missing number is a gap. */
-function plot(numbers: readonly number[], low: number, high: number, height: number): string[] {
-  // A full block would touch the plot above.
-  const steps = 8 * height - 2;
-  const levels = numbers.map(
-    (number) => 1 + Math.round(steps * (high > low ? (number - low) / (high - low) : 0.4 / height)),
-  );
-  return Array.from({ length: height }, (_, row) =>
-    levels.map((level) => ' ▁▂▃▄▅▆▇█'[clamp(level - 8 * (height - 1 - row), 0, 8)] ?? ' ').join(''),
-  );
+/** A number of a payload in each of the messages, oldest first. */
+interface Series {
+  readonly numbers: readonly number[];
+  readonly low: number;
+  readonly high: number;
 }
 
-/** Draws each number of the latest payload with its plot and range. The plots grow with the space. */
-function plotLines(values: readonly Value[], { width, height }: Size): Line[] {
-  const series = [...fieldsOf(values[0]!)].flatMap(([name, text]) => {
+/** Draws a line through numbers at their `places`, which count dots from the left. A missing number is a gap. */
+function plot({ numbers, low, high }: Series, places: readonly number[], height: number): string[] {
+  // The highest dots stay empty, as a gap to the plot above.
+  const levels = numbers.map((number) => (high > low ? ((4 * height - 2) * (number - low)) / (high - low) : 1));
+  const strokes = new Array<Stroke>(places.at(-1)! + 1).fill(null);
+  for (const [index, level] of levels.entries()) {
+    if (Number.isNaN(numbers[index])) continue;
+    const start = Number.isFinite(numbers[index - 1]) ? index - 1 : index;
+    const levelAt = (x: number) => {
+      const share = clamp((x - places[start]!) / (places[index]! - places[start]!), 0, 1);
+      return Math.round(levels[start]! + (level - levels[start]!) * share);
+    };
+    for (let x = places[start]!; x <= places[index]!; x++) {
+      const ends = [levelAt(x - 0.5), levelAt(x + 0.5), ...(strokes[x] ?? [])];
+      strokes[x] = [Math.min(...ends), Math.max(...ends)];
+    }
+  }
+  return curveRows(strokes, height);
+}
+
+/** The numbers of the latest payload, each with its earlier values. */
+function seriesOf(values: readonly Value[]) {
+  return [...fieldsOf(values[0]!)].flatMap(([name, text]) => {
     const numbers = values.map((value) => numberOf(fieldsOf(value).get(name))).reverse();
     const known = numbers.filter(Number.isFinite);
-    const [low, high] = [Math.min(...known), Math.max(...known)];
-    return Number.isFinite(numbers.at(-1))
-      ? [{ name, text, numbers, low, high, range: low < high ? `${low}${low < 0 ? ' to ' : '–'}${high}` : '' }]
-      : [];
+    const low = Math.min(...known);
+    const high = Math.max(...known);
+    const range = low < high ? `${low}${low < 0 ? ' to ' : '–'}${high}` : '';
+    return Number.isFinite(numbers.at(-1)) ? [{ name, text, numbers, low, high, range }] : [];
   });
+}
+
+/** Draws each number of the latest payload with its plot and scale, above one time axis. The plots grow with the space. */
+function plotLines(values: readonly Value[], { width, height }: Size): Line[] {
+  const series = seriesOf(values);
+  if (series.length === 0) return [];
   const [nameWidth = 0, textWide = 0, rangeWidth = 0] = (['name', 'text', 'range'] as const).map((field) =>
-    Math.min(Math.floor(width / 3.5), Math.max(0, ...series.map((one) => textWidth(one[field])))),
+    Math.min(Math.floor(width / 3.5), Math.max(...series.map((one) => textWidth(one[field])))),
   );
-  const room = Math.max(4, width - nameWidth - textWide - rangeWidth - 8);
-  const barWidth = clamp(Math.floor(room / values.length), 1, 2);
-  const rows = clamp(Math.floor(height / series.length), 1, 4);
-  return series.flatMap(({ name, text, numbers, low, high, range }) => {
-    const bars = numbers.flatMap((number) => Array<number>(barWidth).fill(number)).slice(-room);
-    return plot(bars, low, high, low < high ? rows : 1).map((row, index, { length }) => {
-      const only = (label: string) => (index === length - 1 ? label : '');
-      return [
-        span(` ${fitText(only(name), nameWidth)}  `, 'json-name'),
-        span(`${fitText(only(text), textWide, 'right')}  `, 'title'),
-        span(row, 'chart-in'),
-        span(`  ${only(range)}`, 'muted'),
-      ];
-    });
+  const left = nameWidth + textWide + 5;
+  const columns = Math.max(4, width - left - rangeWidth - 2);
+  const times = values.map(({ publishedAt }) => Date.parse(publishedAt)).sort((a, b) => a - b);
+  const from = times[0]!;
+  const until = times.at(-1)!;
+  // Messages of one instant are spread evenly.
+  const evenShare = (index: number) => (times.length > 1 ? index / (times.length - 1) : 1);
+  const shares = times.map((at, index) => (until > from ? (at - from) / (until - from) : evenShare(index)));
+  const places = shares.map((share) => Math.round(share * (2 * columns - 1)));
+  const changing = series.filter(({ range }) => range !== '').length;
+  const rows = clamp(Math.floor((height - 2 * (series.length - changing) - 1) / Math.max(1, changing)), 1, 5);
+  const plots = series.flatMap((one) => {
+    const { name, text, low, high, range } = one;
+    const drawn = plot(one, places, range === '' ? 1 : Math.min(rows, Math.max(2, rows - 1)));
+    const lines = drawn.map((dots, row) => [
+      span(` ${fitText(row === 0 ? name : '', nameWidth)}  `, 'json-name'),
+      span(`${fitText(row === 0 ? text : '', textWide, 'right')}  `, 'title'),
+      span(dots, 'chart-in'),
+      drawn.length === 1 ? span(` ${range}`, 'muted') : scaleLabel(row, drawn.length, `${high}`, `${low}`),
+    ]);
+    return rows > 2 ? [...lines, []] : lines;
   });
+  const ticks = until - from < 2_000 ? [] : timeTicks(from, until, columns);
+  const shown = ticks.length > 0 ? ticks : [{ text: span(`└${formatTime(from)}`, 'muted'), column: 0 }];
+  const axis = shown.map(({ text, column }) => ({ text, column: left + column }));
+  const zone = { text: span(zoneName(until), 'muted'), column: 1 };
+  return [...(plots.at(-1)!.length === 0 ? plots.slice(0, -1) : plots), labelLine([zone, ...axis], width)];
 }
 
 /** Says what a message changed: `temperature 21.4 → 23.1`. */
@@ -98,7 +132,7 @@ function changeText(value: Value, before: Value | undefined): string {
 export function valueLines(values: readonly Value[], { width, height }: Size): Line[] {
   const latest = values[0]!;
   const { size, bytes } = latest;
-  const plots = plotLines(values, { width, height: Math.floor(0.4 * height) });
+  const plots = plotLines(values, { width, height: Math.floor(0.55 * height) });
   const room = Math.max(4, Math.floor((height - plots.length) / 2));
   const isPlotted = plots.length > 0 && formatsOf(latest)[0] !== 'JSON';
   const payload = isPlotted ? [] : previewLines(latest, { width, height: room });

@@ -37,6 +37,8 @@ export const addressTreeFeatureLevel = 5;
 export const marksFeatureLevel = 6;
 /** The feature level from which every leader lists its latest messages. */
 export const latestFeatureLevel = 6;
+/** The feature level from which every leader keeps a consumer's progress with its lease. */
+export const progressFeatureLevel = 6;
 
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;

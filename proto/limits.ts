@@ -66,6 +66,10 @@ export const limits = {
   receiveMax: 500,
   settleMax: 500,
   resultBytesMax: 64 * 1024,
+  /** A consumer's progress with one message, as JSON. */
+  progressBytesMax: 1024,
+  /** The SDK reports progress, and asks for it, at most once in this time. */
+  progressEveryMs: 250,
   /** Message ids in one call that waits for their ends. The next limit is for all such calls of a partition. */
   endsPerCallMax: 500,
   awaitedMax: 100_000,

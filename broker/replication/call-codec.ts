@@ -217,7 +217,10 @@ function toAction({ ack, nack, reject, extend, release }: ISettleItem): SettleAc
     return { kind: 'nack', delayMs: numberOf(delayMs), error: error ?? '', ...(temporary && { temporary }) };
   }
   if (reject) return { kind: 'reject', reason: reject.reason ?? '' };
-  if (extend) return { kind: 'extend', leaseMs: numberOf(extend.leaseMs) };
+  if (extend) {
+    const { leaseMs, progress } = extend;
+    return { kind: 'extend', leaseMs: numberOf(leaseMs), ...(progress && { progress }) };
+  }
   if (release) return { kind: 'release' };
   throw new Malformed('Unknown kind of settlement.');
 }

@@ -96,6 +96,7 @@ export function checkSettle(request: SettleRequest | Partial<api.SettleRequest>)
   const rejects = reject.map(({ lease, reason }, index) => {
     return { lease, reason: checkReason(`reject/${index}/reason`, reason) };
   });
+  issues.push(...extend.flatMap(extensionIssues));
   if (issues.length > 0) throw new InvalidFields(issues.slice(0, issuesMax));
   const optional = { ...(ackWithResult && { ackWithResult }), ...(late && { late }) };
   return { ack, nack: nacks, reject: rejects, extend, release, ...optional };
@@ -277,6 +278,21 @@ const isIdempotencyKey = (key: string): boolean =>
 function integerFault(value: number | undefined, min: number, max: number): Fault {
   const fits = value === undefined || (Number.isInteger(value) && value >= min && value <= max);
   return fits ? undefined : `is not an integer from ${min} to ${max}`;
+}
+
+function extensionIssues({ leaseMs, progress }: api.SettleRequest['extend'][number], index: number): Issue[] {
+  const path = `extend/${index}/${progress === undefined ? 'leaseMs' : 'progress'}`;
+  const message = progress === undefined ? leaseMs === undefined && 'is required' : progressFault(progress);
+  return message ? [{ path, message }] : [];
+}
+
+function progressFault(progress: unknown): Fault {
+  try {
+    const json = JSON.stringify(progress);
+    return json === undefined ? 'is not a JSON value' : textFault(json, limits.progressBytesMax);
+  } catch {
+    return 'is not a JSON value';
+  }
 }
 
 function dueFault(dueAt: number, now: number): Fault {

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { leasesFeatureLevel, retryFeatureLevel } from '../../proto/feature-level.ts';
+import { leasesFeatureLevel, progressFeatureLevel, retryFeatureLevel } from '../../proto/feature-level.ts';
 import { RedriveRequest, type RetryRequest } from '../../proto/http/messages.ts';
 import { PurgeRequest } from '../../proto/http/queues.ts';
 import type { IEntry, IRetry } from '../../proto/log-messages.ts';
@@ -80,6 +80,10 @@ export class RoutedGroups implements GroupCalls {
     const checked = checkSettle(request);
     const { ackWithResult = [], late } = checked;
     if (late) await this.#directory.runtime.featureLevel.ensure(leasesFeatureLevel);
+    if (checked.extend.some(({ progress }) => progress !== undefined)) {
+      this.#directory.runtime.memory.mustHaveRoom(actor.user, 'receive');
+      await this.#directory.runtime.featureLevel.ensure(progressFeatureLevel);
+    }
     const withResults = ackWithResult.length === 0 ? [] : await resultAcks(this.#directory, this.#kind, ackWithResult);
     return this.#use(actor, 'settle', name, (target) =>
       this.#settle(actor, target, actionsOf(checked, withResults), late),
@@ -235,7 +239,9 @@ function* actionsOf(request: SettleRequest, withResults: readonly LeaseAction[])
   for (const lease of request.ack) yield [lease, { kind: 'ack' }];
   for (const { lease, ...nack } of request.nack) yield [lease, { ...nack, kind: 'nack' }];
   for (const { lease, reason } of request.reject) yield [lease, { kind: 'reject', reason }];
-  for (const { lease, leaseMs } of request.extend) yield [lease, { kind: 'extend', leaseMs }];
+  for (const { lease, leaseMs = 0, progress } of request.extend) {
+    yield [lease, { kind: 'extend', leaseMs, ...(progress !== undefined && { progress: JSON.stringify(progress) }) }];
+  }
   for (const lease of request.release) yield [lease, { kind: 'release' }];
   yield* withResults;
 }

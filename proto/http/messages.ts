@@ -183,7 +183,21 @@ export const SettleRequest = exact(
       }),
     ),
     reject: leases(exact({ lease, reason: Type.Optional(reason) })),
-    extend: leases(exact({ lease, leaseMs: Type.Integer({ minimum: limits.leaseMsMin, maximum: limits.leaseMsMax }) })),
+    extend: leases(
+      exact({
+        lease,
+        leaseMs: optionalInteger({
+          minimum: limits.leaseMsMin,
+          maximum: limits.leaseMsMax,
+          description: 'Needed unless there is a progress. Without it, the lease keeps its end',
+        }),
+        progress: Type.Optional(
+          Type.Unknown({
+            description: `Any JSON value of up to ${limits.progressBytesMax} bytes. It ends with the lease`,
+          }),
+        ),
+      }),
+    ),
     release: leases(lease),
     ackWithResult: leases(AckWithResult),
     late: optionalBoolean({
@@ -301,6 +315,7 @@ export const MessageStatus = component('MessageStatus', {
       expiresAt: optionalString({ format: 'date-time', description: 'When the waiting message expires' }),
       leaseUntil: Type.Optional(Instant),
       consumer: optionalString({ description: 'The consumer that holds the lease' }),
+      progress: Type.Optional(Type.Unknown({ description: 'The progress that this consumer reported last' })),
       ...keyOrder,
       events: Type.Optional(
         Type.Array(event, { description: 'With `history=true`: the history of the message, oldest first' }),

@@ -48,9 +48,15 @@ export const MessageEnds = component('MessageEnds', {
         'A short text for each message, by id. If it changes, a restore or recovery has lost the message, and its id names another',
     }),
   ),
+  progress: Type.Optional(
+    Type.Record(Type.String(), Type.Unknown(), {
+      description: 'The last progress of the leased messages, by id. A new progress does not end the wait',
+    }),
+  ),
 });
 export type MessageEnds = {
   ends: MessageEnd[];
   refused: { id: string; error: { code: string; detail?: string } }[];
   digests?: Record<string, string>;
+  progress?: Record<string, unknown>;
 };

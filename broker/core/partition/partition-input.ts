@@ -42,7 +42,8 @@ export type SettleAction =
   /** Requeues a message. A `temporary` nack counts no delivery attempt, and its retry delay grows each time. */
   | { readonly kind: 'nack'; readonly delayMs: number; readonly error: string; readonly temporary?: true }
   | { readonly kind: 'reject'; readonly reason: string }
-  | { readonly kind: 'extend'; readonly leaseMs: number }
+  /** Extends a lease, unless `leaseMs` is 0. `progress` is JSON. */
+  | { readonly kind: 'extend'; readonly leaseMs: number; readonly progress?: string }
   | { readonly kind: 'release' };
 
 export interface SettleItem {

@@ -107,7 +107,9 @@ export class QueuePartition {
   /** Adds the heap of each user's leases to a tally. */
   addLeaseBytesTo(tally: Pick<Tally, 'add'>): void {
     for (const { leases } of this.#leader.dispatchers.values()) {
-      for (const { user, consumer } of leases.values()) tally.add(user, 250 + consumer.length);
+      for (const { user, consumer, progress = '' } of leases.values()) {
+        tally.add(user, 250 + consumer.length + 2 * progress.length);
+      }
     }
   }
 

@@ -82,7 +82,7 @@ function act(
   acked: Acks,
   failed: FailedLease[],
 ): SettleOutcome {
-  if (action.kind === 'extend') return extend(leader, lease, action.leaseMs);
+  if (action.kind === 'extend') return extend(leader, lease, action);
   if (action.kind === 'release') {
     release(leader, lease, dispatcher);
     return { outcome: 'released' };
@@ -149,9 +149,10 @@ function postpone(
   return longerMs > 0 ? { outcome: 'returned', delayMs: longerMs } : { outcome: 'returned' };
 }
 
-function extend(leader: LeaderState, lease: Lease, leaseMs: number): SettleOutcome {
+function extend(leader: LeaderState, lease: Lease, { leaseMs, progress }: ActionOf<'extend'>): SettleOutcome {
+  if (progress) lease.progress = progress;
   leader.leaseDeadlines.remove(lease, lease.deadline);
-  lease.deadline = leader.now + leaseMs;
+  if (leaseMs > 0) lease.deadline = leader.now + leaseMs;
   leader.leaseDeadlines.add(lease, lease.deadline);
   return { outcome: 'extended', leaseUntil: lease.deadline };
 }
@@ -210,6 +211,8 @@ export class LeaseExpiry extends PartitionPart {
       for (const lease of leases) {
         if (lease.settling !== undefined || dispatcher.leases.get(lease.offset) !== lease) continue;
         lease.settling = { action: 'expire', entryOffset: leader.log.logEnd };
+        // The lease is remembered for a late ack, outside the memory budget.
+        lease.progress &&= undefined;
         leader.lastEnds.add(lease, 'lost', { lease, at: leader.log.logEnd });
         failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error: '' });
       }

@@ -207,7 +207,11 @@ export function latestMessagesJson(messages: readonly FeedMessage[], asText?: As
 }
 
 export function messageStatusJson(status: MessageStatus, asText?: AsText): Buffer {
-  const groups = status.groups.map((group) => ({ ...withInstants(group), events: group.events?.map(withInstants) }));
+  const groups = status.groups.map((group) => ({
+    ...withInstants(group),
+    progress: group.progress && JSON.parse(group.progress),
+    events: group.events?.map(withInstants),
+  }));
   const out = new JsonChunks([status]);
   writeMessage(out, status, asText, `${optionalFields({ uuid: status.uuid })},"groups":${JSON.stringify(groups)}`);
   return out.join();

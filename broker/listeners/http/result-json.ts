@@ -31,7 +31,7 @@ export function endJson({ result, ...end }: EndedMessage, asBase64 = false): str
     : `${start},"resultBase64":"${bytes.toString('base64')}"}`;
 }
 
-export function endsJson({ ends, refused, digests = {} }: Ends, asBase64?: boolean): string {
+export function endsJson({ ends, refused, digests = {}, progress }: Ends, asBase64?: boolean): string {
   const ended = ends.map((end) => endJson(end, asBase64));
-  return `{"ends":[${ended.join()}],"refused":${JSON.stringify(refused)},"digests":${JSON.stringify(digests)}}`;
+  return `{"ends":[${ended.join()}],${JSON.stringify({ refused, digests, progress }).slice(1)}`;
 }

@@ -73,6 +73,7 @@ const action: fc.Arbitrary<SettleAction> = fc.oneof(
   record({ kind: of('nack'), delayMs: natural, error: text }),
   record({ kind: of('reject'), reason: text }),
   record({ kind: of('extend'), leaseMs: natural }),
+  record({ kind: of('extend'), leaseMs: natural, progress: of('{"done":3}') }),
   record({ kind: of('release') }),
 );
 

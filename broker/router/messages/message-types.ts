@@ -114,7 +114,8 @@ export interface SettleRequest {
     readonly temporary?: true;
   }[];
   readonly reject: readonly { readonly lease: string; readonly reason: string }[];
-  readonly extend: readonly { readonly lease: string; readonly leaseMs: number }[];
+  /** Extensions of leases. One with a `progress`, which is any JSON value, needs no `leaseMs`. */
+  readonly extend: readonly { readonly lease: string; readonly leaseMs?: number; readonly progress?: unknown }[];
   /** Leases of messages that were not handled, for example when a consumer stops. No attempt is counted. */
   readonly release: readonly string[];
   /** Acks that store a result, for queues only. Their outcomes follow those of `release`. */

@@ -3,9 +3,9 @@ import { Entry, type IEntry, type IMessage } from '../../../proto/log-messages.t
 import { fromMessageUuid, toMessageUuid } from '../../../proto/message-uuid.ts';
 import { deadHeaderPrefix, decodeOptions, deliveryOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { isShownTo } from '../../core/catalog/allowed.ts';
+import { isAllowed, isShownTo } from '../../core/catalog/allowed.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import type { Action, Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
 import { narrowedFilter } from '../../core/catalog/readers.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
@@ -265,5 +265,14 @@ export async function messageStatus(
     const record = directory.records(kind).get(name);
     return record === undefined || isShown(record);
   };
-  return { ...storedMessage(port.partition, offset, entry), ...(mark && { uuid }), groups: groups.filter(isSeen) };
+  // Progress comes from the consumer, so it has the readers of a result and not those of the message.
+  const withRights = (group: (typeof groups)[number]) => {
+    const record = directory.records(group.kind).get(group.name);
+    const can = (action: Action) => record !== undefined && isAllowed(directory.catalog, actor, action, record);
+    return !group.progress || can('browse') || (isSender && !address && can('send'))
+      ? group
+      : { ...group, progress: undefined };
+  };
+  const shown = groups.filter(isSeen).map(withRights);
+  return { ...storedMessage(port.partition, offset, entry), ...(mark && { uuid }), groups: shown };
 }

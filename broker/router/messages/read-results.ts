@@ -53,7 +53,15 @@ async function shownTo(directory: Directory, actor: Actor, partition: number, re
   const digests = Object.fromEntries(
     known.map(({ offset, origin }) => [formatMessageId(partition, offset), origin!.digest!]),
   );
-  return { ends, refused, digests } satisfies Ends;
+  const progress = known.flatMap((one) =>
+    one.progress ? [[formatMessageId(partition, one.offset), JSON.parse(one.progress)]] : [],
+  );
+  return {
+    ends,
+    refused,
+    digests,
+    ...(progress.length > 0 && { progress: Object.fromEntries(progress) }),
+  } satisfies Ends;
 }
 
 /**

@@ -20,4 +20,6 @@ export interface Ends {
   }[];
   /** The digests of the messages that the caller may know of, by id. */
   readonly digests?: Readonly<Record<string, string>>;
+  /** The last progress of the leased messages that the caller may know of, by id. */
+  readonly progress?: Readonly<Record<string, unknown>>;
 }

@@ -83,10 +83,15 @@ async function report(source: QuerySource, search: EndSearch, asked: readonly As
     const end = endInFold(source.log, one);
     if (end === undefined) unknown.push(one);
     else if (end === 'dead') dead.push(one as AwaitedMessage);
-    else reports.push({ offset: one.offset, origin: one.origin, end });
+    else reports.push({ offset: one.offset, origin: one.origin, end, ...progressOf(source, one) });
   }
   const read = await Promise.all([reportDeadLetters(source, dead), reportFromLog(source, search, unknown)]);
   return reports.concat(...read);
+}
+
+function progressOf({ leader }: QuerySource, { origin, offset }: Asked): Pick<EndReport, 'progress'> {
+  const progress = origin && leader?.dispatcher(origin.queue)?.leases.get(offset)?.progress;
+  return progress ? { progress } : {};
 }
 
 async function reportFromLog(source: QuerySource, search: EndSearch, asked: readonly Asked[]): Promise<EndReport[]> {

@@ -56,7 +56,8 @@ async function statusIn(
   const kind = group.isSubscription ? 'subscription' : 'queue';
   const lease = state === 'leased' ? source.leader?.dispatcher(group.id)?.leases.get(offset) : undefined;
   const dueAt = state === 'scheduled' ? group.scheduled.get(offset)?.at : undefined;
-  const now = lease === undefined ? {} : { leaseUntil: lease.deadline, consumer: lease.consumer };
+  const progress = lease?.progress && { progress: lease.progress };
+  const now = lease === undefined ? {} : { leaseUntil: lease.deadline, consumer: lease.consumer, ...progress };
   const reason = await endReason(source, group, offset, state);
   const due = dueAt === undefined ? {} : { dueAt };
   const expiresAt = state === 'ready' || state === 'scheduled' ? group.deadlineOf(offset, publishedAt) : undefined;

@@ -304,6 +304,8 @@ export interface StatusInGroup extends KeyOrder {
   readonly expiresAt?: number | undefined;
   readonly leaseUntil?: number | undefined;
   readonly consumer?: string | undefined;
+  /** The progress that the consumer reported last, as JSON. */
+  readonly progress?: string | undefined;
   readonly events?: readonly MessageEvent[] | undefined;
   /** Whether the message's reported delivery history may be incomplete. */
   readonly eventsMissing?: boolean | undefined;
@@ -346,6 +348,8 @@ export interface EndReport {
   readonly offset: number;
   readonly origin: MessageOrigin | undefined;
   readonly end: MessageEnd | 'pending' | 'result_gone' | 'message_not_found';
+  /** The progress of a leased message, as JSON. */
+  readonly progress?: string;
 }
 
 export interface PageOf<Row> {

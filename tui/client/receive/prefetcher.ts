@@ -50,7 +50,9 @@ export class Prefetcher {
   async fetch(now: number, max: number): Promise<ReceivedMessage[]> {
     const deliveries = await this.#fetcher.poll(this.sizeOf(now, max));
     if (!deliveries?.length) return [];
-    const messages = deliveries.map((delivery) => new ReceivedMessage(this.#group, delivery, this.#settle));
+    const messages = deliveries.map(
+      (delivery) => new ReceivedMessage(this.#group, delivery, this.#settle, this.#settler.progress),
+    );
     this.#sawRedelivery = messages.some(({ attempt }) => attempt > 1);
     if (this.#sawRedelivery && messages.length > now) await releaseAll(messages.splice(now));
     return this.#options.admit?.(messages) ?? messages;

@@ -3,6 +3,7 @@ import { limits } from '../../../proto/limits.ts';
 import { type AckOptions, encodeResult } from '../resources/results.ts';
 import { wrongField } from '../send/encode-json.ts';
 import { cut } from './failure-text.ts';
+import type { ProgressReporter } from './progress-reporter.ts';
 import { PublishedMessage } from './published-message.ts';
 import type { Settlement } from './settler.ts';
 
@@ -18,12 +19,19 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   readonly group: string;
   readonly #delivery: Delivery;
   readonly #settle: (settlement: Settlement) => Promise<Settled>;
+  readonly #progress: ProgressReporter | undefined;
   #leaseUntil: Date | undefined;
   #settled = false;
   #outcome: Settled | undefined;
 
-  constructor(group: string, delivery: Delivery, settle: (settlement: Settlement) => Promise<Settled>) {
+  constructor(
+    group: string,
+    delivery: Delivery,
+    settle: (settlement: Settlement) => Promise<Settled>,
+    progress?: ProgressReporter,
+  ) {
     super(delivery);
+    this.#progress = progress;
     this.group = group;
     this.#delivery = delivery;
     this.#settle = settle;
@@ -126,6 +134,15 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     return this.leaseUntil;
   }
 
+  /**
+   * Reports how far the work is, as a JSON value of up to 1 KiB. Call it as often as you like: only the newest value is
+   * sent, in the background. It ends with the lease. A broker before 0.3.0 shows none.
+   * @throws ChasquiError `invalid_request` if the value is too large or has no JSON form.
+   */
+  progress(value: unknown): void {
+    if (!this.#settled) this.#progress?.report(this.lease, value);
+  }
+
   async #ackWithResult(options: AckOptions): Promise<void> {
     if (this.address !== undefined) throw wrongField('/result', 'is for queues only');
     await this.#end({ kind: 'ackWithResult', lease: this.lease, id: this.id, ...encodeResult(options) }, options.late);
@@ -133,6 +150,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   #end(settlement: Settlement, late?: boolean): Promise<Settled> {
     this.#settled = true;
+    this.#progress?.forget(this.lease);
     return this.#settle(late ? { ...settlement, late } : settlement);
   }
 }

@@ -7,6 +7,7 @@ import { Batcher } from '../send/batcher.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 import { sleep } from '../transport/timers.ts';
+import { ProgressReporter } from './progress-reporter.ts';
 
 /** A consumer's action on one leased message: ack, nack, reject, extend or release. */
 export type Settlement = { readonly late?: true } & (
@@ -65,6 +66,7 @@ const resultsLengthMax = 1024 * 1024;
  * does not block the others.
  */
 export class Settler {
+  readonly progress: ProgressReporter;
   readonly #group: string;
   readonly #messages: GroupMessages;
   readonly #options: SettlerOptions;
@@ -76,6 +78,7 @@ export class Settler {
     this.#group = group;
     this.#messages = messages;
     this.#options = options;
+    this.progress = new ProgressReporter(group, messages);
     this.#batcher = new Batcher(batchSize, (batch) => this.#deliver(batch));
   }
 

@@ -118,7 +118,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const settler = this.#settlers.of(this.name);
     const deliveries = await this.#groups.messages.receive(this.name, request, { signal, timeoutMs });
     const messages = deliveries.map(
-      (one) => new ReceivedMessage(this.name, one, (settlement) => settler.settle(settlement)),
+      (one) => new ReceivedMessage(this.name, one, (settlement) => settler.settle(settlement), settler.progress),
     );
     return ((await this.#check?.keepFitting(messages)) ?? messages) as ReceivedMessage<Payload>[];
   }

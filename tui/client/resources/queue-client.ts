@@ -58,7 +58,10 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
    * `ttlMs`, the request expires at the timeout, which is 30 s by default.
    * @throws (rejects with) ChasquiError `not_acked`, `timed_out`, or an error of `send`.
    */
-  async request<Result = unknown>(message: OutgoingMessage<Input>, options: CallOptions = {}): Promise<Result> {
+  async request<Result = unknown>(
+    message: OutgoingMessage<Input>,
+    options: Omit<SendAndWaitOptions, 'wait'> = {},
+  ): Promise<Result> {
     const { timeoutMs = this.#parts.receiving.timeoutMs } = options;
     return replyOf(await this.send<Result>(expiringAfter(timeoutMs, message), { ...options, timeoutMs, wait: true }));
   }

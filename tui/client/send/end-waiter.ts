@@ -12,6 +12,8 @@ export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
   /** How long to wait, in ms. Default: for ever. */
   readonly timeoutMs?: number | undefined;
+  /** Called with each new progress that the wait sees, and the message's id. If it throws, the wait rejects. */
+  readonly onProgress?: ((progress: unknown, id: string) => void) | undefined;
 }
 
 /** The options of a wait for a message that this client has just sent. */
@@ -22,7 +24,9 @@ export interface DigestWait extends WaitOptions {
 /** A poll without callers stops after this time. Stopping at once would close a connection that the next wait needs. */
 const idleMs = 200;
 
-interface Caller {
+interface Caller extends Pick<WaitOptions, 'onProgress'> {
+  /** The last progress that the caller got, as JSON. */
+  progress?: string;
   /** The digest of the awaited message, from its sender or else from the first answer. Nodes before 0.3.0 give none. */
   digest: string | undefined;
   resolve(end: MessageEnd): void;
@@ -46,7 +50,8 @@ export class EndWaiter {
   }
 
   /** Resolves when the message has ended. Its result is always in `resultBase64`. */
-  wait(id: string, { signal, timeoutMs = Number.POSITIVE_INFINITY, digest }: DigestWait = {}): Promise<MessageEnd> {
+  wait(id: string, options: DigestWait = {}): Promise<MessageEnd> {
+    const { signal, timeoutMs = Number.POSITIVE_INFINITY, digest, onProgress } = options;
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       if (this.#options.signal.aborted) throw closedError();
@@ -59,7 +64,7 @@ export class EndWaiter {
           poll.remove(id, caller);
           settle(value);
         };
-      const caller = { digest, resolve: withCleanup(resolve), reject: withCleanup(reject) };
+      const caller = { digest, onProgress, resolve: withCleanup(resolve), reject: withCleanup(reject) };
       const abort = () => caller.reject(signal!.reason);
       const stopTimer = Number.isFinite(timeoutMs) ? after(timeoutMs, () => caller.reject(timedOut(id))) : undefined;
       signal?.addEventListener('abort', abort, { once: true });
@@ -160,9 +165,10 @@ class SharedPoll {
     const isForDigests = this.#needsDigests;
     this.#needsDigests = false;
     try {
-      const { ends, refused, digests = {} } = await this.#ask(ids, isForDigests ? 0 : limits.waitMsDefault);
+      const { ends, refused, digests = {}, progress = {} } = await this.#ask(ids, isForDigests ? 0 : this.#waitMs);
       this.#retries.answered();
       for (const [id, digest] of Object.entries(digests)) this.#compare(id, digest);
+      for (const [id, value] of Object.entries(progress)) this.#showProgress(id, value);
       for (const end of ends) for (const caller of this.#callers.get(end.id) ?? []) caller.resolve(end);
       for (const { id, error } of refused) {
         for (const caller of this.#callers.get(id) ?? []) caller.reject(errorOfItem(error, `message ${id}`));
@@ -173,6 +179,24 @@ class SharedPoll {
     }
     this.#open.delete(asked);
     this.#plan();
+  }
+
+  /** The length of a call's wait. A new progress does not end the wait, so it is short while a caller wants progress. */
+  get #waitMs(): number {
+    const callers = [...this.#callers.values()].flatMap((set) => [...set]);
+    return callers.some(({ onProgress }) => onProgress) ? limits.progressEveryMs : limits.waitMsDefault;
+  }
+
+  #showProgress(id: string, value: unknown): void {
+    const json = JSON.stringify(value);
+    for (const caller of this.#callers.get(id) ?? []) {
+      try {
+        if (caller.progress !== json) caller.onProgress?.(value, id);
+        caller.progress = json;
+      } catch (error) {
+        caller.reject(error);
+      }
+    }
   }
 
   /** Rejects the callers that wait for an earlier message with this id. */

@@ -4,11 +4,11 @@ import { ChasquiError } from '../chasqui-error.ts';
 import type { Messages } from '../resources/messages.ts';
 import { type EndedMessage, endText } from '../resources/results.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import type { DigestWait } from './end-waiter.ts';
+import type { DigestWait, WaitOptions } from './end-waiter.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 import { digests } from './unsent.ts';
 
-export interface SendAndWaitOptions extends CallOptions {
+export interface SendAndWaitOptions extends CallOptions, Pick<WaitOptions, 'onProgress'> {
   /** Waits until the message is acked, dead, expired or dropped. */
   readonly wait: true;
   /** How long sending and waiting may take together, in ms. By default the wait has no limit. */
@@ -22,11 +22,11 @@ export type EndedReceipt<Result = unknown> = Receipt & EndedMessage<Result>;
 export async function withEnds(
   messages: Messages,
   sending: Promise<Receipt | Receipt[]>,
-  { signal, timeoutMs = Number.POSITIVE_INFINITY }: CallOptions,
+  { signal, timeoutMs = Number.POSITIVE_INFINITY, onProgress }: WaitOptions,
 ): Promise<EndedReceipt | EndedReceipt[]> {
   const until = performance.now() + timeoutMs;
   const sent = await sending;
-  const options = { signal, timeoutMs: until - performance.now() };
+  const options = { signal, onProgress, timeoutMs: until - performance.now() };
   const withEnd = async (receipt: Receipt) => {
     const wait: DigestWait = { ...options, digest: digests.get(receipt) };
     return { ...receipt, ...(await messages.ended(receipt.id, wait)) };

@@ -95,10 +95,24 @@ export const reject = settleCommand('reject', {
 export const extend = settleCommand('extend', {
   summary: 'Extend leases',
   done: 'Extended the lease of',
-  options: { late, by: duration(`How long from now; default ${durationText(limits.leaseMsDefault)}`) },
+  options: {
+    late,
+    by: duration(`How long from now; default ${durationText(limits.leaseMsDefault)}`),
+    progress: text('value', 'Progress for the sender: JSON or any text, up to 1 KiB', { shellOnly: true }),
+  },
   example: '--by 5m',
-  request: (leases, { by = limits.leaseMsDefault }) => ({ extend: leases.map((lease) => ({ lease, leaseMs: by })) }),
+  request: (leases, { by = limits.leaseMsDefault, progress }) => ({
+    extend: leases.map((lease) => ({ lease, leaseMs: by, progress: progress && jsonOrText(progress) })),
+  }),
 });
+
+function jsonOrText(typed: string): unknown {
+  try {
+    return JSON.parse(typed);
+  } catch {
+    return typed;
+  }
+}
 
 export const release = settleCommand('release', {
   summary: 'Give messages back unhandled: no attempt is counted',

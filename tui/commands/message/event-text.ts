@@ -1,3 +1,4 @@
+import { escapeBare } from '../../../proto/escape-bare.ts';
 import type { MessageEvent } from '../../../proto/http/messages.ts';
 
 type Event = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error' | 'movedTo'>;
@@ -38,3 +39,6 @@ function happened({ attempts = 0, by, reason, type }: Event): string {
 export function reasonText(reason: string | undefined): string {
   return reason === 'attempts_exhausted' ? 'no attempts left' : (reason ?? '');
 }
+
+/** Formats a consumer's progress as JSON that is safe on a terminal. */
+export const progressText = (progress: unknown): string => escapeBare(JSON.stringify(progress));

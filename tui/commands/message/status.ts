@@ -3,7 +3,7 @@ import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
 import { details, text } from '../print/view.ts';
 import { messageDetails } from '../queue/message-view.ts';
-import { eventText, reasonText } from './event-text.ts';
+import { eventText, progressText, reasonText } from './event-text.ts';
 import { type ResultFields, resultOf, resultText } from './result-of.ts';
 
 function placeDetails(place: MessageStatus['groups'][number]): (readonly [label: string, text: string])[] {
@@ -21,6 +21,7 @@ function placeDetails(place: MessageStatus['groups'][number]): (readonly [label:
         ? `dead letter, moved to ${movedTo.queue}`
         : `${state}${holder}${blocked}${blocking}, ${attempts} failed ${attempts === 1 ? 'attempt' : 'attempts'}${end}${why}`,
     ],
+    ...(place.progress === undefined ? [] : [['', `progress ${progressText(place.progress)}`] as const]),
     ...(eventsMissing ? [['', 'earlier events are no longer in the log, or too far back'] as const] : []),
     ...events.map((event) => ['', `${event.at} ${eventText(event)}`] as const),
   ];

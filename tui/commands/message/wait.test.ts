@@ -41,6 +41,18 @@ test('message wait and message status show the result of queue ack --result', ()
     assert.equal([payload, result], [1, { sum: 3 }]);
   }));
 
+test('message status shows the progress of a leased message, with unsafe characters escaped', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create jobs');
+    await run('queue send jobs 1');
+    const { id, lease } = (await run('queue receive jobs')).rows[0];
+    await run(['queue', 'extend', 'jobs', lease, '--progress', '{"step":"a\u009b"}']);
+    assert.match(
+      (await run(`message status ${id}`, { terminal: { stdout: true } })).out,
+      'progress {"step":"a\\u009b"}',
+    );
+  }));
+
 test('a wait says that it retries, and names no time limit that it does not have', async () => {
   await using node = createServer((request) => request.destroy()).listen(0, '127.0.0.1');
   await once(node, 'listening');

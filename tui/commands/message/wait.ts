@@ -8,6 +8,7 @@ import { duration, many } from '../option.ts';
 import { utf8Of } from '../parse/payload.ts';
 import { isRefused, type Refused } from '../print/report-error.ts';
 import { plain } from '../print/view.ts';
+import { progressText } from './event-text.ts';
 
 /** Prints only the result of each message. A text or JSON result ends with a line break. */
 export const resultView = () =>
@@ -40,7 +41,9 @@ async function endOf(
 ): Promise<MessageEnd | Refused> {
   const { messages } = await context.client();
   try {
-    const end = await messages.endedRaw(id, { ...context.call, timeoutMs });
+    const show = (progress: unknown) => context.note(`${id}: progress ${progressText(progress)}`);
+    const onProgress = context.shell.terminal.stderr ? show : undefined;
+    const end = await messages.endedRaw(id, { ...context.call, timeoutMs, onProgress });
     if (end.state !== 'acked') return { ...end, error: { code: 'not_acked', detail: `It ${endText(end)}` } };
     if (end.resultBase64 === undefined && !context.common.json) context.note(`${id} was acked without a result.`);
     return end;

@@ -1,6 +1,6 @@
 import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/mqtt-names.ts';
 import type { MessageStatus } from '../../client/client.ts';
-import { eventText, reasonText } from '../../commands/message/event-text.ts';
+import { eventText, progressText, reasonText } from '../../commands/message/event-text.ts';
 import { resultOf, resultText } from '../../commands/message/result-of.ts';
 import { errorText } from '../connection.ts';
 import type { CallOptions } from '../polls.ts';
@@ -131,6 +131,7 @@ function stateText(delivery: Delivery, now: number): string {
   const facts = [
     consumer === undefined ? state : `${state} by ${consumer}`,
     leaseUntil && `${left(leaseUntil)} left`,
+    delivery.progress !== undefined && `progress ${progressText(delivery.progress)}`,
     state === 'scheduled' && dueAt && `due in ${left(dueAt)} (${dayOf(dueAt)} ${formatTime(Date.parse(dueAt))})`,
     attempts > 0
       ? `${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}`

@@ -166,7 +166,7 @@ export class Consumer implements Participant {
     for (const lease of [...ack, ...leasesOf(ackWithResult)]) ledger.settleAsked(lease, 'ack');
     for (const { lease } of nack) ledger.settleAsked(lease, 'nack');
     for (const { lease } of reject) ledger.settleAsked(lease, 'reject');
-    for (const { lease, leaseMs } of extend) ledger.extensionAsked(lease, time.now + leaseMs);
+    for (const { lease, leaseMs = 0 } of extend) ledger.extensionAsked(lease, time.now + leaseMs);
     for (const lease of release) ledger.settleAsked(lease, 'release');
     await attempt(
       this.#world,

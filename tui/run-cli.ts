@@ -29,7 +29,8 @@ export async function runCli(argv: readonly string[], shell: Shell): Promise<num
 /** Parses the command line, loading only the commands that `argv` names. Loads all for help and for usage errors. */
 async function parse(argv: readonly string[], columns: number): Promise<Parsed> {
   const version = packageVersion();
-  if (argv[0] === '--version' || argv[0] === '-V') return { kind: 'help', text: `${version}\n`, exitCode: 0 };
+  if (['--version', '-V', 'version'].includes(argv[0] ?? ''))
+    return { kind: 'help', text: `${version}\n`, exitCode: 0 };
   const { parseArguments } = await import('./commands/parse-arguments.ts');
   const named = await loadCommands(argv);
   try {

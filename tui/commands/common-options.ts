@@ -3,6 +3,8 @@ import { duration, flag, type OptionSet, text, type ValuesOf } from './option.ts
 /** Options of every command. */
 export const outputOptions = {
   json: flag('One JSON object a line on stdout, errors as JSON on stderr'),
+  table: flag('Tables and text as on a terminal, also in a pipe'),
+  decode: flag('In JSON output, show the bytes of a message as payload if they are JSON or text'),
   quiet: flag('No notes and no headings', { short: 'q' }),
 } satisfies OptionSet;
 

@@ -77,6 +77,8 @@ test('an absent option gets its default value', () => {
   });
   assert.equal(common, {
     json: false,
+    table: false,
+    decode: false,
     quiet: false,
     url: undefined,
     token: undefined,

@@ -5,12 +5,13 @@ import {
   Help as CommanderHelp,
   Option as CommanderOption,
 } from 'commander';
-import { type AnyCommand, nounAndVerb } from './command.ts';
+import { type AnyCommand, nounAndVerb, optionsOf } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
 import { type CommonValues, commonOptions, connectionOptions, outputOptions } from './common-options.ts';
 import { exitCodes } from './exit-codes.ts';
 import { byGroup, commandGroups, groupOf, verbGroups } from './help-groups.ts';
 import { type Argument, type Option, type OptionSet, optionName } from './option.ts';
+import { suggestCommand } from './suggest-command.ts';
 
 /** A parsed command line. */
 export type Parsed =
@@ -58,7 +59,9 @@ export function parseArguments(argv: readonly string[], catalogue: Catalogue, co
     });
   });
   try {
-    program.parse(argv, { from: 'user' });
+    // Commander's `help` reads only the noun.
+    const asksForVerb = argv[0] === 'help' && Object.hasOwn(catalogue.nouns, argv[1] ?? '');
+    program.parse(asksForVerb ? [...argv.slice(1, 3), '--help'] : argv, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return { kind: 'help', text: output, exitCode: 0 };
@@ -131,7 +134,29 @@ function buildCommand(command: AnyCommand, name: string, onRun: (run: Parsed) =>
     const wanted = Object.entries(set).filter(([key]) => key in shared && !own.has(key));
     for (const option of toCommander(Object.fromEntries(wanted))) built.addOption(option.helpGroup(heading));
   }
+  const parseOptions = built.parseOptions.bind(built);
+  built.parseOptions = (words) => parseOptions(withImpliedYes(words, optionsOf(command)));
   return built.action(() => onRun({ kind: 'run', command, ...valuesOf(command, built) }));
+}
+
+const isYesOrNo = (choices: readonly string[] | undefined): boolean => choices?.toSorted().join() === 'no,yes';
+
+/** Words that are meant as an answer. A wrong one, such as `false`, must be refused and not become a name. */
+const answerLike = /^(?:yes|no|y|n|true|false|on|off|0|1|)$/i;
+
+/** Adds `yes` after each option that takes yes or no and has neither, such as `--private`. */
+function withImpliedYes(words: readonly string[], options: OptionSet): string[] {
+  const completed = [...words];
+  for (let at = 0; at < completed.length && completed[at] !== '--'; at++) {
+    const isTyped = ([key, { short }]: [string, Option<unknown>]) =>
+      completed[at] === `--${optionName(key)}` || (short !== undefined && completed[at] === `-${short}`);
+    const [, option] = Object.entries(options).find(isTyped) ?? [];
+    if (option?.placeholder === undefined) continue;
+    at += 1;
+    const value = completed[at];
+    if (isYesOrNo(option.choices) && (value === undefined || !answerLike.test(value))) completed.splice(at, 0, 'yes');
+  }
+  return completed;
 }
 
 function valuesOf(
@@ -142,6 +167,7 @@ function valuesOf(
   const args = Object.fromEntries(
     Object.keys(command.arguments).map((key, index) => [key, built.processedArgs[index]]),
   );
+  if (given.json && given.table) throw usageError('Give either --json or --table.');
   // A command's own option hides a common one: `receive --timeout` is not the request timeout.
   const foreign = Object.fromEntries(Object.entries(given).filter(([key]) => !(key in command.options)));
   return { args, options: pick(command.options, given), common: pick(commonOptions, foreign) as CommonValues };
@@ -169,7 +195,9 @@ function toCommander(options: OptionSet): CommanderOption[] {
 
 /** The help text of an option or argument, with its choices. */
 export const describeOption = ({ describe, choices }: Pick<Option<unknown>, 'describe' | 'choices'>): string =>
-  choices === undefined ? describe : `${describe} (${choices.join(', ')})`;
+  choices === undefined
+    ? describe
+    : `${describe} (${choices.join(', ')}${isYesOrNo(choices) ? '; alone it means yes' : ''})`;
 
 function parserOf(key: string, option: Option<unknown>): (typed: string, previous: unknown) => unknown {
   return (typed, previous) => {
@@ -218,7 +246,7 @@ function sentenceOf(error: CommanderError, argv: readonly string[], { commands }
   return `${said[0]!.toUpperCase()}${said.slice(1)}${hint}; see chasqui ${known === undefined ? noun : `${known.name} `}--help.`;
 }
 
-/** Suggests a correction, such as `queue send` for `send`, or `rm` for `queue delete orders`. */
+/** Suggests a correction, in brackets. Empty if there is none. */
 function hintOf(
   { code, message }: CommanderError,
   [noun = '', verb = '']: readonly string[],
@@ -228,24 +256,6 @@ function hintOf(
     return ' (write -- before a value that begins with -)';
   if (code !== 'commander.unknownCommand' && code !== 'commander.missingArgument') return '';
   const names = commands.map(({ name }) => name);
-  const other = meantVerb(noun, verb, names);
-  const meant = other === undefined ? names.filter((name) => name.endsWith(` ${noun}`)) : [other];
-  return meant.length === 0 ? '' : ` (Did you mean ${meant.slice(0, 3).join(', ')}?)`;
-}
-
-/** Maps the verbs of other brokers and tools to ours, for suggestions. */
-const synonyms: Readonly<Record<string, string>> = {
-  ...{ show: 'info', describe: 'info', stats: 'info', status: 'info' },
-  ...{ new: 'create', add: 'create', declare: 'create', delete: 'rm', remove: 'rm', clear: 'purge', edit: 'update' },
-  ...{ push: 'send', publish: 'send', put: 'send', pub: 'publish', send: 'publish', produce: 'publish' },
-  ...{ get: 'receive', pop: 'receive', consume: 'receive', subscribe: 'receive', peek: 'browse', watch: 'tail' },
-  ...{ replay: 'redrive', requeue: 'redrive', journey: 'status', trace: 'status' },
-};
-
-/**
- * Suggests the real subcommand for a synonym that the user typed, such as `rm` for `delete`, if it exists under `noun`.
- */
-function meantVerb(noun: string, verb: string, names: readonly string[]): string | undefined {
-  const meant = Object.hasOwn(synonyms, verb) ? synonyms[verb] : undefined;
-  return meant !== undefined && names.includes(`${noun} ${meant}`) ? meant : undefined;
+  const hint = suggestCommand(noun, verb, names);
+  return hint === undefined ? '' : ` (${hint})`;
 }

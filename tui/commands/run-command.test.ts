@@ -11,6 +11,8 @@ type Run = (context: CommandContext) => Promise<unknown> | AsyncIterable<unknown
 
 const common = {
   json: false,
+  table: false,
+  decode: false,
   quiet: false,
   url: undefined,
   ca: undefined,

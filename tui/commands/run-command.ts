@@ -2,6 +2,7 @@ import type { Chasqui } from '../client/client.ts';
 import { type CommandContext, rowsOf } from './command.ts';
 import { CommandError, exitCodeOf } from './command-error.ts';
 import { openClient } from './connection/open-client.ts';
+import { adviseOtherContext } from './connection/other-context.ts';
 import { missingName } from './missing-name.ts';
 import type { Parsed } from './parse-arguments.ts';
 import { describeRefusal } from './print/describe-error.ts';
@@ -25,13 +26,17 @@ export async function runCommand(run: Run, shell: Shell): Promise<number> {
   // A command that waits for messages has its own --timeout, or --wait.
   const waits = 'timeout' in run.options || run.options.wait === true;
   let opened: Promise<Chasqui> | undefined;
+  let advice: Promise<string | undefined> | undefined;
+  const advise = () => (advice ??= adviseOtherContext(run.common, shell.env).catch(() => undefined));
+  let isRunning = true;
+  const onUnreachable = () => void advise().then((sentence) => sentence && isRunning && note(sentence));
   const context: CommandContext = {
     shell,
     common: run.common,
     signal: interrupts.first,
     forced: interrupts.second,
     call: { signal: interrupts.first },
-    client: () => (opened ??= openClient(run.common, shell.env, note, waits)),
+    client: () => (opened ??= openClient(run.common, shell.env, note, { waits, onUnreachable })),
     note,
     confirm: async () => (await import('./confirm.ts')).confirm(run.command, { ...run, context }),
   };
@@ -39,10 +44,14 @@ export async function runCommand(run: Run, shell: Shell): Promise<number> {
     try {
       return await printRows(run, context);
     } catch (error) {
+      isRunning = false;
       const { code, detail } = error as { code?: CommandError['code']; detail?: string };
+      const other = code === 'unreachable' && opened && detail && (await advise());
+      if (other) throw Object.assign(error as Error, { detail: `${detail.replace(/\.$/, '')}. ${other}` });
       const named = code && !detail && !(error instanceof CommandError) && (await missingName(code, run, context));
       throw named ? new CommandError(code, describeRefusal(code, named).message) : error;
     } finally {
+      isRunning = false;
       await (await opened?.catch(() => undefined))?.close();
     }
   };
@@ -93,7 +102,7 @@ interface Tally {
 
 async function printRows({ command, args, options, common }: Run, context: CommandContext): Promise<Tally> {
   const { terminal, writeOut } = context.shell;
-  const forPerson = terminal.stdout && !common.json;
+  const forPerson = isForPerson(context);
   // A command that runs until it is stopped would otherwise never end in a pipe.
   const stopsWithReader = command.stopsWithReader || command.stopsCleanly?.(options);
   const printer = rowPrinter(command.view(options, common), {
@@ -123,6 +132,9 @@ async function printRows({ command, args, options, common }: Run, context: Comma
   return { done, refused, firstRefusal };
 }
 
+const isForPerson = ({ shell, common }: CommandContext): boolean =>
+  (shell.terminal.stdout || common.table) && !common.json;
+
 function ignoreClosedPipe(error: unknown): void {
   if (!(error instanceof ClosedPipe)) throw error;
 }
@@ -131,12 +143,13 @@ function ignoreClosedPipe(error: unknown): void {
  * Chooses a command's exit code: `partly_done` if some items were refused, the first refusal's code if all were. Also
  * prints that error, unless it was already shown.
  */
-function exitCodeOfTally({ done, refused, firstRefusal }: Tally, { shell, common }: CommandContext): number {
+function exitCodeOfTally({ done, refused, firstRefusal }: Tally, context: CommandContext): number {
+  const { shell, common } = context;
   if (firstRefusal === undefined) return 0;
   if (done > 0) {
     const sentence = `${refused} of ${done + refused} were refused.`;
     return reportError(new CommandError('partly_done', sentence), shell, common.json);
   }
-  if (shell.terminal.stdout && !common.json) return exitCodeOf(firstRefusal.error.code);
+  if (isForPerson(context)) return exitCodeOf(firstRefusal.error.code);
   return reportRefused(firstRefusal, shell, common.json);
 }

@@ -224,9 +224,10 @@ async function runOnScreen(command: AnyCommand, parsed: Parsed, base: CommandCon
 
 function screenContext(client: Client, values: Values, options: RunOptions = {}): CommandContext {
   const { signal = new AbortController().signal, onProgress, requestId, context, url } = options;
+  const output = { json: false, table: false, decode: false, quiet: true };
   return {
     shell: silentShell(),
-    common: { json: false, quiet: true, context, url, ca: options.ca, token: undefined, timeout: undefined },
+    common: { ...output, context, url, ca: options.ca, token: undefined, timeout: undefined },
     signal,
     forced: signal,
     call: { signal, requestId },

@@ -21,7 +21,9 @@ import { exampleOf } from './describe-route.ts';
 import { toProblem } from './error-responses.ts';
 
 const mebibyte = 1024 * 1024;
-const description = `A durable message broker. Log in with \`POST /v1/sessions\` and send the \`accessToken\` as \`Authorization: Bearer …\`. The token expires after ${limits.accessTokenMs / 60_000} minutes; \`POST /v1/sessions/refresh\` gives another. Each call states the permission that it needs.
+const description = `A durable message broker. Send a token as \`Authorization: Bearer …\`. The command \`chasqui token create NAME --publish --consume --admin\` makes one, also for the first admin, who has no password.
+
+A user with a password can log in with \`POST /v1/sessions\` and send the \`accessToken\`. That token expires after ${limits.accessTokenMs / 60_000} minutes; \`POST /v1/sessions/refresh\` gives another. Each call states the permission that it needs.
 
 Errors are \`application/problem+json\` with a stable \`code\`. \`X-Request-Id\` is echoed. Unknown fields are refused.
 

@@ -12,13 +12,17 @@ export const timeoutMsDefault = 10_000;
 
 type Note = (sentence: string) => void;
 
-/**
- * Creates the client that the options and the environment select. Makes no request. `waits` says that the command
- * waits for messages, and so may retry for longer than the timeout.
- */
-export async function openClient(common: CommonValues, env: Env, note: Note, waits = false): Promise<Chasqui> {
+interface Retries {
+  /** Whether the command waits for messages, and so may retry for longer than the timeout. */
+  readonly waits?: boolean;
+  /** Called after the note on the first retry, if no node could be reached. */
+  readonly onUnreachable?: () => void;
+}
+
+/** Creates the client that the options and the environment select. Makes no request. */
+export async function openClient(common: CommonValues, env: Env, note: Note, retries?: Retries): Promise<Chasqui> {
   const { connect } = await import('../../client/client.ts');
-  return connect({ ...(await connectionOf(common, env)), ...retryOptions(common, note, waits), transport: 'rest' });
+  return connect({ ...(await connectionOf(common, env)), ...retryOptions(common, note, retries), transport: 'rest' });
 }
 
 /** A client without a token, to register and log in with. */
@@ -70,7 +74,7 @@ export async function authorityOf(file: string | undefined, env: Env): Promise<s
 export const nodesOf = (url: string): string[] => url.split(',').map((one) => one.trim());
 
 /** The client's timeout and retry options. The first retry prints a note, or the command would seem to hang. */
-function retryOptions({ timeout }: CommonValues, note: Note, waits = false): ConnectOptions {
+function retryOptions({ timeout }: CommonValues, note: Note, { waits, onUnreachable }: Retries = {}): ConnectOptions {
   const timeoutMs = timeout ?? timeoutMsDefault;
   let told = false;
   return {
@@ -80,6 +84,7 @@ function retryOptions({ timeout }: CommonValues, note: Note, waits = false): Con
       told = true;
       const limit = waits ? '' : ` for up to ${durationText(timeoutMs)}`;
       note(`${error.message.replace(/(; try again)?\.$/, '')}; trying again${limit}`);
+      if (error.code === 'unreachable') onUnreachable?.();
     },
   };
 }

@@ -152,7 +152,7 @@ async function checkedLines(source: PayloadSource, readLine: ReadLine): Promise<
   const { argument, file = argument, stdin } = source;
   const isNamed = file !== undefined && file !== '-' && statSync(file, { throwIfNoEntry: false })?.isFile() === true;
   // Stdin is a file after `<`, and can be read only once.
-  if (!isNamed && !(file === '-' && stdin instanceof ReadStream)) return readPayloadLines(source);
+  if (!isNamed && !((file ?? '-') === '-' && stdin instanceof ReadStream)) return readPayloadLines(source);
   const kept: PayloadLine[][] = [];
   for await (const lines of readPayloadLines(source)) {
     const { fault } = readBatch(lines, readLine);

@@ -16,7 +16,7 @@ export const sendOptions = {
 };
 
 export const payloadArgument: Argument<string | undefined> = {
-  ...optional('The payload; - reads it from stdin'),
+  ...optional('The payload. Without it, a pipe is read; - always reads stdin'),
   hint: 'JSON or any text',
   multiline: true,
   required: true,

@@ -7,7 +7,7 @@ import type { ValuesOf } from '../option.ts';
 import { readFlags } from '../option-flags.ts';
 import { decodeText } from '../parse/decode-text.ts';
 import { looksLikeBrokenJson, type OutgoingPayload, outgoingPayload } from '../parse/payload.ts';
-import { readPayload } from '../parse/read-payload.ts';
+import { type PayloadSource, readPayload } from '../parse/read-payload.ts';
 import { durationText } from '../print/units.ts';
 import { type TextView, text as textView } from '../print/view.ts';
 import { type SharedFields, sendBatch, sendLines } from './send-lines.ts';
@@ -38,8 +38,7 @@ export async function* sendPayloads(
   const { file, lines, idempotencyKey = randomUUID() } = options;
   const fields = sharedFields(target, options);
   if (lines) {
-    const source = { argument, file, stdin: context.shell.stdin };
-    yield* sendLines(context, source, {
+    yield* sendLines(context, sourceOf(context, argument, file), {
       ...options,
       idempotencyKey,
       fields,
@@ -55,20 +54,24 @@ export async function* sendPayloads(
  * or in UTF-16 is converted. Other files keep their bytes.
  */
 export async function givenPayload(
-  { shell, note }: CommandContext,
+  context: CommandContext,
   argument: string | undefined,
   options: Pick<SendValues, 'file' | 'raw' | 'contentType'>,
 ): Promise<OutgoingPayload> {
   const { file, raw, contentType } = options;
-  const bytes = await readPayload({ argument, file, stdin: shell.stdin });
+  const bytes = await readPayload(sourceOf(context, argument, file));
   if (argument !== undefined && argument !== '-') return outgoingPayload(bytes, options);
   const mayBeJson = !raw && (contentType === undefined || isJsonContent(contentType));
   const decoded = mayBeJson ? decodeText(bytes) : bytes;
   const payload = outgoingPayload(decoded, options);
   const hint = 'lines' in options ? ' --lines sends each line as a message.' : '';
   if (looksLikeBrokenJson(decoded, payload, options))
-    note(`The payload begins like JSON but is not valid JSON, so it is sent as text.${hint}`);
+    context.note(`The payload begins like JSON but is not valid JSON, so it is sent as text.${hint}`);
   return decoded === bytes || isJsonContent(payload.contentType) ? payload : outgoingPayload(bytes, options);
+}
+
+function sourceOf({ shell, screen }: CommandContext, argument?: string, file?: string): PayloadSource {
+  return { argument, file, stdin: shell.stdin, isPiped: !shell.terminal.stdin && screen === undefined };
 }
 
 function sharedFields(target: Target, options: SendValues): SharedFields {

@@ -9,6 +9,8 @@ export interface PayloadSource {
   readonly argument: string | undefined;
   readonly file: string | undefined;
   readonly stdin: AsyncIterable<Uint8Array | string>;
+  /** Whether stdin is a pipe or a file. It is then read if there is neither an argument nor a file. */
+  readonly isPiped?: boolean;
 }
 
 /**
@@ -89,14 +91,24 @@ const isBlank = (text: Buffer): boolean => text.every((byte) => byte === 0x20 ||
 export const payloadTooLarge = (): CommandError =>
   new CommandError('payload_too_large', errorCatalogue.payload_too_large.sentence);
 
-async function* open({ argument, file, stdin }: PayloadSource): AsyncGenerator<Buffer, void, undefined> {
+async function* open({ argument, file, stdin, isPiped }: PayloadSource): AsyncGenerator<Buffer, void, undefined> {
   if (argument !== undefined && file !== undefined)
     throw usageError('Give the payload once: as an argument or with -f.');
   const from = argument ?? file;
-  if (from === undefined) throw usageError('Give the payload as an argument, with -f FILE, or as - for stdin.');
-  if (from === '-') for await (const piece of stdin) yield Buffer.from(piece as Uint8Array);
+  if (from === undefined) yield* readUnlessEmpty(isPiped ? stdin : undefined);
+  else if (from === '-') for await (const piece of stdin) yield Buffer.from(piece as Uint8Array);
   else if (file === undefined) yield Buffer.from(from);
   else yield* readFile(file);
+}
+
+/** Streams the stdin of a command that got no payload. An empty one, as in a cron job, means that it was forgotten. */
+async function* readUnlessEmpty(stdin: PayloadSource['stdin'] | undefined): AsyncGenerator<Buffer, void, undefined> {
+  let size = 0;
+  for await (const piece of stdin ?? []) {
+    size += piece.length;
+    yield Buffer.from(piece as Uint8Array);
+  }
+  if (size === 0) throw usageError('Give the payload as an argument, with -f FILE, or as - for stdin.');
 }
 
 /** Streams a file. @throws CommandError `file_unreadable` */

@@ -82,7 +82,7 @@ const nextSteps: Partial<Record<ErrorCode, string>> = {
 function nextStep(code: ErrorCode, detail: string | undefined): string | undefined {
   if (code !== 'unreachable') return detail?.includes('`chasqui ') ? undefined : nextSteps[code];
   if (detail?.includes('authority')) return 'Name its authority with --ca FILE.';
-  if (!detail?.includes('refused')) return undefined;
+  if (!detail?.includes('refused') || detail.includes('`chasqui ')) return undefined;
   const [address = defaultUrl] =
     /http:\/\/(127\.0\.0\.1|localhost|\[::1\])(:\d+)?(?=: connection refused)/.exec(detail) ?? [];
   const start = address === defaultUrl ? 'chasqui up' : `chasqui up --listen ${address}`;

@@ -8,21 +8,29 @@ import { safeJson } from './safe-text.ts';
 
 /**
  * Formats a command's result as one JSON line. A JSON payload keeps its text, except for line breaks. On a terminal,
- * control characters are escaped too.
+ * control characters are escaped too. With `decode`, bytes of any content type are shown if they are JSON or text.
  */
-export function jsonLine(row: unknown, isTerminal: boolean): string {
+export function jsonLine(row: unknown, isTerminal: boolean, decode = false): string {
   const shown = withTextPayload(row);
-  const result = resultJson(shown);
-  const payload = hasJsonPayload(shown) ? decodeUtf8(payloadBytes(shown)) : undefined;
+  const { payloadBase64, resultBase64 } = (decode ? (shown ?? {}) : {}) as Record<string, unknown>;
+  const result = resultJson(shown) ?? decodedJson(resultBase64);
+  const payload = hasJsonPayload(shown) ? decodeUtf8(payloadBytes(shown)) : decodedJson(payloadBase64);
   if (payload === undefined && result === undefined) return safeJson(shown);
   const exact = (json: string) =>
     isTerminal ? escapeBare(onOneLine(json)) : onOneLine(json).replace(/[\u2028\u2029]/g, escapeBare);
   const field = ([name, value]: [string, unknown]) => {
     if (name === 'resultBase64' && result !== undefined) return `"result":${exact(result)}`;
-    return `${safeJson(name)}:${name === 'payload' && payload !== undefined ? exact(payload) : safeJson(value)}`;
+    if ((name === 'payload' || name === 'payloadBase64') && payload !== undefined) return `"payload":${exact(payload)}`;
+    return `${safeJson(name)}:${safeJson(value)}`;
   };
   const fields = Object.entries(shown as object).filter(([, value]) => value !== undefined);
   return `{${fields.map(field).join()}}`;
+}
+
+/** The JSON text of bytes in base64: themselves if they are JSON, or else a string. Undefined if they are not text. */
+function decodedJson(base64: unknown): string | undefined {
+  const text = typeof base64 === 'string' ? utf8Of(Buffer.from(base64, 'base64')) : undefined;
+  return text === undefined || isJson(text) ? text : safeJson(text);
 }
 
 /** The JSON text of a message's JSON or text result. Undefined if it has none, or other bytes. */

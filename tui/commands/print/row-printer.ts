@@ -11,6 +11,8 @@ export interface RowPrinter<Row> {
 
 export interface PrintTarget {
   readonly json: boolean;
+  readonly table?: boolean;
+  readonly decode?: boolean;
   readonly quiet: boolean;
   /** Whether stdout is a terminal. */
   readonly terminal: boolean;
@@ -24,13 +26,13 @@ const firstRows = 500;
 const nothing = async (): Promise<void> => {};
 
 /**
- * Creates the printer for a command's results: a table or text on a terminal, JSON lines in a pipe or with --json. Raw
- * output, such as a script, stays raw in a pipe.
+ * Creates the printer for a command's results: a table or text on a terminal or with --table, JSON lines in a pipe or
+ * with --json. Raw output, such as a script, stays raw in a pipe.
  */
 export function rowPrinter<Row>(view: View<Row>, target: PrintTarget): RowPrinter<Row> {
   if (view.kind === 'plain' && !target.json) return plainPrinter(view, target);
-  if (target.json || !target.terminal) {
-    return { write: (row) => target.writeOut(`${jsonLine(row, target.terminal)}\n`), end: nothing };
+  if (target.json || !(target.terminal || target.table)) {
+    return { write: (row) => target.writeOut(`${jsonLine(row, target.terminal, target.decode)}\n`), end: nothing };
   }
   return view.kind === 'table' ? tablePrinter(view, target) : textPrinter(view as TextView<Row>, target);
 }
@@ -60,7 +62,8 @@ function tablePrinter<Row>(view: TableView<Row>, target: PrintTarget): RowPrinte
   const flush = async (): Promise<void> => {
     // The module that measures text loads slowly, and most commands print no table.
     const { TableText } = await import('./table-text.ts');
-    lines ??= new TableText(view.columns, { ...target, heading: !target.quiet });
+    const columns = target.terminal ? target.columns : Infinity;
+    lines ??= new TableText(view.columns, { ...target, columns, heading: !target.quiet });
     const rows = waiting;
     waiting = [];
     await target.writeOut(lines.render(rows));

@@ -20,8 +20,34 @@ export function fitText(text: string, width: number): string {
   return width > 0 ? kept + ellipsis : '';
 }
 
+/** Cuts a cell to `width` columns. A name keeps its start and its end, because names often differ only there. */
+function cutCell(cell: string, width: number): string {
+  if (cell.length <= width || !/^[!-~]+$/.test(cell)) return fitText(cell, width);
+  const end = cell.slice(-Math.floor(width / 2));
+  return fitText(cell, width - end.length) + end;
+}
+
+/** The width up to which a column is never cut. Ids and times fit into it. */
+const shortWidth = 24;
+/** The least width of a cut column. */
+const cutWidthMin = 12;
+
+/** Narrows the long columns until the last one fits. A long last column, such as a payload, needs only its start. */
+function fitWidths(widths: readonly number[], columns: number): readonly number[] {
+  const last = widths.findLastIndex((width) => width > 0);
+  const capped = (cap: number) =>
+    widths.map((width, index) => (index < last && width > shortWidth ? Math.min(width, cap) : width));
+  const needed = (cap: number) =>
+    capped(cap)
+      .slice(0, last)
+      .reduce((sum, width) => sum + width + gap.length, Math.min(widths[last] ?? 0, shortWidth));
+  let cap = Math.min(columns, Math.max(...widths));
+  while (cap > cutWidthMin && needed(cap) > columns) cap -= 1;
+  return capped(cap);
+}
+
 interface TableOptions {
-  /** Width of the terminal, in characters. Longer table lines are truncated. */
+  /** Width of the terminal, in characters. Long cells, and then whole lines, are cut to fit. */
   readonly columns: number;
   readonly styled: boolean;
   readonly heading: boolean;
@@ -43,18 +69,17 @@ export class TableText<Row> {
   render(rows: readonly Row[]): string {
     const cells = rows.map((row) => this.#columns.map((column) => safeText(column.cell(row))));
     if (this.#widths !== undefined) return this.#lines(cells);
-    this.#widths = this.#columns.map((column, index) =>
-      Math.max(stringWidth(column.title), ...cells.map((line) => stringWidth(line[index]!))),
+    const isEmpty = (index: number) => cells.every((row) => row[index] === '');
+    const titles = this.#columns.map(({ title, isOptional }, index) => (isOptional && isEmpty(index) ? '' : title));
+    this.#widths = titles.map((title, index) =>
+      Math.max(stringWidth(title), ...cells.map((line) => stringWidth(line[index]!))),
     );
-    return this.#heading(cells) + this.#lines(cells);
+    return this.#heading(titles) + this.#lines(cells);
   }
 
-  #heading(cells: readonly (readonly string[])[]): string {
+  #heading(titles: readonly string[]): string {
     if (!this.#options.heading) return '';
-    const isEmpty = (index: number) => cells.every((row) => row[index] === '');
-    const line = this.#line(
-      this.#columns.map(({ title, isOptional }, index) => (isOptional && isEmpty(index) ? '' : title)),
-    );
+    const line = this.#line(titles);
     return `${this.#options.styled ? styleText('bold', line, { validateStream: false }) : line}\n`;
   }
 
@@ -63,8 +88,11 @@ export class TableText<Row> {
   }
 
   #line(cells: readonly string[]): string {
-    const padded = cells.map((cell, index) => {
-      const room = ' '.repeat(Math.max(0, this.#widths![index]! - stringWidth(cell)));
+    const natural = cells.map((cell, index) => Math.max(this.#widths![index]!, stringWidth(cell)));
+    const widths = fitWidths(natural, this.#options.columns);
+    const padded = cells.map((whole, index) => {
+      const cell = cutCell(whole, widths[index]!);
+      const room = ' '.repeat(widths[index]! - stringWidth(cell));
       return this.#columns[index]!.align === 'right' ? room + cell : cell + room;
     });
     return fitText(padded.join(gap).trimEnd(), this.#options.columns);

@@ -14,8 +14,8 @@ export interface MemoryShell extends Shell {
 export interface ShellGiven {
   readonly env?: Readonly<Record<string, string | undefined>>;
   readonly stdin?: string | Uint8Array | Readable;
-  /** The streams that are a terminal. */
-  readonly terminal?: { readonly stdin?: boolean; readonly stdout?: boolean; readonly stderr?: boolean };
+  /** The streams that are a terminal, and its width. */
+  readonly terminal?: Partial<Shell['terminal']>;
   readonly answers?: readonly string[];
   /** The reader of stdout leaves after this many writes. */
   readonly readerLeavesAfter?: number;

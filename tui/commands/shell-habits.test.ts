@@ -1,0 +1,81 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { runCommandLine, withCommands } from './test/with-commands.ts';
+
+test('help takes a noun with its verb, and version prints the version', async () => {
+  assert.match((await runCommandLine('help queue send')).out, /^Usage: chasqui queue send /);
+  assert.is((await runCommandLine('version')).out, (await runCommandLine('--version')).out);
+});
+
+test('the words of other tools lead to the command that does their job', async () => {
+  for (const [typed, hint] of [
+    ['start', '(Did you mean up?)'],
+    ['stop', '(Did you mean down?)'],
+    ['topic subscribe orders', '(Did you mean sub create, topic tail?)'],
+    ['unsubscribe audit', '(Did you mean sub rm?)'],
+    ['user delete bob', '(A user cannot be deleted. user disable locks one out)'],
+    ['user rm bob', '(A user cannot be deleted. user disable locks one out)'],
+  ] as const) {
+    const { exitCode, err } = await runCommandLine(typed);
+    assert.is(exitCode, 2);
+    assert.match(err, `' ${hint}; see chasqui `);
+  }
+});
+
+test('an option that takes yes or no means yes when it stands alone, and never takes a name', () =>
+  withCommands(async ({ run }) => {
+    for (const [words, isPrivate] of [
+      ['a --private', true],
+      ['--private b', true],
+      ['c --private --lease 5s', true],
+      ['--private no d', false],
+      ['e --description --private', false],
+    ] as const) {
+      const { rows, err } = await run(`queue create ${words}`);
+      assert.is(rows[0]?.options.private ?? false, isPrivate, words + err);
+    }
+    assert.match((await run('queue create --private false')).err, '"false" is none of no, yes');
+    assert.is((await run('context mark ana --protected')).rows[0].protected, true);
+  }));
+
+test('a payload comes from a pipe without -, but not from an empty one or a terminal', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    await run('queue send q', { stdin: 'hi' });
+    await run('queue send q --lines', { stdin: '1\n2\n' });
+    await run('queue send q given', { stdin: 'unread' });
+    for (const given of [{}, { stdin: 'typed', terminal: { stdin: true } }])
+      for (const command of ['queue send q', 'queue send q --lines'])
+        assert.is((await run(command, given)).exitCode, 2);
+    const { rows } = await run('queue browse q');
+    assert.equal(
+      rows.map(({ payload }) => payload),
+      ['hi', 1, 2, 'given'],
+    );
+  }));
+
+test('--table gives a pipe the whole table, and a terminal cuts a long name to keep the last column', () =>
+  withCommands(async ({ run }) => {
+    const name = `${'long-'.repeat(20)}end`;
+    await run(`queue create ${name}`);
+    const [heading, row] = (await run('queue ls --table')).out.split('\n');
+    assert.match(heading!, /^NAME +[A-Z]/);
+    assert.match(row!, `${name}  `);
+    assert.is((await run('queue ls --table --json')).exitCode, 2);
+    const { out } = await run('queue ls', { terminal: { stdout: true, columns: 100 } });
+    assert.is(out.split('\n')[0]!.replace(/ +/g, ' '), heading!.replace(/ +/g, ' '));
+    assert.match(out, /^long-\S*…\S*-end {2}/m);
+  }));
+
+test('--decode shows bytes that are JSON or text as the payload, and leaves other bytes in base64', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    for (const stdin of ['{"id":\n9007199254740993}', 'on', Uint8Array.of(0xff)])
+      await run('queue send q - --content-type application/octet-stream', { stdin });
+    const { out, rows } = await run('queue browse q --decode');
+    assert.match(out, /"payload":\{"id": ?9007199254740993\}/);
+    assert.equal([rows[1].payload, rows[1].payloadBase64, rows[2].payloadBase64], ['on', undefined, '/w==']);
+    assert.is((await run('queue browse q')).rows[1].payloadBase64, 'b24=');
+  }));
+
+test.run();

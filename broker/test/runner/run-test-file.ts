@@ -169,6 +169,7 @@ function testEnvironment(folder: string, mark: string): NodeJS.ProcessEnv {
   mkdirSync(home);
   mkdirSync(temporary);
   return {
+    TZ: 'UTC', // The recorded frames have no zone.
     ...Object.fromEntries(inherited),
     HOME: home,
     TMPDIR: temporary,

@@ -5,7 +5,7 @@ import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
 import { rateLine } from '../terminal/charts.ts';
 import { type Line, span, spread } from '../terminal/line.ts';
-import { formatCount } from '../terminal/numbers.ts';
+import { formatCount, zoneSuffix } from '../terminal/numbers.ts';
 import { preciseTime } from './life.ts';
 import { type Message, messageMatcher, toMessage } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
@@ -191,7 +191,11 @@ function excess(rows: readonly FeedRow[], share: number): number {
 
 const skippedText = (count: number): string => `${Number.isNaN(count) ? 'some' : formatCount(count)} skipped`;
 
-const timeColumn: Column<FeedRow> = { title: 'time', drop: 1, text: ({ publishedAt }) => preciseTime(publishedAt) };
+const timeColumn: Column<FeedRow> = {
+  title: `time${zoneSuffix()}`,
+  drop: 1,
+  text: ({ publishedAt }) => preciseTime(publishedAt),
+};
 const gapColumn: Column<FeedRow> = {
   title: '',
   text: ({ skipped = 0 }) => (skipped === 0 ? '' : `↑ ${skippedText(skipped)}`),

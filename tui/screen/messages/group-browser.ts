@@ -2,7 +2,7 @@ import type { BrowseState, Queue, Subscription } from '../../client/client.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { counted, formatCount } from '../terminal/numbers.ts';
+import { counted, formatCount, zoneSuffix } from '../terminal/numbers.ts';
 import { openDeadLetters } from './dead-letters.ts';
 import { feedAction } from './feed.ts';
 import { Leases } from './leases.ts';
@@ -43,7 +43,7 @@ export class GroupBrowser {
     this.#passing = new Passing(screen);
     const { age, left, consumer, due, cause, error, attempts, address } = messageColumns(screen);
     const columns = {
-      live: [{ title: 'time', text: ({ publishedAt }: Message) => preciseTime(publishedAt) }],
+      live: [{ title: `time${zoneSuffix()}`, text: ({ publishedAt }: Message) => preciseTime(publishedAt) }],
       ready: [age, attempts],
       leased: [left, consumer, attempts],
       retrying: [{ ...due, title: 'next in' }, { ...attempts, drop: undefined }, error],

@@ -7,7 +7,7 @@ import type { CallOptions } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { hanging } from '../terminal/facts.ts';
 import { type Line, span } from '../terminal/line.ts';
-import { formatAge, formatLeft, formatTime } from '../terminal/numbers.ts';
+import { formatAge, formatLeft, formatTime, zoneSuffix } from '../terminal/numbers.ts';
 import { attemptsOf, type Message } from './message.ts';
 
 /** A message's state and history in one queue or subscription. */
@@ -34,7 +34,8 @@ const dayOf = (instant: string): string => new Date(instant).toLocaleDateString(
  */
 export function lifeLines(screen: Screen, message: Message, width: number, isLatest = false): Line[] {
   const [now, day] = [screen.connection.now(), dayOf(message.publishedAt)];
-  const time = isLatest ? '' : `published ${day} ${preciseTime(message.publishedAt)}, `;
+  const zone = zoneSuffix(new Date(message.publishedAt));
+  const time = isLatest ? '' : `published ${day} ${preciseTime(message.publishedAt)}${zone}, `;
   const lines = hanging([span(' ● ', 'accent')], time + senderText(message, now), width);
   const { deliveries, result, error } = isLatest ? readLatest(screen, message) : readLife(screen, message.id);
   const end = span(' └ ', 'muted');

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { formatAge, formatCount, formatLeft, formatRate, formatShort } from './numbers.ts';
+import { formatAge, formatCount, formatLeft, formatRate, formatShort, zoneSuffix } from './numbers.ts';
 
 test('counts are grouped, and short where room is scarce', () => {
   assert.is(formatCount(1234567), '1,234,567');
@@ -21,6 +21,11 @@ test('an age uses the largest unit that occurs at least twice', () => {
 
 test('a remaining time shows one second until it is over', () => {
   assert.equal([1, 1000, 1400, 1600, 30_100, 0, -1].map(formatLeft), ['1s', '1s', '1s', '2s', '30s', '0s', '0s']);
+});
+
+test('a local time names its zone, unless that is UTC', () => {
+  const inZone = (offset: number) => zoneSuffix(Object.assign(new Date(), { getTimezoneOffset: () => offset }));
+  assert.equal([0, -120, 210].map(inZone), ['', ' UTC+2', ' UTC-3:30']);
 });
 
 test.run();

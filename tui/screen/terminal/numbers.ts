@@ -51,5 +51,14 @@ export const counted = (count: number, noun: string): string =>
 /** The local time of day: `14:05:09`. */
 export const formatTime = (ms: number): string => new Date(ms).toTimeString().slice(0, 8);
 
+/** The local zone, to follow a time or a heading: ` UTC+2`, ` UTC-3:30`. Empty in UTC, which commands print too. */
+export function zoneSuffix(at = new Date()): string {
+  const minutesAhead = -at.getTimezoneOffset();
+  if (minutesAhead === 0) return '';
+  const distance = Math.abs(minutesAhead);
+  const minutes = distance % 60 === 0 ? '' : `:${distance % 60}`;
+  return ` UTC${minutesAhead > 0 ? '+' : '-'}${Math.floor(distance / 60)}${minutes}`;
+}
+
 /** Limits a value to a range. `min` wins if the range is empty. */
 export const clamp = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, value));

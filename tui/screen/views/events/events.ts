@@ -6,7 +6,7 @@ import type { Fetch } from '../../polls.ts';
 import type { Screen, View } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
 import { paragraph, span } from '../../terminal/line.ts';
-import { clamp, formatAge, formatTime } from '../../terminal/numbers.ts';
+import { clamp, formatAge, formatTime, zoneSuffix } from '../../terminal/numbers.ts';
 import type { Token } from '../../terminal/theme.ts';
 import { overviewPane } from '../home/home.ts';
 
@@ -42,7 +42,7 @@ function eventsPage(screen: Screen): Page {
         token: ({ level }) => levels[level]?.token,
         spoken: ({ level }) => level,
       },
-      { title: 'time', text: ({ at }) => formatTime(Date.parse(at)) },
+      { title: `time${zoneSuffix()}`, text: ({ at }) => formatTime(Date.parse(at)) },
       { title: 'age', align: 'right', minWidth: 4, drop: 1, text: (event) => formatAge(ageOf(event)) },
       { title: 'node', drop: 2, text: ({ node }) => node, sort: ({ node }) => node },
       { title: 'event', cut: 'end', minWidth: 44, text: ({ text }) => text, sort: ({ code }) => code },

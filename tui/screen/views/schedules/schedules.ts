@@ -7,7 +7,7 @@ import type { Action } from '../../page.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
-import { formatRelative } from '../../terminal/numbers.ts';
+import { formatRelative, zoneSuffix } from '../../terminal/numbers.ts';
 import { historyPane } from '../queues/history.ts';
 
 export const schedulesView: View = {
@@ -30,7 +30,8 @@ const notPast = (text: string): string => (text.endsWith(' ago') ? 'now' : text)
 function factsOf(screen: Screen, row: Schedule, timeText: (instant: string) => string) {
   const fetch = (call: CallOptions) => screen.client.schedules.get(row.name, call);
   const { nextTimes = [] } = screen.read(`schedule ${row.name}`, fetch, { delayMs: 60 }).value ?? {};
-  const runs = nextTimes.map((at) => `${new Date(at).toLocaleString('sv')}, ${notPast(timeText(at))}`);
+  const localTime = (at: Date) => at.toLocaleString('sv') + zoneSuffix(at);
+  const runs = nextTimes.map((at) => `${localTime(new Date(at))}, ${notPast(timeText(at))}`);
   return { ...scheduleFacts(row, timeText), next: row.nextAt && runs[0] ? runs : notPast(nextText(row, timeText)) };
 }
 

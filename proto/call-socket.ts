@@ -8,6 +8,10 @@ export const callSocket = {
   offerHeader: 'chasqui-socket',
   /** The size limit of a client's message. A larger call gains nothing from the socket, and uses REST. */
   messageBytesMax: 65_535,
+  /** The size of the parts of a large answer. Gateways limit messages, some to 32 KiB. */
+  partBytes: 16_384,
+  /** The status of a part that is not the last of its answer. */
+  partStatus: 100,
   /** The most calls of a socket whose answer is not written yet. */
   openCallsMax: 256,
 } as const;
@@ -22,7 +26,7 @@ export const socketPaths = /^(.*?)(\/v1\/(?:messages|(queues|subscriptions)\/([^
 export type CallHead = readonly [id: number, path?: string, headers?: Readonly<Record<string, string>>];
 
 /** The head of an answer. Id 0 asks the client to make no further calls on this socket. */
-export type AnswerHead = readonly [id: number, status: number];
+export type AnswerHead = readonly [id: number, status: number, headers?: Readonly<Record<string, string>>];
 
 export const opcodes = { continuation: 0, binary: 2, close: 8, ping: 9, pong: 10 };
 

@@ -33,5 +33,5 @@ export async function connect(options: ConnectOptions): Promise<Chasqui> {
   const { nodes, learnNodes = false, fetch = globalThis.fetch } = options;
   const isPage = 'document' in globalThis || 'importScripts' in globalThis;
   const endpoint = { ...fromOptions(nodes, options), longestPollMs: isPage ? pagePollMs : undefined };
-  return createClient(endpoint, (origin) => new FetchPool(origin, fetch), { ...options, learnNodes });
+  return createClient(endpoint, ({ origin }) => new FetchPool(origin, fetch), { ...options, learnNodes });
 }

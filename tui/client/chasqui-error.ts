@@ -108,7 +108,8 @@ export function errorOfProblem(status: number, body: Problem, about: string): Ch
 
 /** Whether the body is an error from a Chasqui node. Proxies and other servers use other formats. */
 export function isProblem(body: unknown): body is Problem {
-  return typeof body === 'object' && body !== null && typeof (body as Partial<Problem>).code === 'string';
+  const { code, type } = Object(body) as Partial<Problem>;
+  return typeof code === 'string' && (isErrorCode(code) || type === 'about:blank');
 }
 
 /** Converts the error of one item in a batch response to the SDK's error type. */

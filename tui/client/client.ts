@@ -120,5 +120,6 @@ export type { WaitOptions } from './send/end-waiter.ts';
 export type { OutgoingMessage } from './send/outgoing-message.ts';
 export type { EndedReceipt, SendAndWaitOptions } from './send/requests.ts';
 export type { Backoff } from './transport/backoff.ts';
+export type { Outage } from './transport/outage-report.ts';
 export type { CallOptions, Retry } from './transport/transport.ts';
 export { Chasqui, ChasquiError, connect, Reject };

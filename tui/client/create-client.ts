@@ -5,6 +5,7 @@ import { ChasquiError } from './chasqui-error.ts';
 import { AuthorizedCalls } from './transport/authorized-calls.ts';
 import type { Backoff } from './transport/backoff.ts';
 import { NodeDiscovery, type OnLearned } from './transport/node-discovery.ts';
+import type { Outage } from './transport/outage-report.ts';
 import type { OpenPool } from './transport/pool.ts';
 import {
   type FetchToken,
@@ -45,6 +46,11 @@ export interface ClientOptions {
   readonly backoff?: Backoff | undefined;
   /** Called before each retry. */
   readonly onRetry?: ((retry: Retry) => void) | undefined;
+  /**
+   * Called when no node has answered for two seconds, and again with `isOver` when one does. Default: prints a line with
+   * `console.warn`.
+   */
+  readonly onOutage?: ((outage: Outage) => void) | undefined;
 }
 
 const timeoutMsDefault = 30_000;
@@ -70,7 +76,8 @@ export interface Endpoint {
 
 export function createClient(endpoint: Endpoint, openPool: OpenPool, options: ClientOptions): Chasqui {
   const { learnNodes = true } = options;
-  const known = { nodes: endpoint.nodes, learned: learnNodes ? endpoint.learned : [], openPool };
+  const onOutage = options.onOutage ?? undefined;
+  const known = { nodes: endpoint.nodes, learned: learnNodes ? endpoint.learned : [], openPool, onOutage };
   const timeoutMs = options.timeoutMs ?? timeoutMsDefault;
   const backoff = options.backoff ?? backoffDefault;
   const transport = new Transport(known, { timeoutMs, backoff, onRetry: options.onRetry });

@@ -33,6 +33,8 @@ export interface SocketRoute extends Route {
 const heartbeatMs = 3_000;
 /** The number of answers with leased messages that a client can still cancel. */
 const cancellableMax = 16;
+/** The status of the close frame at a clean stop. */
+const goingAway = 1001;
 export const parts: readonly Part[] = ['params', 'headers', 'body'];
 
 /**
@@ -96,6 +98,8 @@ export class SocketCalls {
   /** The token in `#headers`. V8 hashes a string only once, so keeping it speeds up each check. */
   #token: string | undefined;
   #isClosing = false;
+  /** Whether the client has sent its greeting, and so reads answers in parts. */
+  #isGreeted = false;
 
   /** `upgrade` is the request that opened the socket. `idleMs` is how long the socket may be unused or stalled. */
   constructor(
@@ -109,6 +113,8 @@ export class SocketCalls {
     this.#routes = routes;
     this.#usage = edge.programs.keep(upgrade, webSocket);
     webSocket.on('message', (message: Buffer) => this.#take(message));
+    // Pongs for a client that does not read would pile up.
+    webSocket.on('ping', (data) => this.#socket.writableNeedDrain || webSocket.pong(data));
     webSocket.on('error', () => {}); // `close` follows.
     webSocket.on('close', () => {
       for (const call of this.#open.values()) call.emit('close');
@@ -124,7 +130,9 @@ export class SocketCalls {
   /** Closes the socket as soon as its open calls are answered. */
   close(): void {
     this.#isClosing = true;
-    if (this.#open.size === 0) this.terminate();
+    if (this.#open.size > 0) return;
+    this.#webSocket.close(goingAway);
+    this.#socket.destroySoon();
   }
 
   terminate(): void {
@@ -132,9 +140,24 @@ export class SocketCalls {
   }
 
   /** Writes a message as one buffer, which is faster than the library's two. `done` gets the error of a closed socket. */
-  #send([id, status]: AnswerHead, body: string | Buffer, done?: (error?: Error | null) => void): void {
+  #send(head: AnswerHead, body: string | Buffer, done?: (error?: Error | null) => void): void {
     if (this.#webSocket.readyState !== this.#webSocket.OPEN) done?.(new Error('The socket is closed.'));
-    else this.#socket.write(frameOf('node', opcodes.binary, `[${id},${status}]\n`, body), done);
+    else this.#socket.write(frameOf('node', opcodes.binary, `${JSON.stringify(head)}\n`, body), done);
+  }
+
+  /** Writes an answer, in parts if it is large and the client reads them. */
+  #sendAnswer(head: AnswerHead, body: string | Buffer, done: (error?: Error | null) => void): void {
+    const { partBytes, partStatus } = callSocket;
+    if (!this.#isGreeted || Buffer.byteLength(body) <= partBytes) {
+      this.#send(head, body, done);
+      return;
+    }
+    let rest = typeof body === 'string' ? Buffer.from(body) : body;
+    this.#socket.cork();
+    for (; rest.length > partBytes; rest = rest.subarray(partBytes))
+      this.#send([head[0], partStatus], rest.subarray(0, partBytes));
+    this.#send(head, rest, done);
+    this.#socket.uncork();
   }
 
   /** Sends heartbeats, and closes a silent socket. The socket's own timeout would cost time in each read and write. */
@@ -156,7 +179,14 @@ export class SocketCalls {
     if (headers !== this.#headers) [this.#headers, this.#token] = [headers, bearerToken(headers.authorization ?? '')];
     if (head !== undefined && path === undefined) (this.#open.get(id) ?? this.#cancellable.get(id))?.emit('close');
     else if (head === undefined || this.#open.has(id) || this.#open.size >= callSocket.openCallsMax) this.terminate();
+    else if (path === callSocket.path && !this.#isGreeted) this.#greet(id, message.subarray(headEnd + 1));
     else this.#begin(id, new SocketCall(headers, this.#token), path!, message.subarray(headEnd + 1));
+  }
+
+  /** Echoes the greeting, with which a client tests its proxies. */
+  #greet(id: number, body: Buffer): void {
+    this.#isGreeted = true;
+    this.#send([id, 200], body);
   }
 
   #begin(id: number, call: SocketCall, path: string, body: Buffer): void {
@@ -192,7 +222,9 @@ export class SocketCalls {
       process.nextTick(() => this.#socket.uncork());
     }
     const text = Buffer.isBuffer(answer) ? answer : JSON.stringify(answer);
-    this.#send([id, call.statusCode], text, (error) => {
+    // Other refusals have the request's id in their body.
+    const head: AnswerHead = call.statusCode === 207 ? [id, 207, { 'x-request-id': call.id }] : [id, call.statusCode];
+    this.#sendAnswer(head, text, (error) => {
       this.#usage.open -= 1;
       this.#usage.endedAt = performance.now();
       metrics.answered('POST', call.route?.options.url ?? '', call.statusCode, (this.#usage.endedAt - begun) / 1000);

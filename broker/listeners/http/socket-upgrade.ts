@@ -10,7 +10,8 @@ import { parts, SocketCalls, type SocketRoute } from './socket-calls.ts';
 const socketBytes = 24_000;
 
 const asksForSocket = ({ url, headers }: IncomingMessage): boolean =>
-  url === callSocket.path && headers['sec-websocket-protocol'] === callSocket.protocol;
+  url === callSocket.path &&
+  (headers['sec-websocket-protocol'] ?? '').split(',').some((one) => one.trim() === callSocket.protocol);
 
 /** Offers the SDK a WebSocket for its frequent calls, and keeps the open sockets of a listener. */
 export class CallSockets {
@@ -85,7 +86,8 @@ export class CallSockets {
     reply.hijack().raw.detachSocket(socket);
     reply.raw.emit('close');
     const options = { noServer: true, clientTracking: false, autoPong: false, maxPayload: callSocket.messageBytesMax };
-    new WebSocketServer(options).handleUpgrade(raw, socket, Buffer.alloc(0), (webSocket) => {
+    const server = new WebSocketServer({ ...options, handleProtocols: () => callSocket.protocol });
+    server.handleUpgrade(raw, socket, Buffer.alloc(0), (webSocket) => {
       const calls = new SocketCalls(webSocket, request, { edge, routes: this.#routes!, idleMs: this.#idleMs });
       this.#open.add(calls);
       webSocket.once('close', () => this.#open.delete(calls));

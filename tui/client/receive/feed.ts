@@ -109,7 +109,7 @@ function pollFeed(
   signal: AbortSignal,
 ): Promise<FeedPage> {
   // A retry is safe: the same cursor gives the same messages.
-  const call = { method: 'GET', path: feedPaths.feed, repeatable: true, signal } as const;
+  const call = { method: 'GET', path: feedPaths.feed, repeatable: true, resultField: 'cursor', signal } as const;
   const isEmpty = ({ messages, dropped, gap }: FeedPage) => messages.length === 0 && dropped === 0 && gap === undefined;
   return calls.poll(query.waitMs, (waitMs) => ({ ...call, query: { ...query, waitMs } }), isEmpty);
 }

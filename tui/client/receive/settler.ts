@@ -53,7 +53,7 @@ export interface SettlerOptions {
 const kinds = ['ack', 'nack', 'reject', 'extend', 'release', 'ackWithResult'] as const;
 
 /** The errors with which a node refuses a whole batch of settlements because of one of them. */
-const refusalsOfOne = ['invalid_request', 'upgrade_needed', 'payload_too_large', 'batch_too_large'];
+const refusalsOfOne = ['invalid_request', 'upgrade_needed', 'payload_too_large', 'batch_too_large', 'body_too_large'];
 
 /** The most requests in flight. */
 const openMax = 16;

@@ -20,6 +20,7 @@ import type { Settlers } from '../receive/settler.ts';
 import { type CheckedOptions, checkOptions, type WorkBatchOptions, type WorkOptions } from '../receive/work-options.ts';
 import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../receive/worker.ts';
 import type { Backoff } from '../transport/backoff.ts';
+import { doubtsAddress } from '../transport/foreign-answer.ts';
 import { RetryBudget } from '../transport/retry-budget.ts';
 import { eitherSignal } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -257,7 +258,8 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
         return (await this.#groups.info(this.name, { signal })).options;
       } catch (error) {
         if (signal.aborted) break;
-        if (retryForMs === undefined) throw error;
+        // The call has used up the client's timeout, unless another server answered it.
+        if (retryForMs === undefined && !doubtsAddress(error)) throw error;
         await retries.pauseAfter(error);
       }
     }

@@ -60,6 +60,7 @@ export class GroupMessages {
         ...call,
         place,
         leases: true,
+        resultField: 'messages',
         body: encodeJson(waits === waitMs ? request : { ...request, waitMs: waits }),
       };
     };
@@ -81,7 +82,8 @@ export class GroupMessages {
     options: CallOptions & Pick<Call, 'onSent'> = {},
   ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
     const call = { ...options, method: 'POST', path: this.#paths.settle(group), repeatable: true } as const;
-    const answer = await this.#calls.call({ ...call, body: encodeJson(request), place: this.#placeOf(group) });
+    const place = this.#placeOf(group);
+    const answer = await this.#calls.call({ ...call, body: encodeJson(request), place, resultField: 'results' });
     return { results: (answer.body as SettleResults).results, repeated: answer.repeated };
   }
 

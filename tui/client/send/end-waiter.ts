@@ -212,7 +212,7 @@ class SharedPoll {
     const call = { method: 'POST', path: messagePaths.ends, repeatable: true, place, signal: this.#signal } as const;
     const callFor = (waitMs: number) => {
       const body: EndsRequest = { ids, waitMs, waiter: this.#waiter, base64: true };
-      return { ...call, body: JSON.stringify(body) };
+      return { ...call, body: JSON.stringify(body), resultField: 'ends' };
     };
     // An empty answer returns to the caller at once, because the next call may need other ids.
     return this.#calls.poll(longestMs, callFor, () => false);

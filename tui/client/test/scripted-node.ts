@@ -103,6 +103,8 @@ export class ScriptedNode {
     }
     const text = Buffer.concat(chunks).toString();
     const { method = '', url: path = '', headers } = request;
+    // The client probes its connections beside a long-poll, at times that no script can foresee.
+    if (path === clusterPaths.healthz) return reply(request, response, { status: 204 });
     const one: Asked = { method, path, headers, body: text === '' ? undefined : JSON.parse(text) };
     if (path.startsWith(pollPaths.one(''))) {
       this.#polls.get(path)?.();

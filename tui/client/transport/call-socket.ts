@@ -7,11 +7,15 @@ import type { PoolRequest, ResponseHandler } from './pool.ts';
 const idleMs = 30_000;
 const noHeaders = {};
 const maskedHeaderBytes = 8;
+/** While an answer of this size is arriving, new calls use REST, so that they need not wait behind it. */
+const largeAnswerBytes = 128 * 1024;
 
 /** The client's end of a WebSocket that carries calls. The SDK depends on no WebSocket library. */
 export class CallSocket {
-  /** Resolves with whether the socket closed during a long-poll, as it does behind a proxy with a very short timeout. */
+  /** Resolves with whether the socket failed: it broke with open calls, or left a call unanswered. */
   readonly closed: Promise<boolean>;
+  /** The number of chunks received, heartbeats included. */
+  heard = 0;
   readonly #socket: Socket;
   /**
    * The open calls. A cancelled or answered one loses its handler: the map's discarded tables would keep its messages
@@ -22,6 +26,9 @@ export class CallSocket {
   #headers: PoolRequest['headers'] = noHeaders;
   #usedAt = performance.now();
   #isRetired = false;
+  #hasFailed = false;
+  /** The received bytes of an answer that comes in parts. */
+  #partBytes = 0;
   /** The received bytes of an incomplete frame, and the length that they must reach before they are read again. */
   #unread: Buffer[] = [];
   #unreadBytes = 0;
@@ -35,6 +42,7 @@ export class CallSocket {
     socket.on('error', (error) => (cause = error));
     socket.on('end', () => socket.destroy());
     socket.on('data', (chunk: Buffer) => {
+      this.heard += 1;
       try {
         this.#receive(chunk);
       } catch (error) {
@@ -44,13 +52,22 @@ export class CallSocket {
     this.closed = new Promise((resolve) => {
       socket.once('close', () => {
         for (const { handler } of this.#calls.values()) handler?.onResponseError(unabortable, cause);
-        resolve(!this.#isRetired && this.#calls.size > 0 && performance.now() - this.#usedAt > 500);
+        resolve(this.#hasFailed || (!this.#isRetired && this.isWaiting));
       });
     });
   }
 
+  get isOpen(): boolean {
+    return !this.#socket.destroyed;
+  }
+
   get isUsable(): boolean {
-    return !this.#isRetired && !this.#socket.destroyed;
+    return !this.#isRetired && this.isOpen;
+  }
+
+  /** Whether a call waits for its answer. The node then sends heartbeats. */
+  get isWaiting(): boolean {
+    return this.#calls.size > 0;
   }
 
   /** Makes a call. Returns false if the socket cannot carry it. */
@@ -59,7 +76,7 @@ export class CallSocket {
     const { [pollHeader]: _, ...headers } = all;
     const now = performance.now();
     if (now - this.#usedAt > idleMs && this.#calls.size === 0) void this.retire();
-    const isFull = this.#calls.size >= callSocket.openCallsMax / 2;
+    const isFull = this.#calls.size >= callSocket.openCallsMax / 2 || this.#partBytes >= largeAnswerBytes;
     if (!this.isUsable || isFull || body === null || body.length > callSocket.messageBytesMax) return false;
     const id = this.#lastId + 1;
     const head: CallHead = areEqual(headers, this.#headers) ? [id, path] : [id, path, headers];
@@ -90,10 +107,18 @@ export class CallSocket {
     this.#socket.destroy();
   }
 
+  /** Breaks a silent socket. Its calls are cancelled first: if the node still reads, it releases their messages. */
+  giveUp(): void {
+    this.#hasFailed = true;
+    for (const id of this.#calls.keys()) this.#writeCancel(id);
+    this.#socket.destroy(new Error('the connection has gone silent'));
+  }
+
   /** Tells the node that the call's answer will be ignored. The call keeps its place until that answer comes. */
   #cancel(id: number, reason: Error): void {
     if (this.#takeHandler(id) === undefined || this.#socket.destroyed) return;
     this.#writeCancel(id);
+    this.#hasFailed ||= (reason as { reason?: string }).reason === 'timed out';
     // A call without an answer may mean that the connection is dead. The retry must take another.
     if (this.#isRetired || (reason as { reason?: string }).reason !== 'aborted') void this.retire();
   }
@@ -139,11 +164,14 @@ export class CallSocket {
 
   #takeAnswer(message: Buffer): void {
     const headEnd = message.indexOf(10);
-    const [id, status] = JSON.parse(message.toString('latin1', 0, headEnd)) as AnswerHead;
-    const handler = this.#takeHandler(id);
-    this.#calls.delete(id);
-    handler?.onResponseStart(unabortable, status, noHeaders);
+    const [id, status, headers = noHeaders] = JSON.parse(message.toString('latin1', 0, headEnd)) as AnswerHead;
+    const isPart = status === callSocket.partStatus;
+    const handler = isPart ? this.#calls.get(id)?.handler : this.#takeHandler(id);
+    handler?.onResponseStart(unabortable, status, headers);
     handler?.onResponseData(unabortable, message.subarray(headEnd + 1));
+    this.#partBytes = isPart ? this.#partBytes + message.length : 0;
+    if (isPart) return;
+    this.#calls.delete(id);
     handler?.onResponseEnd(unabortable);
     if (id === 0 || this.#isRetired) void this.retire();
   }

@@ -100,7 +100,10 @@ test('an answer that is cut in its middle is a lost one: reads go elsewhere, of 
 });
 
 test('an unknown temporary error code becomes outcome_unknown', async () => {
-  const newer = { status: 503, body: { code: 'no_quorum_of_disks', detail: 'Two of three are gone.' } };
+  const newer = {
+    status: 503,
+    body: { type: 'about:blank', code: 'no_quorum_of_disks', detail: 'Two of three are gone.' },
+  };
   assert.is((await afterFirst(newer, read)).outcome, 'done');
   assert.is((await afterFirst(newer, write)).outcome, 'outcome_unknown');
 });

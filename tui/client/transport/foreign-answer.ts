@@ -2,19 +2,33 @@ import { decodeUtf8 } from '../../../proto/bytes.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { HttpAnswer } from './http-exchange.ts';
-import { type Failure, foreignRule } from './retry-rules.ts';
+import type { Failure } from './retry-rules.ts';
 
 /** Most characters that an error message quotes from the response of a server that is not a Chasqui node. */
 const shownMax = 80;
 
+/** The statuses that refuse a request for its size or form. The same request would be refused again. */
+const refusalsOfRequest = [413, 414, 415, 431];
+const doubts = new WeakSet<ChasquiError>();
+
+/** Whether an error says that another server answered a client that no node has answered yet. */
+export const doubtsAddress = (error: unknown): boolean => doubts.has(error as ChasquiError);
+
 /**
  * Converts a response from a proxy or another server into the nearest error code. The message says which server
- * answered.
+ * answered. Once a node has answered the client (`hasMetNode`), its address is right, and such a response is an outage.
  */
-export function foreignFailure(answer: HttpAnswer, about: string): Failure {
+export function foreignFailure(answer: HttpAnswer, about: string, hasMetNode: boolean): Failure {
   const { status } = answer;
-  const options = { status, about, retryAfterMs: secondsOf(answer.header('retry-after')), detail: sentenceOf(answer) };
-  return { error: new ChasquiError(codeOf(status), options), rule: foreignRule(status) };
+  const retryAfterMs = secondsOf(answer.header('retry-after'));
+  const options = { status, about, retryAfterMs, detail: sentenceOf(answer, hasMetNode) };
+  const code = codeOf(status);
+  if (refusalsOfRequest.includes(status)) return { error: new ChasquiError(code, options), rule: undefined };
+  const error = new ChasquiError(code === 'internal' && hasMetNode ? 'unreachable' : code, options);
+  if (!error.retryable) doubts.add(error);
+  // With status 408 or 5xx, the proxy may have passed the request on.
+  const done = status === 408 || status >= 500 ? 'maybe' : 'no';
+  return { error, rule: { done, again: error.retryable ? 'elsewhere' : 'others', avoidsNode: true } };
 }
 
 /**
@@ -29,7 +43,7 @@ function codeOf(status: number): ErrorCode {
   return 'internal';
 }
 
-function sentenceOf({ status, header, body }: HttpAnswer): string {
+function sentenceOf({ status, header, body }: HttpAnswer, hasMetNode: boolean): string {
   const name = shown(header('server') ?? '');
   const location = header('location');
   const proxy = name === '' ? 'A proxy' : `A proxy (${name})`;
@@ -42,7 +56,7 @@ function sentenceOf({ status, header, body }: HttpAnswer): string {
   const what = [name, title === '' ? '' : JSON.stringify(title)].filter((one) => one !== '').join(' ');
   const who = what === '' ? 'A server that is not a Chasqui node' : `A server that is not a Chasqui node, ${what},`;
   const to = location === undefined ? '' : ` and leads to ${shown(location)}`;
-  return `${who} answered with status ${status}${to}. Is this the address of a node?`;
+  return `${who} answered with status ${status}${to}.${hasMetNode ? '' : ' Is this the address of a node?'}`;
 }
 
 function shown(text: string): string {

@@ -8,8 +8,9 @@ export interface HttpRequest {
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | Uint8Array | null;
-  /** How long the answer may take, in ms. */
-  readonly timeoutMs: number;
+  readonly isPoll?: boolean | undefined;
+  /** How long the answer may take, in ms. The timer keeps the process alive. */
+  readonly timeoutMs?: number;
   readonly signal: AbortSignal | undefined;
   /** Called when the request begins to leave this machine. */
   readonly onSent?: ((request: OpenRequest) => void) | undefined;
@@ -49,11 +50,11 @@ export const userAgent = `chasqui-client (${globalThis.process?.pid})`;
  * messages.
  * @throws (rejects with) ExchangeError
  */
-export function exchange(dispatcher: Pool, request: HttpRequest): Promise<HttpAnswer> {
-  const { method, path, headers, body, signal } = request;
+export function exchange(dispatcher: Pick<Pool, 'dispatch'>, request: HttpRequest): Promise<HttpAnswer> {
+  const { method, path, headers, body, isPoll, signal } = request;
   return new Promise((resolve, reject) => {
     const running = new Exchange(request, resolve, reject);
-    if (!running.ended) dispatcher.dispatch({ method, path, headers, body }, running);
+    if (!running.ended) dispatcher.dispatch({ method, path, headers, body, isPoll }, running);
     signal?.addEventListener('abort', running.onAbort, { once: true });
   });
 }
@@ -64,13 +65,14 @@ class Exchange implements Dispatcher.DispatchHandler {
   readonly #onSent: HttpRequest['onSent'];
   readonly #resolve: (answer: HttpAnswer) => void;
   readonly #reject: (error: ExchangeError) => void;
-  readonly #cancelTimeout: () => void;
+  readonly #cancelTimeout: (() => void) | undefined;
   readonly #stopWatching: (() => void) | undefined;
   readonly #chunks: Uint8Array[] = [];
   #controller: Dispatcher.DispatchController | undefined;
   #status = 0;
   #headers: Record<string, unknown> = {};
   ended = false;
+  onEnd: (() => void) | undefined;
 
   constructor(
     { signal, timeoutMs, onSent, onSilence }: HttpRequest,
@@ -81,7 +83,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#onSent = onSent;
     this.#resolve = resolve;
     this.#reject = reject;
-    this.#cancelTimeout = after(timeoutMs, () => this.#giveUp('timed out'));
+    if (timeoutMs !== undefined) this.#cancelTimeout = after(timeoutMs, () => this.#giveUp('timed out'));
     this.#stopWatching = onSilence?.(() => this.#giveUp('does not answer'));
     if (signal?.aborted) this.#giveUp('aborted');
   }
@@ -132,8 +134,9 @@ class Exchange implements Dispatcher.DispatchHandler {
   #end(): boolean {
     if (this.ended) return false;
     this.ended = true;
-    this.#cancelTimeout();
+    this.#cancelTimeout?.();
     this.#stopWatching?.();
+    this.onEnd?.();
     this.#signal?.removeEventListener('abort', this.onAbort);
     return true;
   }

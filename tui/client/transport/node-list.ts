@@ -1,6 +1,7 @@
 import { ChasquiError } from '../chasqui-error.ts';
 import { Node } from './node.ts';
 import { mayLearn, type NodeAddress, parseNodeAddress } from './node-address.ts';
+import { type Outage, OutageReport } from './outage-report.ts';
 import type { OpenPool } from './pool.ts';
 
 /** A cluster member as reported by a node. */
@@ -16,6 +17,7 @@ export interface KnownNodes {
   /** Node addresses that an earlier client learned from the cluster. */
   readonly learned?: readonly string[] | undefined;
   readonly openPool: OpenPool;
+  readonly onOutage?: ((outage: Outage) => void) | undefined;
 }
 
 interface Learned {
@@ -33,6 +35,7 @@ export class NodeList {
   #nodes: readonly Node[];
   /** Nodes that the client no longer uses for new calls, but that may still have calls in flight. */
   readonly #leaving = new Set<Node>();
+  #outage: OutageReport | undefined;
   #turn = 0;
 
   /**
@@ -40,13 +43,14 @@ export class NodeList {
    * @throws ChasquiError `invalid_request` when an address is not an http(s) URL, or there is none, or there are too
    * many.
    */
-  constructor({ nodes, learned = [], openPool }: KnownNodes) {
+  constructor({ nodes, learned = [], openPool, onOutage }: KnownNodes) {
+    this.#outage = new OutageReport(onOutage);
     this.#openPool = openPool;
     const addresses = new Map(nodes.map(toAddress).map((address) => [address.url, address]));
     if (addresses.size === 0) throw new ChasquiError('invalid_request', { detail: 'The list of nodes is empty.' });
     if (addresses.size > nodesMax)
       throw new ChasquiError('invalid_request', { detail: `The list of nodes has more than ${nodesMax} addresses.` });
-    this.#given = [...addresses.values()].map((address) => new Node(address, openPool));
+    this.#given = [...addresses.values()].map((address) => new Node(address, openPool, this.#onChange));
     this.#nodes = this.#given;
     const given = new Set(addresses.keys());
     const known = learned.map(parseNodeAddress).filter((one) => one !== undefined);
@@ -122,8 +126,14 @@ export class NodeList {
 
   /** Ends idle connections at once and running calls with an error. */
   async close(): Promise<void> {
+    this.#outage = undefined;
     await Promise.all([...this.#nodes, ...this.#leaving].map(({ pool }) => pool.destroy()));
   }
+
+  readonly #onChange = ({ isDown }: Node): void => {
+    if (!isDown) this.#outage?.answered();
+    else if (this.#nodes.every((node) => node.isDown)) this.#outage?.failed(this.troubles());
+  };
 
   #choose(candidates: readonly Node[]): Node {
     const inTurn = [...this.#nodes.slice(this.#turn), ...this.#nodes.slice(0, this.#turn)];
@@ -136,7 +146,7 @@ export class NodeList {
   #replaceLearned(learned: readonly Learned[]): void {
     const before = new Map(this.#nodes.slice(this.#given.length).map((node) => [node.url, node]));
     const nodes = learned.map(({ address, isPreferred }) => {
-      const node = before.get(address.url) ?? new Node(address, this.#openPool);
+      const node = before.get(address.url) ?? new Node(address, this.#openPool, this.#onChange);
       before.delete(address.url);
       node.isPreferred = isPreferred;
       return node;

@@ -21,13 +21,21 @@ export class Node {
   isPreferred = true;
   /** Why the last call to this node failed, for error messages. */
   trouble: string | undefined;
+  readonly #onChange: (node: Node) => void;
   #failures = 0;
   #cooldownUntil = 0;
   #probing = false;
 
-  constructor(address: NodeAddress, openPool: OpenPool) {
+  /** `onChange` is called at each failure, and at the first answer after one. */
+  constructor(address: NodeAddress, openPool: OpenPool, onChange: (node: Node) => void) {
     this.address = address;
-    this.pool = openPool(address.origin);
+    this.#onChange = onChange;
+    this.pool = openPool({
+      origin: address.origin,
+      probePath: address.prefix + clusterPaths.healthz,
+      onHeard: () => this.isDown && this.answered(),
+      onSilent: () => this.failed('does not answer'),
+    });
   }
 
   get url(): string {
@@ -49,15 +57,19 @@ export class Node {
    */
   failed(why: string, atLeastMs = 0): void {
     this.trouble = why;
-    if (this.isDown && performance.now() < this.#cooldownUntil) return;
-    this.#failures++;
-    this.#cooldownUntil = performance.now() + Math.max(atLeastMs, backoffMs(cooldown, this.#failures));
+    if (!this.isDown || performance.now() >= this.#cooldownUntil) {
+      this.#failures++;
+      this.#cooldownUntil = performance.now() + Math.max(atLeastMs, backoffMs(cooldown, this.#failures));
+    }
+    this.#onChange(this);
   }
 
   answered(): void {
     this.silence.heard();
+    if (!this.isDown) return;
     this.trouble = undefined;
     this.#failures = 0;
+    this.#onChange(this);
   }
 
   /** Checks in the background whether a failed node is ready again, once its cooldown is over. */

@@ -1,19 +1,34 @@
 /** The connections to one node. The interface is the part of undici's pool that the client uses. */
 export interface Pool {
   dispatch(request: PoolRequest, handler: ResponseHandler): boolean;
+  /** Makes the next requests on new connections. The running ones finish on theirs. */
+  renew?(): void;
   /** Closes the connections after the running requests have finished. */
   close(): Promise<void>;
   /** Closes the connections at once. Running requests fail. */
   destroy(): Promise<void>;
 }
 
-export type OpenPool = (origin: string) => Pool;
+/** The way to a node, as its pool needs to know it. */
+export interface NodePath {
+  readonly origin: string;
+  /** A path that the node answers at once. */
+  readonly probePath: string;
+  /** Called when the node answers a probe while it holds a long-poll. */
+  onHeard(): void;
+  /** Called when the node answers neither its open calls nor a probe. */
+  onSilent(): void;
+}
+
+export type OpenPool = (path: NodePath) => Pool;
 
 export interface PoolRequest {
   readonly method: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | Uint8Array | null;
+  /** Whether the node may hold the request for a while. */
+  readonly isPoll?: boolean | undefined;
 }
 
 interface Abortable {
@@ -32,4 +47,6 @@ export interface ResponseHandler {
   onResponseData(request: Abortable, chunk: Uint8Array): void;
   onResponseEnd(request: Abortable): void;
   onResponseError(request: Abortable, error: Error): void;
+  /** A callback that a pool may set. It is called when the request has ended in any way. */
+  onEnd?: (() => void) | undefined;
 }

@@ -1,5 +1,6 @@
 import { ChasquiError } from '../chasqui-error.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
+import { doubtsAddress } from './foreign-answer.ts';
 import { sleep } from './timers.ts';
 
 export interface RetryBudgetOptions {
@@ -36,7 +37,7 @@ export class RetryBudget {
    * @throws `error` if it is not retryable or the time is used up, or if the pause would last beyond `until`.
    */
   async pauseAfter(error: unknown, until = Number.POSITIVE_INFINITY): Promise<void> {
-    if (!(error instanceof ChasquiError) || !error.retryable) throw error;
+    if (!(error instanceof ChasquiError) || !(error.retryable || doubtsAddress(error))) throw error;
     const { backoff, signal, timeoutMs, onOutage } = this.#options;
     // A long-poll whose response was lost did reach a node, so its time does not count as outage.
     if (error.code === 'outcome_unknown') this.#triedSince += performance.now() - this.#askedSince;

@@ -60,19 +60,6 @@ export const lostRule = (wasSent: boolean): RetryRule => ({
   avoidsNode: true,
 });
 
-/**
- * Decides how to retry after an error from a proxy or another server that is not a node: at another address. Returns
- * undefined (no retry) if the request was too large.
- */
-export const foreignRule = (status: number): RetryRule | undefined =>
-  [413, 414, 431].includes(status)
-    ? undefined
-    : {
-        done: status >= 500 ? 'maybe' : 'no',
-        again: status === 429 || (status >= 502 && status <= 504) ? 'elsewhere' : 'others',
-        avoidsNode: true,
-      };
-
 /** Whether the call had no effect and may succeed unchanged a little later. */
 export function isTemporaryRefusal({ code, retryAfterMs }: ChasquiError): boolean {
   const rule = retryRules[code];

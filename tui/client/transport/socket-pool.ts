@@ -1,23 +1,22 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
-import type { Dispatcher } from 'undici/index.js';
 import { callSocket, socketPaths } from '../../../proto/call-socket.ts';
 import { CallSocket } from './call-socket.ts';
+import { exchange } from './http-exchange.ts';
 import type { Pool, PoolRequest, ResponseHandler } from './pool.ts';
+import { hasFakeTimers, type RestPool } from './rest-pool.ts';
 
 /** The number of small REST calls after which a socket is opened. A script that makes fewer never pays for one. */
 const callsBeforeSocket = 3;
 const smallBodyMax = 4_096;
 const upgradeTimeoutMs = 3_000;
-/** How long the client stays with REST after a refused upgrade, or after a proxy cut a silent socket. */
+const greetingTimeoutMs = 10_000;
+/** How long the client stays with REST after a refused upgrade or a failed socket. */
 const refusedMs = 60_000;
-
-type Upgrade = (request: Dispatcher.UpgradeOptions) => Promise<Dispatcher.UpgradeData>;
 
 /** Carries the calls send, receive and settle on a WebSocket once the node has offered one. All others use `rest`. */
 export class SocketPool implements Pool {
-  readonly #rest: Pool;
-  readonly #upgrade: Upgrade;
+  readonly #rest: RestPool;
   /** The open sockets. Only the last one takes new calls. */
   readonly #sockets = new Set<CallSocket>();
   #current: CallSocket | undefined;
@@ -26,16 +25,15 @@ export class SocketPool implements Pool {
   #upgradeAt = 0;
   #isEnded = false;
 
-  constructor(rest: Pool, upgrade: Upgrade) {
+  constructor(rest: RestPool) {
     this.#rest = rest;
-    this.#upgrade = upgrade;
   }
 
   dispatch(request: PoolRequest, handler: ResponseHandler): boolean {
     const { method, path, headers } = request;
     const found =
       method === 'POST' && headers.authorization !== undefined && request.body !== null ? socketPaths.exec(path) : null;
-    if (found === null) return this.#rest.dispatch(request, handler);
+    if (found === null || hasFakeTimers()) return this.#rest.dispatch(request, handler);
     if (this.#current?.isUsable)
       return this.#current.call(found[2]!, request, handler) || this.#rest.dispatch(request, handler);
     if (request.body!.length > smallBodyMax || performance.now() < this.#upgradeAt)
@@ -46,6 +44,11 @@ export class SocketPool implements Pool {
       onResponseStart.call(handler, controller, status, answered);
     };
     return this.#rest.dispatch(request, handler);
+  }
+
+  renew(): void {
+    void this.#current?.retire();
+    this.#rest.renew();
   }
 
   async close(): Promise<void> {
@@ -67,7 +70,7 @@ export class SocketPool implements Pool {
 
   async #open(basePath: string, { authorization, 'user-agent': agent }: PoolRequest['headers']): Promise<void> {
     const key = randomBytes(16).toString('base64');
-    const { headers, socket } = await this.#upgrade({
+    const { headers, socket } = await this.#rest.upgrade({
       path: basePath + callSocket.path,
       protocol: 'websocket',
       signal: AbortSignal.timeout(upgradeTimeoutMs),
@@ -79,12 +82,32 @@ export class SocketPool implements Pool {
     const accept = createHash('sha1').update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`).digest('base64');
     const opened = new CallSocket(socket as Socket);
     if (this.#isEnded || headers['sec-websocket-accept'] !== accept) return opened.destroy();
-    this.#current = opened;
     this.#sockets.add(opened);
-    void opened.closed.then((wasCut) => {
+    void opened.closed.then((hasFailed) => {
       this.#sockets.delete(opened);
-      if (wasCut) this.#upgradeAt = performance.now() + refusedMs;
+      if (hasFailed) this.#upgradeAt = performance.now() + refusedMs;
     });
-    [this.#offers, this.#upgradeAt] = [0, 0];
+    await greet(opened);
+    this.#current = opened;
+    this.#offers = 0;
+    this.#upgradeAt = 0;
+    if (!(await this.#rest.watch.findsDead(opened))) return;
+    opened.giveUp();
+    this.#rest.renew();
   }
+}
+
+/**
+ * Proves that a socket carries a message of the size of a part in both directions, before any call depends on it. The
+ * node echoes the greeting, and sends large answers in parts from then on. A node before 0.3.0 answers with an error.
+ */
+function greet(socket: CallSocket): Promise<unknown> {
+  const pool: Pick<Pool, 'dispatch'> = { dispatch: (request, handler) => socket.call(request.path, request, handler) };
+  const greeting = { method: 'POST', path: callSocket.path, headers: {}, body: ' '.repeat(callSocket.partBytes) };
+  // The signal's timer, unlike that of a timeout, does not keep the process alive.
+  const signal = AbortSignal.timeout(greetingTimeoutMs);
+  return exchange(pool, { ...greeting, signal }).catch((error) => {
+    socket.destroy();
+    throw error;
+  });
 }

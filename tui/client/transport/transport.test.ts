@@ -276,8 +276,9 @@ test('a refusal carries what the node said', async () => {
 
 test('answers of a later version, and of something that is no node, become the nearest code', async () => {
   const answers: [Awaited<ReturnType<Script>>, string][] = [
-    [{ status: 418, body: { code: 'no_tea', detail: 'Only coffee.' } }, 'invalid_request'],
-    [{ status: 507, body: { code: 'no_room' } }, 'internal'],
+    [{ status: 418, body: { type: 'about:blank', code: 'no_tea', detail: 'Only coffee.' } }, 'invalid_request'],
+    [{ status: 507, body: { type: 'about:blank', code: 'no_room' } }, 'internal'],
+    [{ status: 404, body: { code: 'NotFound' } }, 'internal'],
     [{ status: 404, body: 'not found' }, 'internal'],
     [{ status: 502, body: '<html>' }, 'unreachable'],
   ];

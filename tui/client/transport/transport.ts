@@ -42,6 +42,8 @@ export interface Call extends CallOptions {
   readonly place?: Place | undefined;
   /** Called at each try when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
+  /** A field that every result of a node has. A response without it comes from another server. */
+  readonly resultField?: string | undefined;
   /** Accepts a response as a result although its status is not 2xx. */
   readonly isAnswer?: ((body: unknown) => boolean) | undefined;
 }
@@ -108,6 +110,8 @@ export class Transport {
   readonly #options: TransportOptions;
   #watcher: NodeWatcher | undefined;
   #closed = false;
+  /** Whether a node has answered this client. Until then, another server's answer suggests a wrong address. */
+  #hasMetNode = false;
 
   constructor(known: KnownNodes, options: TransportOptions) {
     this.#nodes = new NodeList(known);
@@ -222,6 +226,7 @@ export class Transport {
         path: node.address.prefix + call.path + queryText(call.query),
         headers,
         body: call.body ?? null,
+        isPoll: (call.waitMs ?? 0) > 0,
         timeoutMs,
         signal: call.signal,
         onSent: call.onSent,
@@ -248,13 +253,17 @@ export class Transport {
     const { status, body: bytes } = answer;
     const body = parse(decodeUtf8(bytes));
     const sentAt = answer.header('date');
-    if (isSuccess(status, body, call)) {
+    const isResult = isSuccess(status, body, call);
+    this.#hasMetNode ||= isResult || isProblem(body);
+    if (isResult) {
       this.#answered(node);
       return { status, body, bytes, sentAt };
     }
     if (isCutPoll(answer, body, call, tookMs)) return { status, body: undefined, bytes, sentAt };
     const about = `${call.method} ${call.path}`;
-    const { error, rule } = isProblem(body) ? refusalOf(status, body, about) : foreignFailure(answer, about);
+    const { error, rule } = isProblem(body)
+      ? refusalOf(status, body, about)
+      : foreignFailure(answer, about, this.#hasMetNode);
     if (rule?.avoidsNode) this.#failed(node, error);
     else this.#answered(node);
     return { error, rule };
@@ -271,6 +280,8 @@ export class Transport {
       lost.reason === 'does not answer' ||
       (lost.reason === 'timed out' && timeoutMs >= conclusiveMs);
     if (isConclusive) this.#failed(node, error, lost.message);
+    // The other connections may be as dead as this one, and each would cost another timeout.
+    if (isConclusive && lost.reason !== 'failed') node.pool.renew?.();
     return { error, rule: lostRule(lost.wasSent) };
   }
 
@@ -322,7 +333,8 @@ function isRefusedByUndici(cause: unknown): boolean {
  */
 function isSuccess(status: number, body: unknown, call: Call): boolean {
   // A 2xx response with other text comes from another server.
-  return (status >= 200 && status < 300 && typeof body !== 'string') || call.isAnswer?.(body) === true;
+  const fits = call.resultField === undefined ? typeof body !== 'string' : call.resultField in Object(body);
+  return (status >= 200 && status < 300 && fits) || call.isAnswer?.(body) === true;
 }
 
 /** Whether a proxy ended a long-poll with status 504 before its wait was over. */

@@ -1,38 +1,34 @@
 import { readFileSync } from 'node:fs';
 import * as tls from 'node:tls';
 // Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
-import { Pool } from 'undici/index.js';
-import type { Pool as ClientPool, OpenPool } from './pool.ts';
+import { EnvHttpProxyAgent, Pool } from 'undici/index.js';
+import type { OpenPool } from './pool.ts';
+import { type OpenConnections, RestPool } from './rest-pool.ts';
 import { SocketPool } from './socket-pool.ts';
 
 const connectTimeoutMs = 3_000;
-
-/** Whether Jest, Vitest or Sinon has replaced the timers. undici then cannot reuse a connection, or finish closing. */
-const hasFakeTimers = (): boolean => 'clock' in (globalThis.setImmediate ?? {});
 
 /** Opens connections with undici. `ca` is a PEM certificate to trust in addition to the CAs that Node trusts. */
 export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): OpenPool {
   const connect = { timeout: connectTimeoutMs, ...(ca === undefined ? {} : { ca: [...defaultAuthorities(), ca] }) };
   // undici's timeouts are off because long-polls are silent for up to a minute. The transport sets its own deadlines.
   const options = { connect, headersTimeout: 0, bodyTimeout: 0 };
-  return (origin) => {
-    const [reusing, singleUse] = [new Pool(origin, options), new Pool(origin, { ...options, pipelining: 0 })];
-    const end = async (how: 'close' | 'destroy') => {
-      const ended = Promise.allSettled([reusing[how](), singleUse[how]()]);
-      if (!hasFakeTimers()) await ended;
-    };
-    const rest: ClientPool = {
-      dispatch: (request, handler) => reusing.dispatch(request, handler),
-      close: () => end('close'),
-      destroy: () => end('destroy'),
-    };
-    const usual = transport === 'rest' ? rest : new SocketPool(rest, (request) => reusing.upgrade(request));
-    return {
-      dispatch: (request, handler) => (hasFakeTimers() ? singleUse : usual).dispatch(request, handler),
-      close: () => usual.close(),
-      destroy: () => usual.destroy(),
-    };
+  const proxied = { ...options, requestTls: connect, proxyTls: { timeout: connectTimeoutMs }, proxyTunnel: false };
+  const isProxied = usesEnvProxy();
+  return (path) => {
+    const open: OpenConnections = (own) =>
+      isProxied ? new EnvHttpProxyAgent({ ...proxied, ...own }) : new Pool(path.origin, { ...options, ...own });
+    const rest = new RestPool(path, open, () => pool.renew());
+    const pool: RestPool | SocketPool = transport === 'rest' ? rest : new SocketPool(rest);
+    return pool;
   };
+}
+
+/** Whether Node was told to let `fetch` obey `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`. The last word counts. */
+function usesEnvProxy(): boolean {
+  const { NODE_USE_ENV_PROXY, NODE_OPTIONS = '' } = process.env;
+  const flag = [...NODE_OPTIONS.split(' '), ...process.execArgv].findLast((one) => /^--(no-)?use-env-proxy$/.test(one));
+  return flag === undefined ? NODE_USE_ENV_PROXY === '1' : flag === '--use-env-proxy';
 }
 
 /** The CAs that Node trusts without the option `ca`. Node 20 cannot list those of `NODE_EXTRA_CA_CERTS`. */

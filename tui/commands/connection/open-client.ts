@@ -79,6 +79,7 @@ function retryOptions({ timeout }: CommonValues, note: Note, { waits, onUnreacha
   let told = false;
   return {
     timeoutMs,
+    onOutage() {},
     onRetry({ error, delayMs }) {
       if (told || delayMs === 0) return;
       told = true;

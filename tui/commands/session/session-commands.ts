@@ -144,7 +144,7 @@ async function logInAsOwner(data: string, username: string | undefined, context:
  */
 async function learnNodes(name: string, { common, call }: CommandContext): Promise<readonly string[]> {
   const { connect } = await import('../../client/client.ts');
-  await using client = await connect({ context: name, timeoutMs: common.timeout ?? learnTimeoutMs });
+  await using client = await connect({ context: name, timeoutMs: common.timeout ?? learnTimeoutMs, onOutage() {} });
   await client.cluster(call).catch(() => {});
   return client.nodes;
 }

@@ -38,7 +38,7 @@ export async function saveLocalContext(
   // After a replacement of the signing key, the node needs a moment to write a new token.
   await pollUntil(logIn, { deadlineMs: tokenMs, signal: context.signal });
   const { connect } = await import('../../client/client.ts');
-  await using client = await connect({ context: name });
+  await using client = await connect({ context: name, onOutage() {} });
   const { username } = await client.users.me(context.call);
   await store.change((all) => ({
     ...all,
@@ -94,7 +94,7 @@ export async function shellsNote(name: string): Promise<string> {
 /** Whether a saved connection is still logged in as an admin. Its session may have ended or belong to another node. */
 async function worksAsAdmin(name: string, { call }: CommandContext): Promise<boolean> {
   const { connect } = await import('../../client/client.ts');
-  await using client = await connect({ context: name });
+  await using client = await connect({ context: name, onOutage() {} });
   try {
     return (await client.users.me(call)).admin;
   } catch (error) {

@@ -127,7 +127,7 @@ async function connectTo(screen: Screen, contextName: string, signal: AbortSigna
   if (screen.activity.jobs.length > 0) throw new Error('A job is still under way. Wait for it, or stop it first.');
   const own = contextName === screen.options.contextName ? screen.options : undefined;
   await asOwner(async () => {
-    const client = await connect({ context: contextName });
+    const client = await connect({ context: contextName, onOutage() {} });
     try {
       const { username } = await client.users.me({ signal, timeoutMs: 5_000 });
       const mark = await markOfContext(contextName);

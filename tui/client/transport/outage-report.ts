@@ -1,0 +1,51 @@
+import { ChasquiError } from '../chasqui-error.ts';
+
+/** A time in which no node answers. */
+export interface Outage {
+  /** False when the outage is reported, and true when a node answers again. */
+  readonly isOver: boolean;
+  /** An `unreachable` error that names each node with its failure. */
+  readonly error: ChasquiError;
+  /** The time since the first failure, in ms. */
+  readonly lastedMs: number;
+}
+
+/** Shorter failures are not reported, because a retry hides them. */
+const shortestMs = 2_000;
+
+/** Tells the program once that an outage has begun, and once that it has ended. */
+export class OutageReport {
+  readonly #onOutage: (outage: Outage) => unknown;
+  #since: number | undefined;
+  #error: ChasquiError | undefined;
+
+  constructor(onOutage: (outage: Outage) => unknown = print) {
+    this.#onOutage = onOutage;
+  }
+
+  /** Records a failure that leaves no healthy node. `troubles` lists the nodes with their failures. */
+  failed(troubles: string): void {
+    const now = performance.now();
+    this.#since ??= now;
+    if (this.#error !== undefined || now - this.#since < shortestMs) return;
+    this.#error = new ChasquiError('unreachable', { detail: troubles });
+    this.#tell({ isOver: false, error: this.#error, lastedMs: Math.round(now - this.#since) });
+  }
+
+  answered(): void {
+    const error = this.#error;
+    if (error) this.#tell({ isOver: true, error, lastedMs: Math.round(performance.now() - this.#since!) });
+    this.#since = undefined;
+    this.#error = undefined;
+  }
+
+  #tell(outage: Outage): void {
+    const tell = async () => this.#onOutage(outage);
+    tell().catch((error) => console.error('chasqui: onOutage threw', error));
+  }
+}
+
+function print({ isOver, error, lastedMs }: Outage): void {
+  if (isOver) console.warn(`chasqui: the broker answers again after ${Math.round(lastedMs / 1000)} s.`);
+  else console.warn(`chasqui: no node answers; trying again (${error.message})`);
+}

@@ -1,0 +1,112 @@
+// These timers stay real when a test fakes the global ones, because the network keeps real time too.
+import { setTimeout } from 'node:timers/promises';
+
+/** The parts of a node's connections that a `PathWatch` uses. */
+export interface WatchedPath {
+  /** Probes the node on a connection that stays open between probes. Resolves with the status. */
+  probeOld(signal: AbortSignal): Promise<number>;
+  /** Probes the node on a new connection. */
+  probeNew(signal: AbortSignal): Promise<number>;
+  /** Breaks the REST connections, so that their calls are retried on new ones. */
+  giveUp(): void;
+  /** Called when the node answers a probe while it holds a long-poll. */
+  onHeard(): void;
+  /** Called when a new connection gets no answer either. */
+  onSilent(): void;
+}
+
+/** The times of a watch, in steps. A step is a second, and a node's heartbeat comes every three. */
+const steps = { firstProbe: 0.1, betweenProbes: 3, answer: 2, heartbeat: 3, inFlight: 0.25, silentSocket: 4 };
+
+/**
+ * Finds connections that were dropped without a word, as after the restart of a NAT, within ten seconds. Silence alone
+ * proves nothing, because the node may be slow. A connection is dead only if it stays silent while new ones work.
+ */
+export class PathWatch {
+  readonly #path: WatchedPath;
+  readonly #stepMs: number;
+  /** The open long-polls on REST, oldest first. */
+  readonly #polls = new Set<object>();
+  #isWatchingPolls = false;
+
+  constructor(path: WatchedPath, stepMs = 1_000) {
+    this.#path = path;
+    this.#stepMs = stepMs;
+  }
+
+  get hasPolls(): boolean {
+    return this.#polls.size > 0;
+  }
+
+  /** Watches a long-poll on REST until the returned function is called. */
+  addPoll(): () => void {
+    const poll = {};
+    this.#polls.add(poll);
+    if (!this.#isWatchingPolls) void this.#watchPolls();
+    return () => this.#polls.delete(poll);
+  }
+
+  /** Resolves with true when a socket with open calls has lost its heartbeats, and with false when it has closed. */
+  async findsDead(socket: { readonly isOpen: boolean; readonly isWaiting: boolean; readonly heard: number }) {
+    for (let silentSteps = 0; socket.isOpen; ) {
+      const { heard } = socket;
+      const isSilent = () => socket.isOpen && socket.isWaiting && socket.heard === heard;
+      await this.#wait(1);
+      silentSteps = isSilent() ? silentSteps + 1 : 0;
+      if (silentSteps >= steps.silentSocket && (await this.#isDead(isSilent))) return true;
+    }
+    return false;
+  }
+
+  /** A long-poll is silent by design. So a second connection, which shares its fate, is probed in its place. */
+  async #watchPolls(): Promise<void> {
+    this.#isWatchingPolls = true;
+    await this.#wait(steps.firstProbe);
+    while (this.hasPolls) {
+      await this.#probeBeside(this.#polls.values().next().value!);
+      await this.#wait(steps.betweenProbes);
+    }
+    this.#isWatchingPolls = false;
+  }
+
+  async #probeBeside(poll: object): Promise<void> {
+    const over = new AbortController();
+    let isLost = true;
+    const onAnswer = (status: number) => {
+      isLost = false;
+      if (status === 200 && this.#polls.has(poll)) this.#path.onHeard();
+    };
+    // A NAT answers a connection that it has forgotten with a reset. The long-poll sends nothing, so it gets none.
+    const onError = ({ code }: NodeJS.ErrnoException) => (isLost = code === 'ECONNRESET');
+    await Promise.race([this.#path.probeOld(over.signal).then(onAnswer, onError), this.#wait(steps.answer)]);
+    if (await this.#isDead(() => isLost && this.#polls.has(poll))) this.#path.giveUp();
+    over.abort();
+  }
+
+  /** Whether a connection stays silent for a whole heartbeat, while the node answers before and after it. */
+  async #isDead(isSilent: () => boolean): Promise<boolean> {
+    for (let answers = 0; isSilent(); ) {
+      if (answers === 2) return true;
+      if (await this.#answersAnew()) {
+        answers += 1;
+        await this.#wait(answers === 1 ? steps.heartbeat : steps.inFlight);
+      } else {
+        answers = 0;
+        if (isSilent()) this.#path.onSilent();
+        await this.#wait(steps.inFlight);
+      }
+    }
+    return false;
+  }
+
+  #answersAnew(): Promise<boolean> {
+    return this.#path.probeNew(AbortSignal.timeout(steps.answer * this.#stepMs)).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  #wait(count: number): Promise<void> {
+    return setTimeout(count * this.#stepMs, undefined, { ref: false });
+  }
+}

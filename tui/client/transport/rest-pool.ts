@@ -1,0 +1,97 @@
+import type { Dispatcher } from 'undici/index.js';
+import { exchange, userAgent } from './http-exchange.ts';
+import { PathWatch } from './path-watch.ts';
+import type { NodePath, Pool, PoolRequest, ResponseHandler } from './pool.ts';
+
+/** Opens a set of connections to one node. With `pipelining: 0`, each request gets a new connection. */
+export type OpenConnections = (options?: { readonly pipelining: 0 }) => Dispatcher;
+
+/** Whether Jest, Vitest or Sinon has replaced the timers. undici then cannot reuse a connection, or finish closing. */
+export const hasFakeTimers = (): boolean => 'clock' in (globalThis.setImmediate ?? {});
+
+/** The REST connections to one node. When one of them turns out to be dead, all are replaced. */
+export class RestPool implements Pool {
+  readonly watch: PathWatch;
+  readonly #path: NodePath;
+  readonly #open: OpenConnections;
+  readonly #singleUse: Dispatcher;
+  #reusing: Dispatcher;
+  #probing: Dispatcher;
+  /** Replaced connections that still have open calls. */
+  readonly #leaving = new Set<Dispatcher>();
+  #isEnded = false;
+
+  /** `onDead` is called when the connections were given up. */
+  constructor(path: NodePath, open: OpenConnections, onDead: () => void) {
+    this.#path = path;
+    this.#open = open;
+    this.#singleUse = open({ pipelining: 0 });
+    this.#reusing = open();
+    this.#probing = open();
+    this.watch = new PathWatch({
+      ...path,
+      probeOld: (signal) => this.#probe(this.#probing, signal),
+      probeNew: (signal) => this.#probe(this.#singleUse, signal),
+      giveUp: () => {
+        this.#leave(this.#probing);
+        this.#probing = open();
+        onDead();
+        for (const old of this.#leaving) old.destroy(new Error('the connection has gone silent')).catch(() => {});
+      },
+    });
+  }
+
+  dispatch(request: PoolRequest, handler: ResponseHandler): boolean {
+    if (hasFakeTimers()) return this.#dispatchOn(this.#singleUse, request, handler);
+    if (request.isPoll) handler.onEnd = this.watch.addPoll();
+    return this.#dispatchOn(this.#reusing, request, handler);
+  }
+
+  upgrade(request: Dispatcher.UpgradeOptions): Promise<Dispatcher.UpgradeData> {
+    return this.#reusing.upgrade({ ...request, origin: this.#path.origin } as Dispatcher.UpgradeOptions);
+  }
+
+  renew(): void {
+    if (this.#isEnded) return;
+    this.#leave(this.#reusing);
+    this.#reusing = this.#open();
+    // The probed connection must be as old as the long-polls that it stands for.
+    if (this.watch.hasPolls) return;
+    this.#leave(this.#probing);
+    this.#probing = this.#open();
+  }
+
+  close(): Promise<void> {
+    return this.#end('close');
+  }
+
+  destroy(): Promise<void> {
+    return this.#end('destroy');
+  }
+
+  async #end(how: 'close' | 'destroy'): Promise<void> {
+    this.#isEnded = true;
+    const all = [this.#reusing, this.#probing, this.#singleUse, ...this.#leaving];
+    const ended = Promise.allSettled(all.map((connections) => connections[how]()));
+    if (!hasFakeTimers()) await ended;
+  }
+
+  /** Closes connections after their open calls. */
+  #leave(connections: Dispatcher): void {
+    this.#leaving.add(connections);
+    const forget = () => this.#leaving.delete(connections);
+    connections.close().then(forget, forget);
+  }
+
+  #dispatchOn(connections: Dispatcher, { method, path, headers, body }: PoolRequest, handler: ResponseHandler) {
+    return connections.dispatch({ origin: this.#path.origin, method, path, headers, body }, handler);
+  }
+
+  async #probe(connections: Dispatcher, signal: AbortSignal): Promise<number> {
+    const pool: Pick<Pool, 'dispatch'> = {
+      dispatch: (request, handler) => this.#dispatchOn(connections, request, handler),
+    };
+    const request = { method: 'GET', path: this.#path.probePath, headers: { 'user-agent': userAgent }, body: null };
+    return (await exchange(pool, { ...request, signal })).status;
+  }
+}

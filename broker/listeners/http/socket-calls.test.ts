@@ -152,6 +152,38 @@ test('a socket is closed for a malformed or oversized message, a repeated id, an
     }
   }));
 
+test('a large answer comes in parts only after a greeting', () =>
+  withQueue(async (node, client) => {
+    const { socket, call } = await openSocket(node);
+    const payload = 'x'.repeat(40_000);
+    await client.queue('q').send([{ payload }, { payload }]);
+    assert.is((await call(receive, '{}')).body.messages[0].payload, payload);
+    assert.equal(await call(callSocket.path, '"hello"'), { status: 200, body: 'hello' });
+    const parts: string[][] = [];
+    socket.removeAllListeners('message').on('message', (message) => parts.push(String(message).split('\n')));
+    void call(receive, '{}');
+    await waitUntil('three parts have come', () => parts.length === 3);
+    assert.equal(
+      parts.map(([head]) => head),
+      ['[3,100]', '[3,100]', '[3,200]'],
+    );
+    assert.is(JSON.parse(parts.map(([, part]) => part).join('')).messages[0].payload, payload);
+  }));
+
+test('the socket chooses among several subprotocols, answers a ping, and sends a close frame at a stop', async () => {
+  let closed: Promise<unknown[]> | undefined;
+  await withNode({ store: 'memory:' }, async ({ address, token }) => {
+    const offers = ['chasqui.calls.9', callSocket.protocol];
+    const socket = new WebSocket(socketUrl(address), offers, { headers: headersOf(token) });
+    await once(socket, 'open');
+    assert.is(socket.protocol, callSocket.protocol);
+    socket.ping('hi');
+    assert.is(String((await once(socket, 'pong'))[0]), 'hi');
+    closed = once(socket, 'close');
+  });
+  assert.is((await closed)?.[0], 1001);
+});
+
 test('a request that offers another upgrade, as Java does for HTTP/2, is answered as REST', () =>
   withQueue(async ({ address, token }) => {
     const headers = { ...headersOf(token), connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c' };

@@ -80,6 +80,30 @@ test('answers are read however the network and proxies cut them', () => {
   }
 });
 
+test('an answer in parts is joined, and calls use REST while a large one arrives', () => {
+  const { socket, arrive } = open();
+  const chunks: Uint8Array[] = [];
+  const statuses: number[] = [];
+  const call = () =>
+    socket.call(
+      '/v1/messages',
+      { method: 'POST', path: '', headers: {}, body: '' },
+      {
+        onRequestStart() {},
+        onResponseStart: (_request, status) => statuses.push(status),
+        onResponseData: (_request, chunk) => chunks.push(chunk),
+        onResponseEnd() {},
+        onResponseError() {},
+      },
+    );
+  call();
+  for (let part = 0; part < 10; part++) arrive(frame(`[1,100]\n${'x'.repeat(16_384)}`));
+  assert.not(call());
+  arrive(frame('[1,200]\nend'));
+  assert.equal([String(Buffer.concat(chunks)), statuses.at(-1)], [`${'x'.repeat(163_840)}end`, 200]);
+  assert.ok(call());
+});
+
 test('an aborted call is cancelled at the node, and one that timed out also retires the socket', () => {
   const { socket, call, written } = open();
   call('').abort(Object.assign(new Error(), { reason: 'aborted' }));

@@ -9,6 +9,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { withGateway } from '../test/with-gateway.ts';
 import { withNode } from '../test/with-node.ts';
 
 /** Runs a program that has `connect`, and returns its output. `before` runs before the SDK is loaded. */
@@ -54,5 +55,18 @@ test('a client with its own CA also trusts NODE_EXTRA_CA_CERTS, even if its Node
       server.close();
     }
   }));
+
+test("HTTP_PROXY and NO_PROXY count if Node's fetch obeys them", () =>
+  withNode(({ url }) =>
+    withGateway(url, async (gateway) => {
+      gateway.answer = { status: 200, text: '{"status":"proxied"}' };
+      const program = `for (const own of [{}, { NODE_USE_ENV_PROXY: '1' }, { no_proxy: '127.0.0.1' }]) {
+        Object.assign(process.env, own);
+        console.log((await (await connect()).ready()).status);
+      }`;
+      const env = { CHASQUI_URL: url, http_proxy: gateway.url, no_proxy: '', NODE_USE_ENV_PROXY: '' };
+      assert.is(await outputOf('', program, env), 'ok\nproxied\nok\n');
+    }),
+  ));
 
 test.run();

@@ -1,0 +1,110 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { withNode } from '../../../broker/test/rig/with-node.ts';
+import { connect } from '../client.ts';
+import { rejection } from '../test/rejection.ts';
+import { type Gateway, withGateway } from '../test/with-gateway.ts';
+import { withLedger } from '../test/with-ledger.ts';
+
+const inMemory = { store: 'memory:' };
+const oneAttempt = { name: 'jobs', maxAttempts: 1 };
+
+test("a worker and its sends outlast a gateway's own answers, and no job loses its only attempt", () =>
+  withNode(inMemory, (node) =>
+    withLedger(node, { queue: oneAttempt, transport: 'rest' }, async ({ gateway, pass, sendDirectly }) => {
+      await pass(1);
+      const statuses = [404, 403, 408, 421, 302, 500, 503, 200].map((status) => ({ status }));
+      for (const answer of [...statuses, { status: 404, text: '{"code":"NotFound"}' }]) {
+        gateway.answer = answer;
+        // The worker's poll ends with a job, so its ack and its next poll meet the answer too.
+        const passed = Promise.all([sendDirectly(), pass(2)]);
+        const refusals = gateway.seen.refusals + 4;
+        await Promise.race([passed, waitUntil('calls are refused', () => gateway.seen.refusals >= refusals)]);
+        gateway.answer = undefined;
+        await passed;
+      }
+    }),
+  ));
+
+test('a worker takes no JSON of another server for the answer of a node', () =>
+  withNode(inMemory, ({ address, token }) =>
+    withGateway(address, async (gateway) => {
+      await using client = await connect({ nodes: gateway.url, token, learnNodes: false, transport: 'rest', onOutage() {} });
+      await client.queues.create({ name: 'q' });
+      const next = client.queue('q').receive({ waitMs: 10 }).next();
+      await waitUntil('it polls', async () => (await client.queue('q').consumers()).length > 0);
+      for (const text of ['', '{"maintenance":true}']) {
+        gateway.answer = { status: 200, text };
+        const refusals = gateway.seen.refusals + 2;
+        await Promise.race([next, waitUntil('polls are refused', () => gateway.seen.refusals >= refusals)]);
+      }
+      gateway.answer = undefined;
+      await client.queue('q').send({ payload: 1 });
+      assert.is((await next).value?.json(), 1);
+    }),
+  ));
+
+test('a worker waits for a gateway that has no route yet, while a single call says at once that the address is wrong', () =>
+  withNode(inMemory, ({ address, token }) =>
+    withGateway(address, async (gateway) => {
+      await using direct = await connect({ nodes: address, token });
+      await direct.queues.create({ name: 'q' });
+      await direct.queue('q').send({ payload: 1 });
+      gateway.answer = { status: 404 };
+      await using client = await connect({ nodes: gateway.url, token, timeoutMs: 3_600_000, onOutage() {} });
+      assert.match((await rejection(client.queues.list())).message, 'status 404. Is this the address of a node?');
+      assert.is(gateway.seen.refusals, 1);
+      const stop = new AbortController();
+      const work = client.queue('q').work(() => stop.abort(), { signal: stop.signal });
+      await Promise.race([work, waitUntil('it has tried again', () => gateway.seen.refusals > 3)]);
+      gateway.answer = undefined;
+      await work;
+      assert.is((await direct.queue('q').info()).counts.acked, 1);
+    }),
+  ));
+
+test('large jobs with one attempt pass a gateway that limits the messages of a socket', () =>
+  withNode(inMemory, (node) => {
+    const prepare = (gateway: Gateway) => (gateway.messageBytesMax = 32 * 1024);
+    return withLedger(node, { queue: oneAttempt, prepare }, async ({ gateway, pass, untilOnSocket }) => {
+      await untilOnSocket();
+      const { messages } = gateway.seen;
+      await pass(5, 100_000);
+      assert.ok(gateway.seen.messages >= messages + 20, 'the jobs came on the socket, in parts');
+      assert.is(gateway.seen.upgrades, 1);
+    });
+  }));
+
+test('no call is made on a socket that loses its messages, or passes only tiny ones', () =>
+  withNode(inMemory, async (node) => {
+    for (const [name, fault] of Object.entries({ lost: { dropsMessages: true }, tiny: { messageBytesMax: 4_096 } })) {
+      const prepare = (gateway: Gateway) => Object.assign(gateway, fault);
+      await withLedger(node, { queue: { ...oneAttempt, name }, prepare }, async ({ gateway, pass }) => {
+        await waitUntil('a socket is opened', () => pass(3).then(() => gateway.seen.upgrades > 0));
+        await pass(10);
+        await pass(3, 10_000);
+        assert.equal([gateway.seen.upgrades, gateway.seen.messages], [1, 0]);
+      });
+    }
+  }));
+
+test('sends and acks are split for a gateway that limits bodies, and a message that cannot pass is reported', () =>
+  withNode(inMemory, ({ address, token }) =>
+    withGateway(address, async (gateway) => {
+      gateway.bodyBytesMax = 1_000;
+      await using client = await connect({ nodes: gateway.url, token, learnNodes: false, transport: 'rest' });
+      await client.queues.create({ name: 'q' });
+      const queue = client.queue('q');
+      await queue.send(Array.from({ length: 60 }, () => ({ payload: 'x'.repeat(50) })));
+      await Promise.all((await queue.receiveBatch({ max: 60 })).map((message) => message.ack()));
+      assert.is((await queue.info()).counts.acked, 60);
+      assert.is((await rejection(queue.send({ payload: 'x'.repeat(1_000) }))).code, 'body_too_large');
+      for (const status of [414, 431]) {
+        gateway.answer = { status };
+        assert.is((await rejection(queue.work(() => {}))).code, 'headers_too_large');
+      }
+    }),
+  ));
+
+test.run();

@@ -109,7 +109,7 @@ export function errorOfProblem(status: number, body: Problem, about: string): Ch
 /** Whether the body is an error from a Chasqui node. Proxies and other servers use other formats. */
 export function isProblem(body: unknown): body is Problem {
   const { code, type } = Object(body) as Partial<Problem>;
-  return typeof code === 'string' && (isErrorCode(code) || type === 'about:blank');
+  return typeof code === 'string' && (isErrorCode(code) || typeof type === 'string');
 }
 
 /** Converts the error of one item in a batch response to the SDK's error type. */

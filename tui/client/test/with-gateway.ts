@@ -102,7 +102,9 @@ export class Gateway {
       if (!this.#silent.has(socket)) void pause(this.delayMs).then(() => socket.destroySoon());
     });
     const relay = (client: WebSocket) => this.#relay(socket, client, upstream);
-    upstream.on('open', () => new WebSocketServer({ noServer: true }).handleUpgrade(request, socket, Buffer.alloc(0), relay));
+    upstream.on('open', () =>
+      new WebSocketServer({ noServer: true }).handleUpgrade(request, socket, Buffer.alloc(0), relay),
+    );
   }
 
   #relay(socket: Socket, client: WebSocket, upstream: WebSocket): void {
@@ -118,7 +120,12 @@ export class Gateway {
       this.seen.messages += 1;
       client.send(message);
     };
-    client.on('error', () => {}).on('message', passTo((message) => upstream.send(message)));
+    client
+      .on('error', () => {})
+      .on(
+        'message',
+        passTo((message) => upstream.send(message)),
+      );
     upstream.on('message', passTo(toClient)).on('pong', () => passes() && client.pong());
   }
 }

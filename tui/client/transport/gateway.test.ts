@@ -30,7 +30,13 @@ test("a worker and its sends outlast a gateway's own answers, and no job loses i
 test('a worker takes no JSON of another server for the answer of a node', () =>
   withNode(inMemory, ({ address, token }) =>
     withGateway(address, async (gateway) => {
-      await using client = await connect({ nodes: gateway.url, token, learnNodes: false, transport: 'rest', onOutage() {} });
+      await using client = await connect({
+        nodes: gateway.url,
+        token,
+        learnNodes: false,
+        transport: 'rest',
+        onOutage() {},
+      });
       await client.queues.create({ name: 'q' });
       const next = client.queue('q').receive({ waitMs: 10 }).next();
       await waitUntil('it polls', async () => (await client.queue('q').consumers()).length > 0);

@@ -22,7 +22,7 @@ import {
   type Lane,
   lanesMax,
   type Survey,
-  severityOf,
+  urgencyOf,
   survey,
   troublesOf,
 } from './lanes.ts';
@@ -43,8 +43,8 @@ const mapPages = new WeakSet<object>();
 export function openFlow(screen: Screen): void {
   if (mapPages.has(screen.page)) return;
   const map = new FlowMap(screen);
-  const chart: Pane = { draw: (size) => map.chart().draw(size, false) };
-  screen.open({ layout: (area) => withSpare([[map, area]], map.rowsWanted, map.selected && chart, 12) });
+  const chartOf = ({ noun, name }: Lane) => historyPane(screen, { kind: words[noun], name });
+  screen.open({ layout: (area) => withSpare([[map, area]], map.rowsWanted, map.selected && chartOf(map.selected), 12) });
   mapPages.add(screen.page);
 }
 
@@ -73,11 +73,6 @@ class FlowMap implements Pane {
   /** The height, with the border, at which every lane has all its rows. */
   get rowsWanted(): number {
     return 4 * (this.#read().value?.lanes.length ?? 0) + 5;
-  }
-
-  chart(): Pane {
-    const { noun, name } = this.selected ?? { noun: 'queue', name: '' };
-    return historyPane(this.#screen, { kind: words[noun], name });
   }
 
   isLoading(): boolean {
@@ -165,7 +160,7 @@ class FlowMap implements Pane {
     this.#size = totals.queue + totals.topic + totals.sub;
     const worst = chosen.toSorted(byNeed)[0]!;
     const { selected } = this;
-    if (selected && (this.#isHeld || severityOf(selected) >= severityOf(worst))) return;
+    if (selected && (this.#isHeld || urgencyOf(selected) >= urgencyOf(worst))) return;
     if (this.#cursor.id !== '') this.#jumpedAt = performance.now();
     this.#cursor = { id: worst.id, stop: 'group' };
   }

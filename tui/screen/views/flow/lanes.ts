@@ -1,6 +1,6 @@
 // The lanes of the map: which queues, topics and subscriptions it shows, and in which order.
 import type { ListSort } from '../../../../proto/list-search.ts';
-import { causes, type Reason } from '../../../../proto/verdict.ts';
+import { causes, type Reason, rankOf } from '../../../../proto/verdict.ts';
 import type { Chasqui, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../commands/group/group-kind.ts';
 import { type Listed, listWindow } from '../../../commands/overview.ts';
@@ -82,9 +82,9 @@ async function fetchOne(client: Chasqui, noun: Noun, name: string, call: CallOpt
 export const troublesOf = ({ group }: Lane): readonly Reason[] => troublesIn(group?.why ?? []);
 
 /** A number that is larger for worse trouble, and 0 without any. */
-export function severityOf(lane: Lane): number {
+export function urgencyOf(lane: Lane): number {
   const [worst] = troublesOf(lane);
-  return worst === undefined ? 0 : causes.length - causes.indexOf(worst.cause);
+  return worst === undefined ? 0 : causes.length - rankOf(worst);
 }
 
 const rateOf = ({ group, topic }: Lane): number =>
@@ -93,7 +93,7 @@ const backlogOf = ({ group }: Lane): number => (group ? waitingIn(group) : 0);
 
 /** Sorts the worst lane first, then the busiest. */
 export const byNeed = (a: Lane, b: Lane): number =>
-  severityOf(b) - severityOf(a) || rateOf(b) - rateOf(a) || backlogOf(b) - backlogOf(a) || a.id.localeCompare(b.id);
+  urgencyOf(b) - urgencyOf(a) || rateOf(b) - rateOf(a) || backlogOf(b) - backlogOf(a) || a.id.localeCompare(b.id);
 
 /** Queues stand above topics, and a subscription stands with its topic. No live value has a say. */
 const placeOf = ({ topicName, name }: Lane): string =>
@@ -109,7 +109,7 @@ export function chooseLanes(all: readonly Lane[], shown: readonly Lane[], count:
   const isPinned = ({ id }: Lane) => Number(id === pinned);
   return all
     .toSorted(
-      (a, b) => isPinned(b) - isPinned(a) || severityOf(b) - severityOf(a) || weight(b) - weight(a) || byNeed(a, b),
+      (a, b) => isPinned(b) - isPinned(a) || urgencyOf(b) - urgencyOf(a) || weight(b) - weight(a) || byNeed(a, b),
     )
     .slice(0, count)
     .sort((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1));

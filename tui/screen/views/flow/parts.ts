@@ -1,5 +1,5 @@
 // The parts that the map is drawn from: edges, bars and the words at their ends.
-import type { Reason } from '../../../../proto/verdict.ts';
+import { errorWords, type Reason } from '../../../../proto/verdict.ts';
 import { waitingIn } from '../../../commands/group/group-kind.ts';
 import { timingText } from '../../../commands/schedule/schedule-text.ts';
 import { type Line, type Span, span } from '../../terminal/line.ts';
@@ -90,7 +90,7 @@ const fitting = (texts: readonly string[], width: number): string =>
 export function troubleLabel(reason: Reason, width: number): Span {
   const { sign, token } = lookOf(reason);
   const { facts, sentence } = reason;
-  const texts = facts.error ? [String(facts.error)] : [sentence.replace(/\.$/, ''), sentence.replace(/[:,] .*/s, '')];
+  const texts = facts.error ? [errorWords(String(facts.error))] : [sentence.replace(/\.$/, ''), sentence.replace(/[:,] .*/s, '')];
   return span(`${sign} ${fitting(texts, width - 2)}`, token);
 }
 
@@ -118,7 +118,8 @@ export function deadLabel(group: Group, trouble: Reason | undefined, width: numb
   const { dead } = group.counts;
   const { deadTo } = group.options;
   const counts = [counted(dead, 'dead letter'), `${formatShort(dead)} dead`];
-  const withError = trouble?.facts.error ? counts.map((count) => `${count}: ${trouble.facts.error}`) : [];
+  const error = trouble?.facts.error;
+  const withError = error ? counts.map((count) => `${count}: ${errorWords(String(error))}`) : [];
   const texts = dead > 0 ? [...withError, ...counts] : [`dead letters to ${deadTo}`, `dead to ${deadTo}`];
   return span(fitting(texts, width), trouble ? lookOf(trouble).token : 'muted');
 }

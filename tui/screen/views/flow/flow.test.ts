@@ -23,6 +23,19 @@ async function createAll(client: Chasqui): Promise<void> {
   await client.schedules.create('digest', { queue: 'mail.notify', cron: '0 0 29 2 *', message: { payload: 1 } });
 }
 
+/** Repeats some work until the screen matches, because a rate fades within seconds. */
+const whileDoing = (ui: TestScreen, work: () => Promise<unknown>, pattern: RegExp): Promise<string> =>
+  waitUntil(
+    `the screen shows ${pattern}`,
+    async () => {
+      await work();
+      const text = await ui.press('<ctrl-r>');
+      assert.match(text, pattern);
+      return text;
+    },
+    { everyMs: 200 },
+  );
+
 const laneNames = (text: string): string[] => [...new Set(text.match(/\bq-\d+/g))];
 
 test('the map looks like its recorded frames, and marks a failing edge with its error', () =>
@@ -68,7 +81,7 @@ test('the cursor starts on the worst trouble, R retries there, and Enter goes to
     assert.not.match(await ui.press('<escape>'), /▸archive/);
     await ui.press('Fj<enter>');
     assert.is(ui.screen.view?.name, 'queues');
-    await ui.until(/▸ +! +payments/);
+    await ui.until(/▸ +[✖!] +payments/);
   }));
 
 test('left and right reach the schedule, the topic and the dead letters, and a click selects', () =>
@@ -91,8 +104,7 @@ test('among many queues the map shows the troubled and the busiest, counts the r
   withScreen({ view: 'flow' }, async (ui, client) => {
     await Promise.all(Array.from({ length: 150 }, (_, index) => client.queues.create({ name: `q-${index + 100}` })));
     await createFailing(client, 'q-999');
-    await client.queue('q-222').send(orders(500));
-    await client.queues.purge('q-222');
+    const busy = client.queue('q-222');
     const list = client.queues.list.bind(client.queues);
     const limits: number[] = [];
     client.queues.list = (query, call) => {
@@ -100,9 +112,11 @@ test('among many queues the map shows the troubled and the busiest, counts the r
       return list(query, call);
     };
     await ui.resize(80, 24);
-    const text = await ui.until(/q-222.*q-999.*not shown: 143 queues/s);
+    // A delayed message counts as traffic, and is no trouble.
+    const send = () => busy.send(orders(50).map((order) => ({ ...order, delayMs: 3_600_000 })));
+    const text = await whileDoing(ui, send, /q-222.*q-999.*not shown: 143 queues/s);
     assert.ok(Math.max(...limits) <= 50);
-    // Sixty other queues become the first of both rankings, without being in trouble.
+    // Other queues lead both rankings, with a little more traffic than the shown ones.
     client.queues.list = async (query, call) => {
       const page = await list({ ...query, sort: 'name', order: 'desc' }, call);
       const idle = page.queues.filter(({ name }) => !laneNames(text).includes(name));
@@ -123,10 +137,11 @@ test('the map names MQTT devices and subscribers, and calls all other senders "s
     await lamp.publish('home/lamp', 'on');
     await using ui = new TestScreen(client, { view: 'flow' });
     assert.not.match(await ui.until(/devices .*▶ 1 MQTT client.*\n. lamp /), 'senders');
-    for (const state of ['off', 'on', 'off']) await lamp.publish('home/lamp', state);
-    await client.topic('home').publish('door', { payload: 'open' });
-    await ui.press('<ctrl-r>');
-    await ui.until(/─╮ [\d.]*[1-9][\d.]*k?\/s.*\n. senders .*\n. devices /);
+    const publish = async (): Promise<void> => {
+      await lamp.publish('home/lamp', 'off');
+      await client.topic('home').publish('door', { payload: 'open' });
+    };
+    await whileDoing(ui, publish, /─╮ [\d.]*[1-9][\d.]*k?\/s.*\n. senders .*\n. devices /);
     await client.topics.create({ name: 'news' });
     await client.schedules.create('tick', {
       queue: (await client.queues.create({ name: 'jobs' })).name,

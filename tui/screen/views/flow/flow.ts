@@ -22,9 +22,9 @@ import {
   type Lane,
   lanesMax,
   type Survey,
-  urgencyOf,
   survey,
   troublesOf,
+  urgencyOf,
 } from './lanes.ts';
 import { readNeighbours } from './neighbours.ts';
 import { hasDeadBranch, receiverLabel, sendersOf } from './parts.ts';
@@ -44,7 +44,9 @@ export function openFlow(screen: Screen): void {
   if (mapPages.has(screen.page)) return;
   const map = new FlowMap(screen);
   const chartOf = ({ noun, name }: Lane) => historyPane(screen, { kind: words[noun], name });
-  screen.open({ layout: (area) => withSpare([[map, area]], map.rowsWanted, map.selected && chartOf(map.selected), 12) });
+  screen.open({
+    layout: (area) => withSpare([[map, area]], map.rowsWanted, map.selected && chartOf(map.selected), 12),
+  });
   mapPages.add(screen.page);
 }
 

@@ -90,7 +90,9 @@ const fitting = (texts: readonly string[], width: number): string =>
 export function troubleLabel(reason: Reason, width: number): Span {
   const { sign, token } = lookOf(reason);
   const { facts, sentence } = reason;
-  const texts = facts.error ? [errorWords(String(facts.error))] : [sentence.replace(/\.$/, ''), sentence.replace(/[:,] .*/s, '')];
+  const texts = facts.error
+    ? [errorWords(String(facts.error))]
+    : [sentence.replace(/\.$/, ''), sentence.replace(/[:,] .*/s, '')];
   return span(`${sign} ${fitting(texts, width - 2)}`, token);
 }
 

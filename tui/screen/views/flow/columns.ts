@@ -1,6 +1,7 @@
 // The places of the map's rows and columns. The size and the names decide them, and no live value does.
 import type { Size } from '../../terminal/box.ts';
 import type { Lane } from './lanes.ts';
+import { webhookText } from './parts.ts';
 
 /** The columns from `left` up to, but without, `right`. */
 export type Range = readonly [left: number, right: number];
@@ -30,12 +31,16 @@ export function columnsOf(lanes: readonly Lane[], width: number, laneRows: numbe
   const margin = isBoxed ? 4 : 2 + bar;
   const subNames = lanes.flatMap(({ noun, name }) => (noun === 'sub' ? name : []));
   const edges = subNames.length > 0 ? 3 : 2;
-  const room = width - fixed.senders - fixed.receivers;
-  const widest = Math.floor((room - edges * fixed.edge) / (edges - 1));
-  const fit = (names: readonly string[]) =>
-    Math.min(widest, Math.max(isBoxed ? Math.floor(width / 6) : 12, ...names.map(({ length }) => length + margin)));
-  const first = fit(lanes.map(({ topicName, name }) => topicName ?? name));
-  const second = subNames.length > 0 ? fit(subNames) : 0;
+  const webhooks = lanes.map(({ group }) =>
+    group?.options.webhook ? webhookText(group.options.webhook).length + 2 : 0,
+  );
+  const receivers = Math.max(fixed.receivers, ...webhooks.filter((length) => width >= 100 && length <= width / 4));
+  const room = width - fixed.senders - receivers;
+  const namesRoom = room - edges * fixed.edge;
+  const wanted = (names: readonly string[]) =>
+    Math.max(isBoxed ? Math.floor(width / 6) : 12, ...names.map(({ length }) => length + margin));
+  const second = subNames.length > 0 ? Math.min(wanted(subNames), Math.floor(namesRoom / 2)) : 0;
+  const first = Math.min(wanted(lanes.map(({ topicName, name }) => topicName ?? name)), namesRoom - second);
   const edge = Math.min(22, Math.floor((room - first - second) / edges));
   const left = fixed.senders + edge;
   return {
@@ -44,6 +49,6 @@ export function columnsOf(lanes: readonly Lane[], width: number, laneRows: numbe
     senders: [0, fixed.senders] as Range,
     first: [left, left + first] as Range,
     second: [left + first + edge, left + first + edge + second] as Range,
-    receivers: [width - fixed.receivers, width] as Range,
+    receivers: [width - receivers, width] as Range,
   };
 }

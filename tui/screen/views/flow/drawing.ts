@@ -237,20 +237,25 @@ export class Drawing {
     this.#put(this.#junction(row, branchAt, wireToken(edge)), [branchAt, width], branch);
   }
 
-  /** Draws the edge out of a lane of one row. Its trouble or its dead letters take the place of the receivers. */
+  /** Draws the edge out of a lane of one row. Its trouble stands on the edge if it fits, and otherwise at its end. */
   #flatExit(lane: Lane, group: Group, row: number, [start, left]: Range, edge: Edge): void {
     const { receivers } = this.#columns;
     const { width } = this.#scene;
-    const { worst, dead } = troublesByEdge(lane);
-    const room = width - Math.min(left + rateWidth + 2, receivers[0]) - 1;
-    const isAtDead = this.#isAt(lane, 'dead');
-    const note = worst && !isAtDead ? troubleLabel(worst, room) : undefined;
-    const letters = !note && (dead || isAtDead) && deadLabel(group, dead, room);
-    const target = letters
-      ? this.#stop(lane, 'dead', letters)
-      : [span(' '), note ?? receiverLabel(group, width - receivers[0] - 1)];
-    const end = Math.min(receivers[0], width - lineWidth(target));
+    const noteAt = Math.min(left + rateWidth + 2, receivers[0]);
+    const note = this.#flatNote(lane, group, width - noteAt - 1);
+    const isOnEdge = note.length === 0 || noteAt + lineWidth(note) + 3 <= receivers[0];
+    const end = isOnEdge ? receivers[0] : Math.min(receivers[0], width - lineWidth(note));
     this.#edge(row, [start, end], left, edge);
-    this.#put(row, [end, width], target);
+    this.#put(row, [end, width], isOnEdge ? [span(' '), receiverLabel(group, width - end - 1)] : note);
+    if (isOnEdge && note.length > 0) this.#put(row, [noteAt, end], [...note, span(' ')]);
+  }
+
+  /** The worst trouble, or the dead letters if they are the only trouble or have the cursor. */
+  #flatNote(lane: Lane, group: Group, width: number): Line {
+    const { worst, dead } = troublesByEdge(lane);
+    const isAtDead = this.#isAt(lane, 'dead');
+    if (worst && !isAtDead) return [span(' '), troubleLabel(worst, width)];
+    const label = (dead || isAtDead) && deadLabel(group, dead, width - 2);
+    return label ? this.#stop(lane, 'dead', span(`${dead ? lookOf(dead).sign : '·'} ${label.text}`, label.token)) : [];
   }
 }

@@ -100,6 +100,22 @@ test('left and right reach the schedule, the topic and the dead letters, and a c
     assert.match(await ui.press('<enter>'), /Dead letters.*Ada Lovelace/s);
   }));
 
+test('an edge ends in the host of its webhook, and a branch leads to the queue of the dead letters', () =>
+  withScreen({ view: 'flow' }, async (ui, client) => {
+    await client.queues.create({ name: 'parked' });
+    await client.queues.create({ name: 'hooks', deadTo: 'parked' });
+    const list = client.queues.list.bind(client.queues);
+    client.queues.list = async (query, call) => {
+      const page = await list(query, call);
+      for (const { options } of page.queues) if (options.deadTo) options.webhook = 'https://shop.test/in?key=secret';
+      return page;
+    };
+    await ui.press('<ctrl-r>');
+    assert.not.match(await ui.until(/▶ webhook shop\.test .*\n.*╰─▶ dead letters to parked/), 'secret');
+    await ui.press('gl<enter>');
+    await ui.until(/▸ +parked/);
+  }));
+
 test('among many queues the map shows the troubled and the busiest, counts the rest, and keeps its rows', () =>
   withScreen({ view: 'flow' }, async (ui, client) => {
     await Promise.all(Array.from({ length: 150 }, (_, index) => client.queues.create({ name: `q-${index + 100}` })));

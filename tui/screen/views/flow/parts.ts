@@ -90,9 +90,8 @@ const fitting = (texts: readonly string[], width: number): string =>
 export function troubleLabel(reason: Reason, width: number): Span {
   const { sign, token } = lookOf(reason);
   const { facts, sentence } = reason;
-  const texts = facts.error
-    ? [errorWords(String(facts.error))]
-    : [sentence.replace(/\.$/, ''), sentence.replace(/[:,] .*/s, '')];
+  const starts = [/\.$/, /, .*/s, /[:,] .*/s].map((end) => sentence.replace(end, ''));
+  const texts = facts.error ? [errorWords(String(facts.error))] : starts;
   return span(`${sign} ${fitting(texts, width - 2)}`, token);
 }
 
@@ -105,9 +104,11 @@ export function sendersOf({ schedules, devices }: Neighbours): { known: string; 
   return { known: schedule.name, kind: 'schedule', details: state || timingText(schedule) };
 }
 
+export const webhookText = (url: string): string => `webhook ${URL.parse(url)?.hostname ?? ''}`;
+
 /** The receivers of a queue or subscription. A worker that polls is not counted between its calls. */
 export function receiverLabel({ options: { webhook }, consumers, rates }: Group, width: number): Span {
-  if (webhook) return span(fitting([`webhook ${URL.parse(webhook)?.hostname ?? ''}`, 'webhook'], width));
+  if (webhook) return span(fitting([webhookText(webhook), 'webhook'], width));
   if (consumers > 0) return span(fitting([counted(consumers, 'worker'), 'workers'], width));
   return flows(rates.outPerSecond) ? span('workers') : span('no workers', 'muted');
 }

@@ -91,6 +91,8 @@ export const limits = {
   scheduledMax: 1_000_000,
   /** Messages with an individual time to live, per queue or subscription. */
   expiriesMax: 1_000_000,
+  /** Ready, leased and scheduled messages with a dedup id, per queue with `dedupUntil: 'end'`. */
+  uniqueIdsMax: 1_000_000,
   /** Beyond this, the oldest dead letters are dropped and counted. */
   deadMax: 1_000_000,
   leasedMax: 100_000,

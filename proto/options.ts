@@ -130,6 +130,15 @@ export const groupOptions = {
     zero: 'off',
     summary: 'How long a dedup id is remembered',
   },
+  dedupUntil: {
+    type: 'choice',
+    choices: ['window', 'end'],
+    level: 6,
+    fixed: true,
+    summary: 'With end: a dedup id lasts as long as its job',
+    details:
+      'Only for queues, and cannot be changed. The id is free once its message is acked, dead, expired or dropped. The dedup window does not apply',
+  },
   maxLength: {
     type: 'integer',
     min: 0,
@@ -356,9 +365,20 @@ export const messageOptions = {
     placeholder: 'id',
     summary: 'A second message with this id is not stored',
     details:
-      "It gets the first one's receipt, marked as a duplicate. Ids are remembered for the queue's dedup window, in a topic for five minutes",
+      "It gets the first one's receipt, marked as a duplicate. Ids are remembered for the queue's dedup window or until their message ends, in a topic for five minutes",
   },
   ...deliveryOptions,
+} as const satisfies OptionTable;
+
+/** Options that only the messages of queues have. */
+export const queueMessageOptions = {
+  replace: {
+    type: 'boolean',
+    default: false,
+    level: 6,
+    summary: 'Replace the waiting message with this dedup id',
+    details: 'If that message is leased, this one runs after it. Needs a queue whose dedup ids last until the end',
+  },
 } as const satisfies OptionTable;
 
 /** Options that only the messages of topics have. */

@@ -33,6 +33,8 @@ export interface Message extends DeliveryOptions {
   readonly ttlMs?: number | undefined;
   /** A second message with this id is not stored within the dedup window. It makes a retry safe. */
   readonly dedupId?: string | undefined;
+  /** For a queue with `dedupUntil: 'end'`: replaces the waiting message with this `dedupId`. */
+  readonly replace?: boolean | undefined;
   /** For a topic: keeps the message as the latest of its address. An empty payload clears the address. */
   readonly retain?: boolean | undefined;
 }
@@ -83,7 +85,7 @@ export class Session {
   /** Resolves when the message is stored durably. Concurrent sends share one write to the disk. */
   async send(to: Destination, message: Message): Promise<api.Receipt> {
     const [kind, name] = parseTarget(to, 'queue', 'topic');
-    const { payload, contentType, headers = [], key = '', dueAt = 0, ttlMs, dedupId, retain } = message ?? {};
+    const { payload, contentType, headers = [], key = '', dueAt = 0, ttlMs, dedupId, replace, retain } = message ?? {};
     const isText = typeof payload === 'string';
     const isRecord = Object.prototype.toString.call(headers) === '[object Object]';
     const outgoing = {
@@ -95,6 +97,7 @@ export class Session {
       dueAt,
       ttlMs,
       dedupId,
+      replace,
       retain,
       ...deliveryOptionsOf(message ?? {}),
     } as api.OutgoingMessage;

@@ -89,10 +89,11 @@ function toPartitionRequest(partition: number, input: Input): IPartitionRequest 
 function toPublish({ messages, producer }: InputOf<'publish'>): IPublish {
   const encoded = encodeEach(messages, ({ message }, writer) => Message.encode(message, writer));
   return {
-    messages: messages.map(({ sequence, ttlMs }, index) => ({
+    messages: messages.map(({ sequence, ttlMs, replace }, index) => ({
       message: encoded[index]!,
       sequence,
       ...(ttlMs !== undefined && { ttlMs }),
+      ...(replace && { replace }),
     })),
     ...(producer !== undefined && { producer }),
   };
@@ -171,10 +172,11 @@ function fromPublish({ messages, producer }: IPublish): InputOf<'publish'> {
   return {
     type: 'publish',
     messages: (messages ?? []).map(
-      ({ message, sequence, ttlMs }): PublishMessage => ({
+      ({ message, sequence, ttlMs, replace }): PublishMessage => ({
         message: Message.decode(message ?? new Uint8Array()),
         sequence: numberOf(sequence),
         ...(ttlMs !== null && ttlMs !== undefined && { ttlMs: numberOf(ttlMs) }),
+        ...((replace === 'own' || replace === 'any') && { replace }),
       }),
     ),
     producer: producer

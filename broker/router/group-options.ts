@@ -35,9 +35,7 @@ export function toGroupOptions(
     ...(same.retryDelayMs === 0 && { retryMaxDelayMs: 0, retryJitter: 0 }),
     ...same,
     ...(labels && { labels: toStoredLabels(before?.labels, labels) }),
-    ...(same.ordered === 'none' && { ordered: '' }),
-    ...(same.fairBy === 'none' && { fairBy: '' }),
-    ...(same.rate === '0' && { rate: '' }),
+    ...unsetBy(same),
     ...(expiredTo !== undefined && { deadOnExpiry: expiredTo === 'dead' }),
     ...(overflow !== undefined && { dropOldest: overflow === 'drop-oldest' }),
     webhook: toWebhook({ webhook, webhookSecret, webhookConcurrency, webhookHeaders }, before?.webhook) ?? null,
@@ -45,6 +43,7 @@ export function toGroupOptions(
   if (merged.rate !== undefined && parseRate(merged.rate) === undefined) {
     throw invalidField('rate', `is not ${rateRule}, or 0 for no limit`);
   }
+  if (merged.dedupUntil && kind !== 'queue') throw invalidField('dedupUntil', 'is for queues only');
   const detail =
     (overflow && overflowFault(kind, overflow, merged)) ??
     retryContradiction(merged) ??
@@ -52,6 +51,16 @@ export function toGroupOptions(
     partitionsFault(partitions, merged);
   if (detail !== undefined) throw new BrokerError('invalid_options', { detail });
   return merged;
+}
+
+/** The options that a patch turns off with a word. The log stores them as an empty text. */
+function unsetBy({ ordered, fairBy, dedupUntil, rate }: GroupPatch) {
+  return {
+    ...(ordered === 'none' && { ordered: '' }),
+    ...(fairBy === 'none' && { fairBy: '' }),
+    ...(dedupUntil === 'window' && { dedupUntil: '' }),
+    ...(rate === '0' && { rate: '' }),
+  };
 }
 
 /** Applies changes to stored labels. Returns the new JSON, or an empty text if no label is left. */

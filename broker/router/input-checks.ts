@@ -171,6 +171,7 @@ export class MessageBatch {
     this.#report(index, 'partition', integerFault(message.partition, 1, limits.partitionsMax));
     this.#report(index, 'queue', destinationFault(message));
     if (deliveryOptionsOf(message) !== undefined) this.#checkDeliveryOptions(index, message);
+    if (message.replace !== undefined) this.#report(index, 'replace', replaceFault(message));
     if (message.retain !== undefined) this.#report(index, 'retain', retainFault(message));
     if (this.issues.length === before && !isParsed) this.#report(index, 'payload', payloadFault(payload, contentType));
     if (this.issues.length === before) this.#keep(message);
@@ -297,6 +298,12 @@ function progressFault(progress: unknown): Fault {
 
 function dueFault(dueAt: number, now: number): Fault {
   return integerFault(dueAt, 0, now + limits.delayMsMax) && 'is no instant within the next 366 days';
+}
+
+function replaceFault({ replace, topic, dedupId }: Message): Fault {
+  if (typeof replace !== 'boolean') return 'is not true or false';
+  if (replace && topic !== undefined) return 'goes with a queue';
+  return replace && dedupId === undefined ? 'needs a dedupId' : undefined;
 }
 
 function retainFault({ retain, topic, key, dueAt }: Message): Fault {

@@ -2,7 +2,7 @@ import { mqttFeatureLevel, openRequestsFeatureLevel } from '../../proto/feature-
 import type { ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery } from '../../proto/http/explain.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
-import { deliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
+import { deliveryOptions, deliveryOptionsOf, queueMessageOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
@@ -148,6 +148,7 @@ export class NodeRouter implements Router {
       await featureLevel.ensure(openRequestsFeatureLevel);
     }
     if (checked.some(deliveryOptionsOf)) await featureLevel.ensure(deliveryOptions.priority.level);
+    if (checked.some(({ replace }) => replace)) await featureLevel.ensure(queueMessageOptions.replace.level);
     for (const { topic } of checked) {
       if (topic && this.#automatic.awaits(actor, topic)) await this.#automatic.ensure(actor, topic.name, 'send');
     }

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { messageOptions, topicMessageOptions } from '../options.ts';
+import { messageOptions, queueMessageOptions, topicMessageOptions } from '../options.ts';
 import {
   Counter,
   component,
@@ -45,9 +45,12 @@ const batch = {
   ),
 };
 
+/** The extra fields of a message to a queue. */
+const queueFields = optionInputs(queueMessageOptions);
+
 /** `POST /v1/queues/{queue}/messages` */
 export const SendToQueue = component('SendToQueue', {
-  messages: Type.Array(exact(outgoing), { minItems: 1, maxItems: limits.batchMessagesMax }),
+  messages: Type.Array(exact({ ...outgoing, ...queueFields }), { minItems: 1, maxItems: limits.batchMessagesMax }),
   ...batch,
 });
 /** The extra fields of a message to a topic. */
@@ -75,7 +78,7 @@ export const PublishToTopic = component('PublishToTopic', {
  */
 export const SendMessages = component('SendMessages', {
   messages: Type.Array(
-    exact({ queue: Type.Optional(QueueName), topic: Type.Optional(TopicName), ...place, ...outgoing }),
+    exact({ queue: Type.Optional(QueueName), topic: Type.Optional(TopicName), ...place, ...outgoing, ...queueFields }),
     {
       minItems: 1,
       maxItems: limits.batchMessagesMax,
@@ -226,7 +229,8 @@ export type SettleResults = { results: (Settled | SettleRefused)[] };
 const keyOrder = {
   blocks: optionalInteger({ minimum: 1, description: 'With key order: the number of messages that wait for this one' }),
   blockedBy: optionalString({
-    description: "With key order: the id of the key's first message, if this one waits for it",
+    description:
+      "With key order: the id of the key's first message, if this one waits for it. After `replace`: the leased message that it follows",
   }),
 };
 

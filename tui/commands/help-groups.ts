@@ -28,7 +28,7 @@ export const verbGroups: Groups = {
 export const deliveryGroups: Groups = {
   Expiry: /^(ttl|expiredTo)$/,
   Retries: /^(retry|deadTo)/,
-  Limits: /^(dedupWindow|maxBytes|overflow|rate|maxLeased)$/,
+  Limits: /^(dedupWindow|dedupUntil|maxBytes|overflow|rate|maxLeased)$/,
   Order: /^(ordered|fairBy)$/,
   Webhook: /^webhook/,
 };

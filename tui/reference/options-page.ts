@@ -5,6 +5,7 @@ import {
   newTopicOptions,
   type OptionSpec,
   type OptionTable,
+  queueMessageOptions,
   topicMessageOptions,
 } from '../../proto/options.ts';
 import { scheduleOptions } from '../../proto/schedule-options.ts';
@@ -22,6 +23,8 @@ export function optionsPage(): string {
     '## Messages',
     optionRows(messageOptions),
     'REST and the SDK also take `deliverAt`, a date and time, instead of `delayMs`.',
+    'Only the messages of queues have this option:',
+    optionRows(queueMessageOptions),
     'Only the messages of topics have this option:',
     optionRows(topicMessageOptions),
     '## Schedules',

@@ -25,6 +25,7 @@ import {
   liveAmountOf,
   openParts,
 } from './miscounts.ts';
+import type { UniqueIds } from './unique-ids.ts';
 
 /**
  * A subscription's running seek (group-seek.ts). It skips a message if offset < `from` or timestamp < `time`, and
@@ -101,6 +102,8 @@ export class DeliveryGroup {
   readonly handOver = new GroupHandOver();
   /** The keys, priorities and own retry options of the messages. Undefined until a message needs one of them. */
   index: OrderIndex | undefined;
+  /** The dedup ids of the live messages, with `dedupUntil: 'end'`. Undefined until a message has one. */
+  uniqueIds: UniqueIds | undefined;
   readonly settled: IntervalSet;
   readonly #sets: GroupSets;
   readonly #observer: EndObserver;
@@ -134,7 +137,7 @@ export class DeliveryGroup {
       size.packedBytes += this.settled.memoryBytes;
     }
     this.#sets.addSize(size);
-    size.packedBytes += this.index?.memoryBytes ?? 0;
+    size.packedBytes += (this.index?.memoryBytes ?? 0) + (this.uniqueIds?.memoryBytes ?? 0);
   }
 
   get returned(): Readable<ExceptionSet> {
@@ -248,6 +251,7 @@ export class DeliveryGroup {
    */
   settle(entry: ISettled, entryOffset: number): void {
     const outcome = entry.outcome ?? Outcome.OUTCOME_UNSPECIFIED;
+    if (this.uniqueIds) this.uniqueIds.unblocked = [];
     const live = liveAmountOf(this, entry);
     const intervals = this.#fitted(entry, fitsCounts(this, live), entryOffset);
     if (intervals === undefined) return;
@@ -261,6 +265,14 @@ export class DeliveryGroup {
     this.#count(outcome, entry.count ?? 0);
     if (outcome === Outcome.DEAD) this.#addDeadLetters(entry, entryOffset);
     this.#removeLive(live, entryOffset);
+  }
+
+  /** Drops the message at `offset`, which the one at `entryOffset` replaces. Does nothing if it holds no unique id. */
+  replace(offset: number, entryOffset: number): void {
+    const holder = this.uniqueIds?.get(offset);
+    if (holder === undefined) return;
+    const place = this.isWaitingInOrder(offset) ? { intervals: [holder.from, offset + 1] } : { exceptions: [offset] };
+    this.settle({ ...place, outcome: Outcome.DROPPED_CANCELLED, count: 1, bytes: holder.size }, entryOffset);
   }
 
   /** The intervals of an entry, as far as they fit the state. Undefined if the entry must be ignored (miscounts.ts). */
@@ -324,6 +336,7 @@ export class DeliveryGroup {
     this.#sets.scheduled = undefined;
     this.#sets.retrying = undefined;
     this.index?.clear(this.dead.offsets());
+    this.uniqueIds?.clear();
     for (const [from, to] of this.#inLogOrder()) this.#recordEnd(from, to, outcome);
     this.#empty();
   }
@@ -363,6 +376,7 @@ export class DeliveryGroup {
   /** Releases all log entries of a deleted group for garbage collection. */
   end(): void {
     this.index?.clear();
+    this.uniqueIds?.clear();
     for (const set of [this.returned, this.scheduled, this.dead]) {
       for (const { offset } of set) this.#observer.messageEnded(offset);
     }
@@ -399,6 +413,7 @@ export class DeliveryGroup {
     // The first match's interval may cover messages that a seek brought back from before `start`. They stay live.
     this.#sets.forgetDeadlines(Math.max(start, this.start), to);
     this.index?.end(Math.max(start, this.start), to, outcome === Outcome.DEAD);
+    this.uniqueIds?.end(start, to);
     if (outcome === Outcome.DEAD) this.#observer.movedToExceptions(start, to);
     else this.#recordEnd(start, to, outcome);
   }
@@ -419,6 +434,7 @@ export class DeliveryGroup {
     else this.#sets.remove(this.returned.has(offset) ? 'returned' : 'scheduled', offset);
     this.#sets.forgetDeadlines(offset, offset + 1);
     this.index?.end(offset, offset + 1, outcome === Outcome.DEAD);
+    this.uniqueIds?.end(offset, offset + 1);
     if (outcome !== Outcome.DEAD) this.#endMessage(offset, outcome);
   }
 

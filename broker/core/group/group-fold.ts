@@ -15,23 +15,25 @@ import {
 } from '../../../proto/log-messages.ts';
 import { assert, fail } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
-import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
+import { hashBytes } from '../log/hash-bytes.ts';
 import { FilterTrie } from '../routing/filter-trie.ts';
 import { scheduleOf } from '../schedule/schedule-record.ts';
 import { ScheduleTable } from '../schedule/schedule-table.ts';
 import { Inboxes } from '../session/inboxes.ts';
 import { DedupTable, type KnownId } from './dedup-table.ts';
 import { DeliveryGroup } from './delivery-group.ts';
+import { encodePart, hashParts } from './fold-parts.ts';
 import { type EndObserver, Garbage } from './garbage.ts';
 import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
 import { advanceSeek, beginSeek } from './group-seek.ts';
-import { decodeGroupState, encodeGroupState } from './group-state.ts';
+import { decodeGroupState } from './group-state.ts';
 import { isIndexed, OrderIndexes, orderFieldsOf } from './indexed-messages.ts';
 import { KnownMatches, type MatchBlock } from './known-matches.ts';
 import { PackedDedupIds } from './packed-dedup-ids.ts';
 import { RetainedIndex } from './retained-addresses.ts';
 import { SenderTables } from './sender-tables.ts';
 import { decodeTopicDefinition, TopicStream } from './topic-stream.ts';
+import { UniqueIdTables } from './unique-ids.ts';
 
 /**
  * The version of the rules that compute state from the log. Raise it when they change. A log entry must switch the new
@@ -80,6 +82,7 @@ export class GroupFold implements Fold {
   readonly #subscriptions = new FilterTrie<DeliveryGroup>();
   readonly #dirty = new Set<number>();
   readonly orderIndexes = new OrderIndexes(this.#dirty);
+  readonly uniqueIds = new UniqueIdTables(this.#dirty);
   readonly inboxes = new Inboxes(this.garbage, this.#dirty);
   readonly schedules = new ScheduleTable(this.#dirty);
 
@@ -128,14 +131,15 @@ export class GroupFold implements Fold {
     this.packedIds.expire(at);
   }
 
-  #applyOther(offset: number, { movedAgain, runSkipped, scheduleRemoved, scheduleDefined, timestamp }: IEntry): void {
+  #applyOther(offset: number, entry: IEntry): void {
+    const { movedAgain, leaderConfirmed, runSkipped, scheduleRemoved, scheduleDefined, timestamp } = entry;
     if (movedAgain) this.lastMove = offset;
     else if (runSkipped) this.schedules.ran(runSkipped, offset, timestamp ?? 0);
     else if (scheduleRemoved) this.#remove(scheduleRemoved);
     else if (scheduleDefined) {
       this.#applied(scheduleDefined.catalogApplied);
       this.schedules.define(scheduleOf(scheduleDefined));
-    } else assert(false, `entry ${offset} is of a kind this program does not know`);
+    } else assert(Boolean(leaderConfirmed), `entry ${offset} is of a kind this program does not know`);
   }
 
   /** Whether an unknown queue, topic or subscription was deleted. If not, its definition may still arrive. */
@@ -195,7 +199,7 @@ export class GroupFold implements Fold {
 
   takeDirtyParts(storedUntil: ReadonlyMap<number, number> = new Map()): FoldPart[] {
     const parts = [...this.#dirty].map((id) => {
-      return { group: id, state: this.#encodePart(id, storedUntil.get(id) ?? this.matches.storedUntil(id)) };
+      return { group: id, state: encodePart(this, id, storedUntil.get(id) ?? this.matches.storedUntil(id)) };
     });
     this.#dirty.clear();
     return parts;
@@ -212,6 +216,7 @@ export class GroupFold implements Fold {
       dedup: this.dedup.encode(),
       dedupRule: this.packedIds?.rule ?? null,
       orderBlocks: this.orderIndexes.created || null,
+      uniqueBlocks: this.uniqueIds.created || null,
       qos0Rule: this.inboxes.qos0Rule || null,
     }).finish();
   }
@@ -227,18 +232,21 @@ export class GroupFold implements Fold {
     this.dedup.restore(state.dedup as KnownId[]);
     if (state.dedupRule) this.#applyDedupRule(state.dedupRule, 0);
     this.orderIndexes.created = state.orderBlocks;
+    this.uniqueIds.created = state.uniqueBlocks;
     this.inboxes.qos0Rule = state.qos0Rule;
     for (const part of parts) this.#restorePart(part.group, part.state);
     this.orderIndexes.attach(this.groups);
+    this.uniqueIds.attach(this.groups);
     this.packedIds?.attach();
   }
 
   #restorePart(id: number, state: Uint8Array): void {
-    const { topic, group, retained, inbox, order, schedule, dedup } = PartState.decode(state);
+    const { topic, group, retained, inbox, order, schedule, dedup, uniqueIds } = PartState.decode(state);
     if (inbox) this.inboxes.restore(id, inbox);
     else if (retained) this.retained.restore(id, retained);
     else if (schedule) this.schedules.restore(schedule);
     else if (order) this.orderIndexes.restore(id, order);
+    else if (uniqueIds) this.uniqueIds.restore(id, uniqueIds);
     else if (dedup?.length) this.packedIds!.restorePart(id, dedup);
     else {
       const decoded = topic ? TopicStream.decode(topic) : decodeGroupState(group ?? new Uint8Array(), this.#observerOf);
@@ -249,38 +257,7 @@ export class GroupFold implements Fold {
   }
 
   hash(): number {
-    let hash = hashBytes(this.header());
-    for (const id of [
-      ...this.groups.keys(),
-      ...this.topics.keys(),
-      ...this.inboxes.bySession.keys(),
-      ...this.schedules.byId.keys(),
-      ...this.retained.parts.keys(),
-      ...this.orderIndexes.parts.keys(),
-      ...(this.packedIds?.parts.keys() ?? []),
-    ].sort((a, b) => a - b)) {
-      const state = this.#encodePart(id, 0, true)!;
-      // The key and length are included, so that moving bytes from one part to another changes the hash.
-      hash = hashBytes(state, hashNumber(state.length, hashNumber(id, hash)));
-    }
-    return hash;
-  }
-
-  #encodePart(id: number, storedUntil: number, isHashed = false): Uint8Array | undefined {
-    const group = this.groups.get(id);
-    if (group) return PartState.encode({ group: encodeGroupState(group, storedUntil, isHashed) }).finish();
-    const inbox = this.inboxes.bySession.get(id);
-    if (inbox !== undefined) return PartState.encode({ inbox: inbox.encode() }).finish();
-    const retained = this.retained.parts.get(id);
-    if (retained !== undefined) return PartState.encode({ retained }).finish();
-    const schedule = this.schedules.encode(id);
-    if (schedule !== undefined) return PartState.encode({ schedule }).finish();
-    const order = this.orderIndexes.encode(id);
-    if (order !== undefined) return PartState.encode({ order }).finish();
-    const dedup = this.packedIds?.parts.get(id)?.encode();
-    if (dedup !== undefined) return PartState.encode({ dedup }).finish();
-    const topic = this.topics.get(id);
-    return topic && PartState.encode({ topic: topic.encode(storedUntil) }).finish();
+    return hashParts(this, hashBytes(this.header()));
   }
 
   readonly #observerOf = ({ filter }: GroupDefinition): EndObserver => (filter ? this.garbage.shared : this.garbage);
@@ -294,7 +271,7 @@ export class GroupFold implements Fold {
 
   #accept(offset: number, message: IMessage, timestamp: number): void {
     this.senders.record(offset, message);
-    if (message.dedupId) this.recordDedupId(this.packedIds ?? this.dedup, offset, message, timestamp);
+    if (message.dedupId) this.#acceptId(offset, message, timestamp);
     if (message.retain && message.address) this.retained.retain(offset, message);
     const size = messageSize(message);
     if (message.address) this.inboxes.accept(offset, message, size);
@@ -311,6 +288,15 @@ export class GroupFold implements Fold {
       }
       group.accept(offset, size, dueAt, group.ownDeadline(message.expiresAt ?? 0, timestamp));
     }
+  }
+
+  /** Records a message's dedup id, and drops the message that it replaces. Its queue has not accepted it yet. */
+  #acceptId(offset: number, message: IMessage, timestamp: number): void {
+    const queue = this.groups.get(message.stream ?? 0);
+    if (queue?.definition.dedupUntil) {
+      if (message.replaces) queue.replace(message.replaces.offset ?? 0, offset);
+      this.uniqueIds.of(queue).add({ offset, from: queue.nextMatchFrom, size: messageSize(message) }, message);
+    } else this.recordDedupId(this.packedIds ?? this.dedup, offset, message, timestamp);
   }
 
   /** Records a message's dedup id in `table`, for the window of its queue or topic. */

@@ -1,10 +1,11 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IFilledMessage, IMessage, IOrderBlock, IRetry } from '../../../proto/log-messages.ts';
+import type { IFilledMessage, IMessage, IRetry } from '../../../proto/log-messages.ts';
 import { DeliveryOrder, indexedStates, type OrderedMessage, usesKeys } from './delivery-order.ts';
 import type { Exception, ExceptionSet } from './exception-set.ts';
+import { GroupBlocks } from './group-blocks.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import type { GroupOptions } from './group-options.ts';
-import { type BlockObserver, blockRowsMax, type Row, SortedTable, TableBlock } from './sorted-table.ts';
+import { type BlockObserver, blockRowsMax, type Row, SortedTable, type TableBlock } from './sorted-table.ts';
 
 export interface IndexedMessage extends OrderedMessage {
   readonly size: number;
@@ -190,15 +191,9 @@ interface IndexOwner {
  * Manages the indexes of message keys and priorities for a partition's groups. A checkpoint stores them in blocks, and
  * writes only the changed ones.
  */
-export class OrderIndexes {
-  /** The number of index blocks ever created. It gives each block a unique key in checkpoints. */
-  created = 0;
-  readonly parts = new Map<number, { readonly group: number; readonly block: TableBlock }>();
-  readonly #dirty: Set<number>;
-
-  /** `dirty` is the set to which this object adds the keys of changed index blocks, for the next checkpoint. */
+export class OrderIndexes extends GroupBlocks {
   constructor(dirty: Set<number>) {
-    this.#dirty = dirty;
+    super(firstPart, rowWidth, dirty);
   }
 
   /** Whether any index of message keys and priorities may be full. If not, a publish need not check each one. */
@@ -216,38 +211,15 @@ export class OrderIndexes {
     owner.index.add(message, from, isSought);
   }
 
-  encode(part: number): IOrderBlock | undefined {
-    const found = this.parts.get(part);
-    return found && { group: found.group, rows: found.block.encode() };
-  }
-
-  /** Loads one block of a group's key and priority index. `part` is its key in the checkpoint. */
-  restore(part: number, { group, rows }: IOrderBlock): void {
-    const block = TableBlock.decode(rows!, rowWidth);
-    block.part = part;
-    this.parts.set(part, { group: group ?? 0, block });
-  }
-
   /** Gives restored groups their key and priority indexes. Call it once all blocks are loaded. */
   attach(owners: ReadonlyMap<number, IndexOwner>): void {
-    for (const [id, parts] of Map.groupBy(this.parts.values(), ({ group }) => group)) {
+    for (const [id, blocks] of this.byGroup()) {
       const owner = owners.get(id)!;
-      const blocks = parts.map(({ block }) => block);
       owner.index = this.#create(owner, blocks);
     }
   }
 
   #create({ definition }: IndexOwner, blocks?: readonly TableBlock[]): OrderIndex {
-    const changed = (block: TableBlock) => {
-      if (block.part === 0) {
-        block.part = firstPart + this.created++;
-        this.parts.set(block.part, { group: definition.id, block });
-      }
-      this.#dirty.add(block.part);
-    };
-    const removed = ({ part }: TableBlock) => {
-      if (this.parts.delete(part)) this.#dirty.add(part);
-    };
-    return new OrderIndex(definition, { changed, removed }, blocks);
+    return new OrderIndex(definition, this.observerOf(definition.id), blocks);
   }
 }

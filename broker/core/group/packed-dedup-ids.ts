@@ -51,7 +51,7 @@ export class PackedDedupIds {
 
   /** The offset of the message with this dedup id in a queue or topic (`stream`), while its dedup window lasts. */
   find(stream: number, id: string, now: number): number | undefined {
-    const [first, second, third] = this.#hash(stream, id);
+    const [first, second, third] = hashId(this.#keys, stream, id);
     for (let hit = this.#byHash.lastBefore([first + 1]); hit?.[0] === first; hit = this.#byHash.lastBefore(hit)) {
       const row = this.#rows.get([hit[1]!])!;
       if (row[1] === stream && row[4] === second && row[5] === third) return row[2]! > now ? row[0] : undefined;
@@ -63,7 +63,7 @@ export class PackedDedupIds {
   record({ stream, id, offset, until }: KnownId, at: number): void {
     this.displaced = 0;
     if (until <= at) return;
-    const hash = this.#hash(stream, id);
+    const hash = hashId(this.#keys, stream, id);
     this.#rows.set([offset, stream, until, ...hash]);
     this.#byHash.set([hash[0], offset]);
     this.#byStream.set([stream, offset]);
@@ -125,12 +125,13 @@ export class PackedDedupIds {
     this.#counts.set(stream, this.#counts.get(stream)! - 1);
     if (this.#counts.get(stream) === 0) this.#counts.delete(stream);
   }
+}
 
-  #hash(stream: number, id: string): [number, number, number] {
-    const words = [stream | 0, id.length];
-    // Past the end, `charCodeAt` gives NaN, which the bit operators turn into the padding of zeros.
-    for (let at = 0; at <= (id.length | 3); at += 2) words.push(id.charCodeAt(at) | (id.charCodeAt(at + 1) << 16));
-    words[words.length - 1]! |= (8 + 2 * id.length) << 24;
-    return [...sipHash(this.#keys[0]!, words), sipHash(this.#keys[1]!, words)[0]];
-  }
+/** The 96-bit hash of an id in a queue or topic (`stream`), under two keys. */
+export function hashId(keys: readonly SipKey[], stream: number, id: string): [number, number, number] {
+  const words = [stream | 0, id.length];
+  // Past the end, `charCodeAt` gives NaN, which the bit operators turn into the padding of zeros.
+  for (let at = 0; at <= (id.length | 3); at += 2) words.push(id.charCodeAt(at) | (id.charCodeAt(at + 1) << 16));
+  words[words.length - 1]! |= (8 + 2 * id.length) << 24;
+  return [...sipHash(keys[0]!, words), sipHash(keys[1]!, words)[0]];
 }

@@ -60,6 +60,14 @@ export class DueMessages extends PartitionPart {
     this.tickAt = Math.min(this.tickAt, dueAt);
   }
 
+  /** Restarts the timers of the messages that waited for one with their unique id, after an entry has ended that one. */
+  unblock(group: DeliveryGroup | undefined): void {
+    for (const offset of group?.uniqueIds?.unblocked ?? []) {
+      const at = group!.scheduled.get(offset)?.at;
+      if (at !== undefined) this.add(at, group!.id, offset);
+    }
+  }
+
   override restore(): void {
     for (const group of this.leader.fold.groups.values()) {
       for (const { offset, at } of group.scheduled) this.add(at, group.id, offset);
@@ -110,7 +118,8 @@ export class DueMessages extends PartitionPart {
     let next = 0;
     while (next < left.length && offsets.length < leader.sliceMax) {
       const offset = left[next++]!;
-      if (waiting.has(offset) && !woken?.has(offset) && !dispatcher?.isTaken(offset)) offsets.push(offset);
+      const isFree = !woken?.has(offset) && !dispatcher?.isTaken(offset) && !isBehind(group, offset);
+      if (waiting.has(offset) && isFree) offsets.push(offset);
     }
     if (group.scheduled.isEmpty) this.#groups.delete(group.id);
     if (offsets.length === 0) return void leader.done(input.id, count);
@@ -135,7 +144,8 @@ export class DueMessages extends PartitionPart {
     });
   }
 
-  #takeDue({ id, scheduled }: DeliveryGroup, timers: DueTimers, max: number): number[] {
+  #takeDue(group: DeliveryGroup, timers: DueTimers, max: number): number[] {
+    const { id, scheduled } = group;
     const { now, dispatchers } = this.leader;
     const { heap, woken } = timers;
     const offsets: number[] = [];
@@ -146,6 +156,7 @@ export class DueMessages extends PartitionPart {
       const at = scheduled.get(offset)?.at;
       // Skips messages that are gone, rescheduled or already woken. A seek can put a message into the heap twice.
       if (at === undefined || timers.dueAtOf(offset, at) > now || woken.has(offset)) continue;
+      if (isBehind(group, offset)) continue;
       if (dispatchers.get(id)?.ending.has(offset)) {
         later.push(offset);
         continue;
@@ -157,6 +168,9 @@ export class DueMessages extends PartitionPart {
     return offsets.sort((a, b) => a - b);
   }
 }
+
+/** Whether a message waits for an earlier one with its unique id. It has no timer meanwhile. */
+const isBehind = ({ uniqueIds }: DeliveryGroup, offset: number) => uniqueIds?.blockerOf(offset) !== undefined;
 
 /** The offsets that a retry examines. Delayed messages join their keys by due time, so they are sorted by it. */
 function chooseForRetry({ scheduled, retrying, definition }: DeliveryGroup, { offsets, delayed }: InputOf<'retry'>) {

@@ -209,6 +209,7 @@ export class LimitedGroups {
 
   #apply(limited: LimitedGroup, offset: number, entry: IEntry): void {
     const { message, settled, redriven, purged, filled, sought, seekBegun } = entry;
+    if (message?.replaces) limited.settled({ count: 1, bytes: message.replaces.size ?? 0 });
     if (message) limited.accepted(offset, messageSize(message), Boolean(message.dueAt), message.lane ?? 0);
     else if (settled) limited.settled(settled);
     else if (redriven) limited.redriven(redriven.offsets ?? []);

@@ -1,4 +1,4 @@
-import { Entry, Outcome } from '../../../proto/log-messages.ts';
+import { Entry, type IMessage, Outcome } from '../../../proto/log-messages.ts';
 import type { EndingMessage } from '../dispatch/group-dispatcher.ts';
 import type { Candidate } from '../dispatch/match-window.ts';
 import { messageSize } from '../group/group-fold.ts';
@@ -174,12 +174,14 @@ export class Overflow extends PartitionPart {
 }
 
 /** The refusal for a message that exceeds its queue's limits, if it does. */
-export function limitRefusal(limited: LimitedGroup, size: number): Refused | undefined {
+export function limitRefusal(limited: LimitedGroup, message: IMessage): Refused | undefined {
+  const size = messageSize(message);
+  const more = { count: message.replaces ? 0 : 1, bytes: size - (message.replaces?.size ?? 0) };
   const { maxLength, maxBytes } = limited.group.definition;
   if (maxBytes > 0 && size > maxBytes) {
     return { refused: 'payload_too_large', detail: `It has ${size} bytes; the queue may hold ${maxBytes} (maxBytes).` };
   }
-  const over = limited.dropsOldest ? undefined : limited.overBy({ count: 1, bytes: size });
+  const over = limited.dropsOldest ? undefined : limited.overBy(more);
   if (over === undefined) return undefined;
   const detail = over.count > 0 ? `${maxLength} messages (maxLength).` : `${maxBytes} bytes (maxBytes).`;
   return { refused: 'queue_full', detail: `It may hold ${detail}` };

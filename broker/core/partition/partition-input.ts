@@ -29,6 +29,10 @@ export interface PublishMessage {
   readonly sequence: number;
   /** The time to live, counted from the append. */
   readonly ttlMs?: number | undefined;
+  /** The message replaces the waiting one with its dedup id: only one of the same user, or that of any user. */
+  readonly replace?: 'own' | 'any';
+  /** Set by the leader: the message waits for an earlier one with its dedup id. */
+  readonly isBehind?: boolean;
 }
 
 /** A consumer's answer to a message, stored with its ack. */

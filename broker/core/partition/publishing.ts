@@ -4,7 +4,6 @@ import type { IDedupRule, IMessage } from '../../../proto/log-messages.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { DedupTable } from '../group/dedup-table.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
-import { messageSize } from '../group/group-fold.ts';
 import { isIndexed } from '../group/indexed-messages.ts';
 import type { SequenceVerdict } from '../group/producer-table.ts';
 import { SenderTables } from '../group/sender-tables.ts';
@@ -16,6 +15,7 @@ import { limitRefusal, type Overflow } from './overflow.ts';
 import type { InputOf, OverQuota, Producer, PublishMessage, PublishOutcome, Refused } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 import { RequestOrder } from './request-order.ts';
+import { UniqueSends } from './unique-sends.ts';
 
 /** The refusal of a whole publish because of one of its queues or topics. */
 interface TargetRefused extends Refused {
@@ -65,6 +65,7 @@ export class Publishing extends PartitionPart {
   #mark = 0;
   /** Dedup ids of uncommitted messages. The replicated state has the committed ones. */
   readonly #dedup = new DedupTable(Number.POSITIVE_INFINITY);
+  readonly #unique: UniqueSends;
   readonly order: RequestOrder;
   isDiskFull = false;
   overQuota: OverQuota = new Map();
@@ -75,6 +76,7 @@ export class Publishing extends PartitionPart {
     super(leader);
     this.#inboxes = inboxes;
     this.#overflow = overflow;
+    this.#unique = new UniqueSends(leader);
     this.order = new RequestOrder(leader, this.#senders.producers);
   }
 
@@ -83,6 +85,7 @@ export class Publishing extends PartitionPart {
     const { fold, log } = this.leader;
     this.#senders.restore(fold.senders.encode());
     this.#dedup.restore([]);
+    this.#unique.forgetAll();
     this.order.rolledBack();
     for (const { offset, entry } of log.suffix()) {
       if (entry.message) this.#remember(entry.message, offset, entry.timestamp ?? 0);
@@ -174,8 +177,12 @@ export class Publishing extends PartitionPart {
 
   #admit({ id, messages, producer: given }: InputOf<'publish'>): void {
     const producer = this.#asFirstSent(given);
-    const outcomes = this.#appendAll(messages, producer);
-    this.#answer(id, outcomes);
+    const start = this.leader.log.logEnd;
+    const unconfirmed = new Set<PublishOutcome>();
+    const outcomes = this.#appendAll(messages, producer, unconfirmed);
+    // A deposed leader may not know that a message has ended. Its answer "duplicate" would lose the new job.
+    if (unconfirmed.size > 0 && this.leader.log.logEnd === start) this.leader.append({ leaderConfirmed: {} });
+    this.#answer(id, outcomes, unconfirmed);
     if (producer?.decidedBelow === undefined || messages.length === 0) return;
     const open = outcomes.findIndex(isRefusedForNow);
     this.order.usedUp(producer.id, open < 0 ? messages.at(-1)!.sequence + 1 : messages[open]!.sequence);
@@ -183,9 +190,16 @@ export class Publishing extends PartitionPart {
     if (next !== undefined) this.publish(next);
   }
 
-  /** Appends the messages that are new and allowed. Returns one outcome per message. */
-  #appendAll(messages: readonly PublishMessage[], producer: Producer | undefined): PublishOutcome[] {
-    const { log, now } = this.leader;
+  /**
+   * Appends the messages that are new and allowed. Returns one outcome per message. It adds the duplicates of
+   * unique ids to `unconfirmed`, because they hold only once an entry of this request is committed.
+   */
+  #appendAll(
+    messages: readonly PublishMessage[],
+    producer: Producer | undefined,
+    unconfirmed: Set<PublishOutcome>,
+  ): PublishOutcome[] {
+    const { log } = this.leader;
     if (this.#dedup.size > 0) this.tick(); // The switch must come before the unpacked table overflows.
     this.#dedup.forget(({ offset }) => offset < log.highWatermark);
     const judge = producer && this.#sequenceJudge(producer);
@@ -195,12 +209,31 @@ export class Publishing extends PartitionPart {
       const verdict = judge?.(item.sequence) ?? isNew;
       if ('kind' in verdict && verdict.kind === 'duplicate') return this.#accepted(verdict.offset, true);
       // The dedup id is checked before a stale sequence is refused: the first try may have been answered as a duplicate.
-      const original = this.#findDuplicate(item.message, now);
-      if (original !== undefined) return this.#accepted(original, true);
+      const duplicate = item.message.dedupId && !item.replace && this.#asDuplicate(item.message, unconfirmed);
+      if (duplicate) return duplicate;
       if ('refused' in verdict) return verdict;
-      const other = (item.message.packetId ? this.#inboxes.judge(item.message) : undefined) ?? this.#refusalOf(item);
-      return other ?? this.#accepted(this.#append(item, producer, log.logEnd === start), false);
+      return this.#appendIfAllowed(
+        item.message.dedupId ? this.#unique.decide(item) : item,
+        producer,
+        log.logEnd === start,
+      );
     });
+  }
+
+  /** The answer to a message whose dedup id is in use. Undefined if the id is free. */
+  #asDuplicate(message: IMessage, unconfirmed: Set<PublishOutcome>): PublishOutcome | undefined {
+    const queue = this.#unique.queueOf(message);
+    const original = queue ? this.#unique.newestWith(queue, message) : this.#findDuplicate(message, this.leader.now);
+    if (original === undefined) return undefined;
+    const outcome = (queue && this.#refusalForNow()) ?? this.#accepted(original, true);
+    if (queue && 'offset' in outcome) unconfirmed.add(outcome);
+    return outcome;
+  }
+
+  #appendIfAllowed(item: PublishMessage | Refused, producer: Producer | undefined, isFirst: boolean): PublishOutcome {
+    if ('refused' in item) return item;
+    const other = (item.message.packetId ? this.#inboxes.judge(item.message) : undefined) ?? this.#refusalOf(item);
+    return other ?? this.#accepted(this.#append(item, producer, isFirst), false);
   }
 
   #accepted(offset: number, duplicate: boolean): PublishOutcome {
@@ -209,10 +242,10 @@ export class Publishing extends PartitionPart {
   }
 
   /** Replies to a publish request as soon as all its messages are committed. */
-  #answer(id: number, outcomes: readonly PublishOutcome[]): void {
+  #answer(id: number, outcomes: readonly PublishOutcome[], unconfirmed: ReadonlySet<PublishOutcome>): void {
     const { log } = this.leader;
-    let first = log.logEnd;
-    let last = -1;
+    let first = unconfirmed.size > 0 ? log.logEnd - 1 : log.logEnd;
+    let last = unconfirmed.size > 0 ? first : -1;
     for (const outcome of outcomes) {
       if (!('offset' in outcome) || outcome.offset < log.highWatermark) continue;
       first = Math.min(first, outcome.offset);
@@ -224,7 +257,8 @@ export class Publishing extends PartitionPart {
       this.leader.reply(id, published(outcomes));
       return;
     }
-    const isOpen = (outcome: PublishOutcome) => 'offset' in outcome && outcome.offset >= log.highWatermark;
+    const isOpen = (outcome: PublishOutcome) =>
+      unconfirmed.has(outcome) || ('offset' in outcome && outcome.offset >= log.highWatermark);
     this.leader.pending.answer({
       ...{ id, first, last },
       committed: () => published(outcomes),
@@ -237,7 +271,7 @@ export class Publishing extends PartitionPart {
     const { message, sequence } = item;
     const ttlMs = this.#ttlOf(item);
     const stored: IMessage = { ...message };
-    if ((message.dueAt ?? 0) <= now) stored.dueAt = 0;
+    if ((message.dueAt ?? 0) <= now && !item.isBehind) stored.dueAt = 0;
     stored.expiresAt = ttlMs ? now + ttlMs : null;
     stored.mark = this.#mark || null;
     if (producer !== undefined) {
@@ -249,6 +283,7 @@ export class Publishing extends PartitionPart {
     }
     const offset = this.leader.append({ timestamp: now, message: stored }, message.stream ?? 0);
     this.#remember(stored, offset, now);
+    if (message.replaces) this.#unique.withhold(message, offset);
     if (message.packetId) this.#inboxes.appended(offset, message);
     return offset;
   }
@@ -263,7 +298,9 @@ export class Publishing extends PartitionPart {
   /** Records the sequence number and the dedup id of an appended message. */
   #remember(message: IMessage, offset: number, at: number): void {
     this.#senders.record(offset, message);
-    if (message.dedupId) this.leader.fold.recordDedupId(this.#dedup, offset, message, at);
+    const queue = this.#unique.queueOf(message);
+    if (queue) this.#unique.remember(queue, message, offset);
+    else if (message.dedupId) this.leader.fold.recordDedupId(this.#dedup, offset, message, at);
   }
 
   /** Returns a function that classifies each sequence number of one publish request as new, duplicate or refused. */
@@ -304,15 +341,22 @@ export class Publishing extends PartitionPart {
     if ((message.payload?.length ?? 0) > limits.payloadBytesMax) return { refused: 'payload_too_large' };
     const contradiction = message.retry && retryContradiction(message.retry);
     if (contradiction) return { refused: 'invalid_options', detail: contradiction };
+    const forNow = this.#refusalForNow();
+    if (forNow !== undefined) return forNow;
+    const overQuota = refuseOverQuota(this.overQuota, this.leader.fold, message);
+    if (overQuota !== undefined) return overQuota;
+    if (message.retain && !this.leader.fold.retained.hasRoomFor(message)) return tooManyRetained;
+    return message.address ? this.#topicRefusal(message, message.address, ttlMs) : this.#queueRefusal(message, ttlMs);
+  }
+
+  /** The refusal of every send that needs a log entry, while the partition cannot take one. */
+  #refusalForNow(): Refused | undefined {
     if (this.lacksReplicas) return { refused: 'not_enough_replicas' };
     if (this.leader.log.unconfirmedBytes > limits.unconfirmedBytesMax) return tooManyUncommitted;
     if (this.isDiskFull) return { refused: 'storage_full' };
     const storage = this.#storageRefusal;
     if (storage !== undefined && this.leader.now < storage.until) return { refused: storage.code };
-    const overQuota = refuseOverQuota(this.overQuota, this.leader.fold, message);
-    if (overQuota !== undefined) return overQuota;
-    if (message.retain && !this.leader.fold.retained.hasRoomFor(message)) return tooManyRetained;
-    return message.address ? this.#topicRefusal(message, message.address, ttlMs) : this.#queueRefusal(message, ttlMs);
+    return undefined;
   }
 
   #queueRefusal(message: IMessage, ttlMs: number): Refused | undefined {
@@ -323,7 +367,7 @@ export class Publishing extends PartitionPart {
     const refusal = this.#dueRefusal(dueAt ?? 0, least) ?? groupRefusal(group, message, ttlMs);
     if (refusal !== undefined || this.leader.limited.isEmpty) return refusal;
     const limited = this.leader.limited.get(group.id);
-    return limited && limitRefusal(limited, messageSize(message));
+    return limited && limitRefusal(limited, message);
   }
 
   #topicRefusal(message: IMessage, address: string, ttlMs: number): Refused | undefined {

@@ -317,6 +317,7 @@ export class QueuePartition {
   }
 
   #settledCommitted({ group, outcome, count, dead, by }: ISettled): void {
+    this.#parts.dueMessages.unblock(this.#leader.fold.groups.get(group ?? 0));
     const hasMoved = outcome === Outcome.DROPPED_DELETED && !by;
     if (hasMoved || outcome === Outcome.DROPPED_PURGED || outcome === Outcome.DROPPED_SEEK) return;
     if (outcome !== Outcome.ACKED) {

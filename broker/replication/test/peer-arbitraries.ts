@@ -88,9 +88,16 @@ const message = record({
   address: text,
 }).map((fields) => Message.decode(Message.encode(fields).finish()));
 
-const publishMessage: fc.Arbitrary<PublishMessage> = record({ message, sequence: natural, ttlMs: maybe(natural) }).map(
-  ({ ttlMs, ...rest }) => (ttlMs === undefined ? rest : { ...rest, ttlMs }),
-);
+const publishMessage: fc.Arbitrary<PublishMessage> = record({
+  message,
+  sequence: natural,
+  ttlMs: maybe(natural),
+  replace: maybe(fc.constantFrom<'own' | 'any'>('own', 'any')),
+}).map(({ ttlMs, replace, ...rest }) => ({
+  ...rest,
+  ...(ttlMs !== undefined && { ttlMs }),
+  ...(replace && { replace }),
+}));
 
 const key = fc.oneof(natural, text);
 

@@ -25,6 +25,8 @@ export interface OutgoingMessage extends MessageContent, DeliveryOptions {
   readonly ttlMs?: number | undefined;
   /** Within the queue's deduplication window, a second message with this id gets the receipt of the first. */
   readonly dedupId?: string | undefined;
+  /** Replaces the waiting message with this `dedupId`, in a queue with `dedupUntil: 'end'`. */
+  readonly replace?: boolean | undefined;
   /** The sequence number, counted from 0 per producer and partition. Only with `producerId`. */
   readonly sequence: number | undefined;
   /** Keeps a topic's message as the latest value of its address. An empty payload clears the address. */

@@ -114,17 +114,19 @@ interface Route {
   /** The `topic/path` to which the message is published. Empty for a message to a queue. */
   readonly address: string;
   readonly isPrivate: boolean;
+  readonly replace?: PublishMessage['replace'];
 }
 
 function routeOf(directory: Directory, actor: Actor, message: OutgoingMessage): Route {
-  return message.topic ? routeToTopic(directory, actor, message) : routeToQueue(directory, actor, message.queue);
+  return message.topic ? routeToTopic(directory, actor, message) : routeToQueue(directory, actor, message);
 }
 
-function routeToQueue({ catalog, ports }: Directory, actor: Actor, name: string): Route {
+function routeToQueue({ catalog, ports }: Directory, actor: Actor, { queue: name, replace }: OutgoingMessage): Route {
   const queue = catalog.queues.get(name);
   const port = queue ? ports.ofQueue(queue) : ports.ofName(name);
   const stream = queue !== undefined && may(actor, 'send', queue) ? queue.id : 0;
-  return { port, stream, address: '', isPrivate: false };
+  const route = { port, stream, address: '', isPrivate: false };
+  return replace && queue ? { ...route, replace: may(actor, 'deleteMessage', queue) ? 'any' : 'own' } : route;
 }
 
 /** Chooses the partition for a topic message by its key or path, and marks it for refusal if it may not be sent. */
@@ -166,7 +168,8 @@ function splitByPartition(
     }
     const batch = batchFor(batches, route.port, message, producer);
     const sequence = producer?.oneShot ? batch.messages.length : (message.sequence ?? 0);
-    batch.messages.push({ message: toEntry(message, route, user), sequence, ttlMs: message.ttlMs });
+    const item = { message: toEntry(message, route, user), sequence, ttlMs: message.ttlMs };
+    batch.messages.push(route.replace ? { ...item, replace: route.replace } : item);
     batch.indexes.push(index);
   }
   return [...batches.values()];

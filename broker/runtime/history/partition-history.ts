@@ -114,12 +114,13 @@ export class RecordingFold extends GroupFold {
       return;
     }
     total.in += 1;
-    total.growth += reached.length;
+    const growth = entry.message!.replaces ? 0 : 1;
+    total.growth += growth * reached.length;
     if (entry.message!.address) this.#series(entry.message!.stream ?? 0).in += 1;
     for (const { id } of reached) {
       const series = this.#series(id);
       series.in += 1;
-      series.growth += 1;
+      series.growth += growth;
     }
   }
 

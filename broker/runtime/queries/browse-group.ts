@@ -50,7 +50,13 @@ export async function browseGroup(
   });
 }
 
-export function keyOrderOf(partition: number, { index }: DeliveryGroup, offset: number): KeyOrder | undefined {
+export function keyOrderOf(
+  partition: number,
+  { index, uniqueIds }: DeliveryGroup,
+  offset: number,
+): KeyOrder | undefined {
+  const sameId = uniqueIds?.blockerOf(offset);
+  if (sameId !== undefined) return { blockedBy: formatMessageId(partition, sameId) };
   const message = index?.get(offset);
   if (index === undefined || message === undefined) return undefined;
   const blocker = index.order.blockerOf(message);

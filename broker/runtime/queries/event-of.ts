@@ -4,7 +4,7 @@ import type { MessageEvent } from './partition-query.ts';
 export const droppedReasons: Readonly<Record<number, string>> = {
   [Outcome.DROPPED_OVERFLOW]: 'overflow',
   [Outcome.DROPPED_PURGED]: 'purged',
-  [Outcome.DROPPED_CANCELLED]: 'cancelled',
+  [Outcome.DROPPED_CANCELLED]: 'replaced',
   [Outcome.DROPPED_SEEK]: 'seek',
   [Outcome.DROPPED_DELETED]: 'deleted',
 };
@@ -31,6 +31,7 @@ export function eventOf(
   const place = { ...message, isInOrder: before === undefined };
   const event =
     settled(entry, place) ??
+    replaced(entry, place) ??
     returned(entry, place) ??
     revived(entry, place) ??
     (before === 'unknown' ? undefined : swept(entry, entryOffset, place, before));
@@ -56,6 +57,11 @@ function settled({ settled: entry }: IEntry, place: Place): Event | undefined {
 function copyIn({ moved }: ISettled, place: Place): Pick<Event, 'movedTo'> | undefined {
   const letter = moved?.find(({ offset }) => offset === place.offset);
   return letter && { movedTo: { queue: letter.queue ?? '', id: letter.id ?? '' } };
+}
+
+function replaced({ message }: IEntry, { offset }: Place): Event | undefined {
+  if (message?.replaces?.offset !== offset) return undefined;
+  return { type: 'dropped', by: message.publishedBy || undefined, reason: 'replaced' };
 }
 
 function returned({ returned: entry }: IEntry, { group, offset }: Place): Event | undefined {

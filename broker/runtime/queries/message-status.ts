@@ -1,4 +1,4 @@
-import { Entry, type IEntry, type IMessage } from '../../../proto/log-messages.ts';
+import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { type GroupFold, messageSize } from '../../core/group/group-fold.ts';
@@ -141,6 +141,8 @@ export interface HistorySearch {
    * Whether the message is in a subscription. Its history can then go on after an ack, because a seek may redeliver.
    */
   readonly isSubscription: boolean;
+  /** Whether a later message replaced this one. The scan then reads the queue's messages too. */
+  readonly isReplaced: boolean;
   readonly events: MessageEvent[];
   /** Whether the message's delivery history can have no more events, so the log scan can stop. */
   isOver: boolean;
@@ -156,6 +158,7 @@ function beginHistory({ log }: QuerySource, group: DeliveryGroup, offset: number
     until: log.highWatermark,
     deadLetterEntry: group.dead.get(offset)?.at,
     isSubscription: group.isSubscription,
+    isReplaced: group.ended.outcomeAt(offset) === Outcome.DROPPED_CANCELLED,
     events: [],
     isOver,
     isIncomplete: !isOver && firstKept(log) > offset + 1,
@@ -173,11 +176,12 @@ async function messageHistory(
 ): Promise<readonly Pick<StatusInGroup, 'events' | 'eventsMissing'>[]> {
   const until = searches[0]?.until ?? 0;
   const begin = Math.max(offset + 1, firstKept(source.log));
+  const replacedIn = searches.find(({ isReplaced }) => isReplaced)?.group;
   let from = begin;
   for (let examined = 0; from < until && examined < examinedMax; examined += examinedAtOnce) {
     if (searches.every(({ isOver }) => isOver)) break;
     const rows = await source.storage.readStreams(source.partition, from, until, examinedAtOnce);
-    const entries = rows.filter(({ stream }) => stream === 0).map((row) => row.offset);
+    const entries = rows.filter(({ stream }) => stream === 0 || stream === replacedIn).map((row) => row.offset);
     await scanEntries(source, searches, offset, entries);
     from = rows.length < examinedAtOnce ? until : rows.at(-1)!.offset + 1;
   }
@@ -196,8 +200,10 @@ async function scanEntries(
   offset: number,
   entries: readonly number[],
 ): Promise<void> {
-  for await (const { offset: entryOffset, entry } of readEntries(source, entries))
+  for await (const { offset: entryOffset, entry } of readEntries(source, entries)) {
     for (const search of searches) if (!search.isOver) note(search, offset, entryOffset, entry);
+    if (searches.every(({ isOver }) => isOver)) return;
+  }
 }
 
 function note(search: HistorySearch, offset: number, entryOffset: number, entry: IEntry): void {

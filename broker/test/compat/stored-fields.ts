@@ -32,7 +32,7 @@ export async function loadOptionTables(dist: string): Promise<Record<string, Opt
   return {
     group: options.groupOptions,
     topic: options.newTopicOptions,
-    message: { ...options.messageOptions, ...options.topicMessageOptions },
+    message: { ...options.messageOptions, ...options.queueMessageOptions, ...options.topicMessageOptions },
     schedule: (await load('schedule-options')).scheduleOptions,
     quota: (await load('quotas')).quotaOptions,
   };

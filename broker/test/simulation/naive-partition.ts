@@ -29,6 +29,7 @@ import {
 import { NaiveSchedules } from './naive-schedules.ts';
 import { applySought, beginSeek } from './naive-seek.ts';
 import { type NaivePublished, type NaiveTopic, NaiveTopics } from './naive-topics.ts';
+import { isBehind, meetHolders } from './naive-unique-ids.ts';
 import { must } from './naive-violation.ts';
 
 type Settled = NonNullable<IEntry['settled']>;
@@ -149,7 +150,7 @@ export class NaivePartition {
     else if (groupRemoved) this.#remove(groupRemoved.id ?? 0);
     else if (trimmed) this.#trim(trimmed.below ?? 0);
     else if (entry.dedupRule) this.dedupEntries += 1;
-    else return Boolean(entry.movedAgain);
+    else return Boolean(entry.movedAgain ?? entry.leaderConfirmed);
     return true;
   }
 
@@ -194,10 +195,11 @@ export class NaivePartition {
     const other = dedupId === '' ? undefined : queue.messages.findLast((one) => one.dedupId === dedupId);
     const sentAt = entry.timestamp ?? 0;
     must(
-      !other || other.publishedAt + queue.leastWindow <= sentAt + this.#skewMs,
+      !other || queue.hasUniqueIds || other.publishedAt + queue.leastWindow <= sentAt + this.#skewMs,
       `${offset} repeats the dedup id of ${other?.offset}`,
     );
     if (message.run) this.schedules.sent(message.run, queue.name, sentAt);
+    const unique = meetHolders(queue, offset, message, sentAt);
     const size = sizeOf(message);
     const held = liveIn(queue);
     const isRefused = held.count + 1 > queue.most.count || held.bytes + size > queue.most.bytes;
@@ -213,6 +215,7 @@ export class NaivePartition {
       dueAt: message.dueAt ?? 0,
       expiresAt: message.expiresAt ?? 0,
     });
+    if (queue.hasUniqueIds) accepted.unique = unique;
     this.#byOffset.set(offset, { queue, message: accepted });
   }
 
@@ -344,6 +347,7 @@ export class NaivePartition {
     for (const offset of offsets.toSorted((a, b) => find(queue, a).dueAt - find(queue, b).dueAt)) {
       const message = find(queue, offset);
       must(message.state === 'scheduled', `${offset} comes due and is ${message.state}`);
+      must(!isBehind(queue, message), `${offset} comes due while an earlier message holds its id`);
       if (isEarly && !message.hasFailed) message.wasHurried = true;
       must(isEarly || message.dueAt <= now, `${offset} is due at ${message.dueAt}, not at ${now}`);
       message.joined = Math.min(message.joined, ++queue.joins);

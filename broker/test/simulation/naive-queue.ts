@@ -5,7 +5,7 @@ import { must } from './naive-violation.ts';
 const droppedReasons: Readonly<Record<number, string>> = {
   [Outcome.DROPPED_OVERFLOW]: 'overflow',
   [Outcome.DROPPED_PURGED]: 'purged',
-  [Outcome.DROPPED_CANCELLED]: 'cancelled',
+  [Outcome.DROPPED_CANCELLED]: 'replaced',
   [Outcome.DROPPED_SEEK]: 'seek',
   [Outcome.DROPPED_DELETED]: 'deleted',
 };
@@ -30,6 +30,12 @@ export interface NaiveMessage {
   hasFailed?: boolean;
   /** Whether a user made the message ready before its first due time. */
   wasHurried?: boolean;
+  /** In a queue with unique ids: the sender's numbering, and whether an earlier message held the id at its arrival. */
+  unique?: { readonly producer: string; readonly sequence: number; readonly metHolder: boolean };
+  /** The time of the entry that replaced the message. */
+  replacedAt?: number;
+  /** The ledger's tick at which a client first heard that the message was acked. */
+  ackHeardAt?: number;
   /** The topic's id and the key; empty without a key. */
   readonly key: string;
   readonly priority: number;
@@ -75,6 +81,8 @@ export interface NaiveQueue {
   isPaused: boolean;
   readonly isOrdered: boolean;
   readonly isFair: boolean;
+  /** Whether a dedup id is held until its message ends. */
+  readonly hasUniqueIds: boolean;
   /** Whether any definition had a rate or a maximum of leases. */
   isThrottled: boolean;
   /** The highest `joined` of its messages. */
@@ -319,6 +327,7 @@ export function newQueue(id: number, definedAt: number, defined: NonNullable<IEn
     filling: fill ? { from, time } : undefined,
     isPaused: options?.paused ?? false,
     isOrdered: options?.ordered === 'key',
+    hasUniqueIds: options?.dedupUntil === 'end',
     isFair: options?.fairBy === 'key',
     isThrottled: Boolean(options?.rate || options?.maxLeased),
     joins: 0,

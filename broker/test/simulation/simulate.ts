@@ -8,6 +8,7 @@ interface Options extends SeedOptions {
   readonly restores?: true;
   readonly retries?: true;
   readonly deadTo?: true;
+  readonly unique?: true;
 }
 
 const values = seedCommand('simulate', 200)
@@ -23,6 +24,7 @@ const values = seedCommand('simulate', 200)
   )
   .option('--retries', 'add a client that makes retrying and delayed messages ready early')
   .option('--dead-to', 'move dead letters to other queues')
+  .option('--unique', 'hold dedup ids until their messages end, and replace messages')
   .parse()
   .opts<Options>();
 
@@ -74,9 +76,16 @@ function run(seed: number, options: { traceLines?: number } = {}): Promise<Simul
     cluster: values.cluster,
     ...(values.retries && { change: (drawn) => ({ ...drawn, retries: true }) }),
     deadTo: values.deadTo,
+    unique: values.unique,
     ...(values.disasters && { disaster: true }),
     ...(values.restores && { restores: true }),
   }).run();
+}
+
+/** The given flags that change the course of a seed, each followed by a space. */
+function modeFlags(): string {
+  const modes = ['cluster', 'disasters', 'restores', 'retries', 'deadTo', 'unique'] as const;
+  return modes.map((mode) => (values[mode] ? `--${mode.replace('T', '-t')} ` : '')).join('');
 }
 
 function add(report: SimulationReport): void {
@@ -85,9 +94,7 @@ function add(report: SimulationReport): void {
   for (const { kind, detail } of report.anomalies.slice(0, 1)) {
     anomalies.set(kind, (anomalies.get(kind) ?? 0) + 1);
     console.log(`seed ${report.seed}: ${kind}: ${detail}`);
-    console.log(
-      `  repeat: npm run simulate -- ${values.cluster ? '--cluster ' : ''}${values.disasters ? '--disasters ' : ''}${values.restores ? '--restores ' : ''}${values.retries ? '--retries ' : ''}${values.deadTo ? '--dead-to ' : ''}--from ${report.seed} --seeds 1 --trace`,
-    );
+    console.log(`  repeat: npm run simulate -- ${modeFlags()}--from ${report.seed} --seeds 1 --trace`);
   }
 }
 

@@ -25,6 +25,8 @@ export interface SimulationOptions {
   readonly restores?: boolean;
   /** Adds a client that sets `deadTo`. It replaces the disasters, and changes the course of a seed. */
   readonly deadTo?: boolean | undefined;
+  /** Gives all queues unique ids, and lets producers replace messages. It changes the course of a seed. */
+  readonly unique?: boolean | undefined;
   readonly change?: (drawn: Profile) => Profile;
   /** Number of trace lines that the report keeps. */
   readonly traceLines?: number;

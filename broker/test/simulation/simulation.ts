@@ -110,7 +110,7 @@ export class Simulation {
     this.#makeNodes(count);
     this.clientCalls = new ClientCalls(this.time, this.profile, { count, trace: (line) => this.note(line) });
     this.#injector = new FaultInjector(this, this.#random.fork());
-    this.world = this.#makeWorld();
+    this.world = this.#makeWorld(options.unique === true);
     const { disaster = seed % 4 === 0 && options.change === undefined && !options.deadTo } = options;
     const { restores = options.disaster === undefined && disaster && seed % 12 === 0 } = options;
     this.disaster = cluster && (disaster || restores) ? new Disaster(this, new Random(seed + 8), restores) : undefined;
@@ -381,7 +381,7 @@ export class Simulation {
     for (const one of [...guests, new Host(this.world, this, random.fork(), guests)]) add(one);
   }
 
-  #makeWorld(): World {
+  #makeWorld(hasUniqueIds: boolean): World {
     const random = this.#random.fork();
     const isEnding = () => this.#isEnding;
     const { profile } = this;
@@ -390,6 +390,7 @@ export class Simulation {
       ledger: this.ledger,
       actor: { user: 'simulated', admin: true },
       partitions: profile.partitions,
+      hasUniqueIds,
       skewMs: this.profile.skewMs,
       topicLedger: new TopicLedger(this.ledger, this.models, this.catalog),
       queues: new NameRegister(profile.queues, this.time),

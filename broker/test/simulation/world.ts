@@ -26,6 +26,8 @@ export interface World {
   readonly topicLedger: TopicLedger;
   readonly actor: Actor;
   readonly partitions: number;
+  /** Whether the queues hold a dedup id until its message ends. */
+  readonly hasUniqueIds: boolean;
   /** Largest difference between a node's clock and `time`. */
   readonly skewMs: number;
   readonly queues: NameRegister;

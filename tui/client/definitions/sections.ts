@@ -128,6 +128,7 @@ export const fieldsOf: Readonly<Record<Kind, Fields>> = {
     filter: { ...filter, required: true, fixed: true },
     start: { type: 'choice', choices: ['latest', 'earliest'], summary: '', onlyAtCreation: true },
     ...groupFields,
+    dedupUntil: { ...groupOptions.dedupUntil, choices: ['window'] },
     overflow: { ...groupOptions.overflow, choices: ['drop-oldest'], default: 'drop-oldest' },
   },
   schedule: {

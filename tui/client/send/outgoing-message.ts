@@ -6,6 +6,7 @@ import {
   mapOptions,
   messageOptions,
   type OptionSpec,
+  queueMessageOptions,
   topicMessageOptions,
 } from '../../../proto/options.ts';
 import { parseTime } from '../../../proto/typed-time.ts';
@@ -28,6 +29,11 @@ export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
    * address. Not with a key or a delay.
    */
   readonly retain?: boolean | undefined;
+  /**
+   * For a queue with `dedupUntil: 'end'`: replace the waiting message with this `dedupId`. If that message is leased, this
+   * one runs after it.
+   */
+  readonly replace?: boolean | undefined;
 
   // The fields below are inherited. They are repeated only so that editors show their documentation.
   /** Identifies what the message is about, such as `order-42`. A topic keeps messages of one key in order. */
@@ -40,7 +46,7 @@ export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
   readonly headers?: MessageOptions['headers'];
   /** The payload's media type. Default: `application/json`, or `application/octet-stream` for bytes. */
   readonly contentType?: MessageOptions['contentType'];
-  /** Within the dedup window, a second message with this id is not stored and gets the first one's receipt. */
+  /** A second message with this id is not stored and gets the first one's receipt. See the queue's `dedupUntil`. */
   readonly dedupId?: MessageOptions['dedupId'];
   /** From 0, the default, to 9. Messages with a higher priority are delivered first. */
   readonly priority?: MessageOptions['priority'];
@@ -111,7 +117,7 @@ export function encodePath(path: string): string {
 type Encoder = (value: unknown, name: string) => string;
 
 const encoders: Readonly<Record<string, Encoder>> = {
-  ...mapOptions({ ...messageOptions, ...topicMessageOptions }, encoderOf),
+  ...mapOptions({ ...messageOptions, ...queueMessageOptions, ...topicMessageOptions }, encoderOf),
   deliverAt: encodeInstant,
 };
 

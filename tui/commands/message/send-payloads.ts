@@ -15,7 +15,9 @@ import type { sendOptions } from './send-options.ts';
 
 type SendValues = ValuesOf<typeof sendOptions>;
 
-type Target = { readonly queue: string } | { readonly topic: string; readonly path?: string; readonly retain?: true };
+type Target =
+  | { readonly queue: string; readonly replace?: true }
+  | { readonly topic: string; readonly path?: string; readonly retain?: true };
 
 type SendVerb = 'Sent' | 'Published';
 

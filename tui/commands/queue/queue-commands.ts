@@ -1,4 +1,4 @@
-import { groupOptions } from '../../../proto/options.ts';
+import { groupOptions, queueMessageOptions } from '../../../proto/options.ts';
 import type { MessageEnd, Queue, Receipt } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { type GroupKind, groupContent, groupDetails, groupList, groupTable } from '../group/group-kind.ts';
@@ -36,6 +36,8 @@ export const queueKind: GroupKind & Creatable = {
   content: groupContent,
 };
 
+const { replace } = queueMessageOptions;
+
 export const send = defineCommand({
   name: 'queue send',
   summary: 'Send a message, or many',
@@ -44,6 +46,7 @@ export const send = defineCommand({
   arguments: { queue: queueArgument, payload: payloadArgument },
   options: {
     ...sendOptions,
+    replace: flag(`${replace.summary}. ${replace.details}`, { shellOnly: true }),
     wait: flag('Wait until the message has ended, or until --timeout, and print its result', { shellOnly: true }),
   },
   examples: [
@@ -58,7 +61,7 @@ export const send = defineCommand({
     (wait ? resultView() : receiptView('Sent')) as View<Receipt | MessageEnd>,
   sentence: ([receipt], { args, options }) => receiptText('Sent', receipt as Receipt, args.queue, options.delay),
   run({ args: { queue, payload }, options, context }) {
-    const receipts = sendPayloads(context, { queue }, payload, options);
+    const receipts = sendPayloads(context, { queue, ...(options.replace && { replace: true }) }, payload, options);
     return options.wait ? endsOf(context, receipts, context.common.timeout) : receipts;
   },
 });

@@ -15,9 +15,13 @@ import { startOption } from './start.ts';
 
 const groupFlags = flagsOf(groupOptions);
 /**
- * The option flags of subscriptions. Forms hide the overflow policy, because a subscription cannot refuse a publish.
+ * The option flags of subscriptions. Forms hide two, because a subscription cannot refuse a publish or hold its id.
  */
-const flags = { ...groupFlags, overflow: { ...groupFlags.overflow, shellOnly: true } };
+const flags = {
+  ...groupFlags,
+  overflow: { ...groupFlags.overflow, shellOnly: true },
+  dedupUntil: { ...groupFlags.dedupUntil, shellOnly: true },
+};
 
 function startText(start: SubscriptionStart): string {
   if (typeof start === 'string') return start;

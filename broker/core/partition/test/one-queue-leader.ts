@@ -49,6 +49,7 @@ export class OneQueueLeader extends TestLeader {
     ...messages: readonly (Omit<PublishMessage, 'message' | 'sequence'> & {
       readonly dueAt?: number;
       readonly dedupId?: string;
+      readonly user?: string;
       readonly size?: number;
       readonly key?: string;
       readonly priority?: number;
@@ -56,10 +57,10 @@ export class OneQueueLeader extends TestLeader {
     })[]
   ): ReplyValue {
     const items = messages.map(
-      ({ dueAt = 0, dedupId = '', size = 10, key = '', priority = 0, retry = null, ...rest }) => {
+      ({ dueAt = 0, dedupId = '', user = '', size = 10, key = '', priority = 0, retry = null, ...rest }) => {
         const order = { key, keyHash: key === '' ? 0 : hashText(key), lane: priority, retry };
         return {
-          message: { stream: group, payload: new Uint8Array(size), dueAt, dedupId, ...order },
+          message: { stream: group, payload: new Uint8Array(size), dueAt, dedupId, publishedBy: user, ...order },
           sequence: 0,
           ...rest,
         };

@@ -181,6 +181,7 @@ function toMessage(json: IncomingMessage, { queue = '', topic }: NonNullable<Bat
     // The spreads come last, because V8 adds all later fields one by one.
     ...(topic !== undefined && { topic: { name: topic, path }, partition }),
     ...(json.retain && { retain: true }),
+    ...(json.replace && { replace: true }),
     ...deliveryOptionsOf(json),
   };
 }

@@ -169,7 +169,8 @@ export class Ledger extends SendLedger {
     if (record.wasDelivered) return false;
     record.wasDelivered = true;
     const wasUnseen = attempt > 1 || found.message.deaths > 0 || send.startedAt < this.#unseenBefore(queue);
-    if (wasUnseen || send.dueAt > 0 || mayComeLate(found.queue) || isReordered(found)) return false;
+    if (wasUnseen || send.dueAt > 0 || found.message.wasDelayed || mayComeLate(found.queue) || isReordered(found))
+      return false;
     // A seek counts no attempt for the leases that it ends, and redelivers out of order.
     if (found.message.offset < found.queue.movedAt) return false;
     this.#checkOrder(found.queue, id, askedAt);
@@ -269,6 +270,8 @@ export class Ledger extends SendLedger {
     this.tick();
     const known = this.#leases.get(lease)!;
     const record = this.#record(known.message);
+    const { replacedAt } = known.message;
+    if (replacedAt && this.#isHeld(known, replacedAt)) this.report('lost', `${known.id} was replaced during its lease`);
     known.isOver = true;
     if (how === 'ack') record.ackAsked = true;
     if (how === 'reject') record.rejectAsked = true;
@@ -378,6 +381,7 @@ export class Ledger extends SendLedger {
     const wasAsked =
       isHeld(message) ||
       message.state === 'expired' ||
+      message.reason === 'replaced' ||
       (message.reason === 'overflow' && (message.deaths > 0 || queue.dropsOldest)) ||
       (message.state === 'acked' && record.ackAsked) ||
       (message.reason === 'purged' && this.#purgeAsked.has(queue.name)) ||
@@ -395,6 +399,7 @@ export class Ledger extends SendLedger {
     const { state, attempts, moves } = lease.message;
     const record = this.#record(lease.message);
     record.ackConfirmed = true;
+    lease.message.ackHeardAt ??= this.clock;
     record.ackedIn = Math.min(record.ackedIn, this.#currentTerm(id));
     record.ackedAt = Math.min(record.ackedAt, this.clock);
     if (lease.moves < moves) this.report('settled wrongly', `${id} was acked by a lease that a move had ended`);

@@ -1,6 +1,7 @@
 import { limits } from '../../../../proto/limits.ts';
 import type { SendResult } from '../../../router/messages/message-types.ts';
 import type { NaivePartition } from '../naive-partition.ts';
+import type { NaiveMessage } from '../naive-queue.ts';
 import type { Anomaly, AnomalyClass } from './anomaly.ts';
 
 type SendState = 'under way' | 'unknown' | 'confirmed' | 'refused';
@@ -10,6 +11,7 @@ interface Asked {
   readonly target: string;
   readonly dueAt: number;
   readonly dedupId: string | undefined;
+  readonly replace?: boolean;
   /** Time of the send, in ms. */
   readonly at: number;
 }
@@ -27,6 +29,8 @@ interface Stored {
   readonly dedupId: string;
   /** End of the deduplication window, in ms. */
   readonly dedupUntil: number;
+  /** The message itself, in a queue with unique ids. */
+  readonly holder?: NaiveMessage;
 }
 
 /** Collects the anomalies of a run, and checks the answers to sends against the model of the log. */
@@ -95,12 +99,15 @@ export class SendLedger {
     else if (stored.target !== send.target) this.report('lost', `${text} for ${send.target} is in ${stored.target}`);
   }
 
-  /** Whether the receipt belongs to an earlier message with the same dedup id, within its window. */
-  #isDeduplicated({ target, dedupId, at }: Send, text: string, id: string): boolean {
+  /** Whether the receipt belongs to an earlier message with the same dedup id, within its window or its life. */
+  #isDeduplicated({ target, dedupId, replace, at, startedAt }: Send, text: string, id: string): boolean {
     const stored = this.stored(id);
     if (stored === undefined || dedupId === undefined || stored.payload === text) return false;
     const isSameStream = stored.target.split('/')[0] === target.split('/')[0];
-    return isSameStream && stored.dedupId === dedupId && stored.dedupUntil > at - this.skewMs;
+    const isHeld = stored.holder
+      ? (stored.holder.ackHeardAt ?? startedAt) >= startedAt
+      : stored.dedupUntil > at - this.skewMs;
+    return isSameStream && stored.dedupId === dedupId && isHeld && !replace;
   }
 
   protected stored(id: string): Stored | undefined {
@@ -114,7 +121,13 @@ export class SendLedger {
     const found = model?.messageAt(offset);
     if (found === undefined) return undefined;
     const { payload, dedupId, publishedAt } = found.message;
-    return { target: found.queue.name, payload, dedupId, dedupUntil: publishedAt + found.queue.mostWindow };
+    return {
+      target: found.queue.name,
+      payload,
+      dedupId,
+      dedupUntil: publishedAt + found.queue.mostWindow,
+      ...(found.message.unique && { holder: found.message }),
+    };
   }
 
   protected checkConfirmed(seen: ReadonlyMap<string, string>): void {
@@ -146,6 +159,8 @@ export class SendLedger {
     else if (send.state === 'refused') this.report('phantom', `${payload} was refused and is in the log as ${id}`);
     else if (send.state === 'confirmed' && send.id !== id) {
       this.report('doubled', `${payload} was confirmed as ${send.id} and is in the log as ${id}`);
+    } else if (!send.replace && this.stored(id)?.holder?.unique?.metHolder) {
+      this.report('doubled', `${payload} is in the log as ${id}, although another message held its id`);
     }
   }
 }

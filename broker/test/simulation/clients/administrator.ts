@@ -57,7 +57,8 @@ export class Administrator implements Participant {
   async create(queue: string): Promise<void> {
     const { queues, actor } = this.#world;
     const byKey = () => this.#random.weighted({ none: 3, key: 1 });
-    const options = { ...this.#options(), ordered: byKey(), fairBy: byKey() };
+    const unique = this.#world.hasUniqueIds && { dedupUntil: 'end' as const };
+    const options = { ...this.#options(), ordered: byKey(), fairBy: byKey(), ...unique };
     const removals = queues.removals(queue);
     const outcome = await this.#attempt(`creates ${queue}`, ['queue_exists'], async (router) => {
       const { name, id } = await router.createQueue(actor, queue, options);

@@ -136,8 +136,8 @@ export class Producer implements Participant {
     const ttlMs = this.#random.chance(0.2) ? this.#random.between(1, 4_000) : 0;
     const sequence = this.#sequences.get(partition) ?? 0;
     if (this.#style === 'sequenced') this.#sequences.set(partition, sequence + 1);
-    const dedupId = this.#random.chance(0.15) ? `job-${this.#random.between(0, 4)}` : undefined;
-    ledger.sendAsked(text, { target, dueAt, dedupId, at: time.now });
+    const id = this.#drawId(aim);
+    ledger.sendAsked(text, { target, dueAt, ...id, at: time.now });
     const headers = this.#random.chance(0.2) ? [{ name: 'n', value: text }] : [];
     const key = this.#random.chance(0.3) ? `key-${this.#random.between(0, 3)}` : '';
     return {
@@ -155,13 +155,19 @@ export class Producer implements Participant {
         retain: topic !== undefined && key === '' && dueAt === 0 && this.#sent % 3 === 0,
         dueAt,
         ttlMs,
-        dedupId,
+        ...id,
         ...(this.#isPicky && this.#random.chance(0.4) && { priority: this.#random.pick([1, 5, 9]) }),
         ...(this.#isPicky &&
           this.#random.chance(0.2) && { maxAttempts: this.#random.between(1, 5), retryDelayMs: 200 }),
         sequence: this.#style === 'sequenced' ? sequence : undefined,
       },
     };
+  }
+
+  #drawId({ topic }: Aim): { dedupId: string | undefined; replace?: boolean } {
+    const isUnique = this.#world.hasUniqueIds && topic === undefined;
+    const dedupId = this.#random.chance(isUnique ? 0.7 : 0.15) ? `job-${this.#random.between(0, 4)}` : undefined;
+    return isUnique && dedupId ? { dedupId, replace: this.#random.chance(0.6) } : { dedupId };
   }
 
   #identity(): SendIdentity {

@@ -1,0 +1,224 @@
+import fc from 'fast-check';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { limits } from '../../../proto/limits.ts';
+import type { ReplyValue } from './partition-input.ts';
+import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
+
+type Options = ConstructorParameters<typeof OneQueueLeader>[0];
+const uniqueQueue = (options: Options = {}) => new OneQueueLeader({ dedupUntil: 'end', ...options });
+const plain = { dedupId: 'a' } as const;
+const replacing = { dedupId: 'a', replace: 'own' } as const;
+const ack = { kind: 'ack' } as const;
+const nack = { kind: 'nack', delayMs: 0, error: '' } as const;
+
+/** The offset of each stored message, `duplicate of N`, or the code of a refusal. */
+function told(value: ReplyValue | undefined): (number | string)[] {
+  assert.is(value?.type, 'published');
+  return (value?.type === 'published' ? value.outcomes : []).map((outcome) => {
+    if ('refused' in outcome) return outcome.refused;
+    return outcome.duplicate ? `duplicate of ${outcome.offset}` : outcome.offset;
+  });
+}
+
+test('an id is held while its message waits, runs and retries, whatever the window, and is free after the ack', () => {
+  const leader = uniqueQueue({ dedupWindowMs: 0 });
+  const [first, again] = told(leader.send(plain, plain));
+  assert.is(again, `duplicate of ${first}`);
+  leader.pass(2 * limits.dedupWindowMsMax);
+  leader.checkpoint();
+  leader.restart();
+  leader.settle(leader.receive(1), nack);
+  const grants = leader.receive(1);
+  assert.equal(told(leader.send(plain)), [again]);
+  leader.settle(grants, ack);
+  assert.type(told(leader.send(plain))[0], 'number');
+});
+
+const ends: Record<string, (leader: OneQueueLeader) => void> = {
+  'a dead letter': (leader) => leader.reject(leader.receive(1)),
+  'a redriven letter': (leader) => leader.reject(leader.receive(1)) && leader.redrive(),
+  'a purged message': (leader) => leader.ask({ type: 'purge', group: 1, scope: 'waiting', by: 'u' }),
+  'an expired message': (leader) => leader.pass(20_000),
+};
+for (const [what, end] of Object.entries(ends)) {
+  test(`${what} holds no id`, () => {
+    const leader = uniqueQueue({ ttlMs: 10_000 });
+    leader.send(plain);
+    end(leader);
+    assert.type(told(leader.send(plain))[0], 'number');
+    assert.is(leader.group.uniqueIds?.count, 1);
+  });
+}
+
+test('a replacement is one entry, and drops a ready, delayed, retrying or uncommitted message', () => {
+  const leader = uniqueQueue({ retryDelayMs: 5_000, maxLength: 1 });
+  leader.send(plain);
+  leader.settle(leader.receive(1), nack);
+  const before = leader.log.length;
+  leader.send(replacing);
+  leader.send({ ...replacing, dueAt: leader.now + 100 });
+  const last = told(leader.send(replacing, replacing)).at(-1);
+  assert.equal([leader.log.length - before, leader.group.droppedTotal, leader.group.live], [4, 4, 1]);
+  leader.pass(10_000);
+  assert.equal(offsetsOf(leader.receive(9)), [last]);
+});
+
+test('the newest replacement of a leased message runs after that message has ended, also with the next leader', () => {
+  const leader = uniqueQueue({ ordered: 'key' });
+  const [first] = told(leader.send(plain));
+  const grants = leader.receive(1);
+  const [, last] = told(leader.send(replacing, replacing));
+  assert.equal(told(leader.send(plain)), [`duplicate of ${last}`]);
+  leader.ask({ type: 'retry', group: 1, offsets: undefined, delayed: true, by: 'u' });
+  assert.equal(leader.receive(9), []);
+  leader.settle(grants, nack);
+  leader.checkpoint();
+  leader.failOver();
+  leader.pass(100);
+  const second = leader.receive(9);
+  assert.equal(offsetsOf(second), [first]);
+  leader.settle(second, ack);
+  assert.equal(offsetsOf(leader.receive(9)), [last]);
+});
+
+test("a replacement of another user's message needs the right, and a queue with a window refuses any", () => {
+  const leader = uniqueQueue();
+  assert.is(told(leader.send({ ...plain, user: 'ana' }, { ...replacing, user: 'bob' }))[1], 'forbidden');
+  leader.checkpoint();
+  leader.restart();
+  assert.equal(told(leader.send({ ...replacing, user: 'bob' })), ['forbidden']);
+  leader.send({ ...replacing, user: 'ana' }, { ...plain, replace: 'any', user: 'bob' });
+  assert.is(leader.group.droppedTotal, 2);
+  assert.equal(told(new OneQueueLeader().send(replacing)), ['invalid_options']);
+});
+
+test('a retried replacement leaves a later send alone, whether its first try was stored or not', () => {
+  const leader = uniqueQueue();
+  const send = (sequence: number) => {
+    const messages = [{ message: { stream: 1, dedupId: 'a' }, sequence, replace: 'own' as const }];
+    return told(leader.ask({ type: 'publish', messages, producer: { id: 'p', oneShot: false, fingerprint: 0 } }))[0];
+  };
+  const [first, later] = [send(0), send(2)];
+  leader.failOver();
+  assert.equal([send(0), send(1)], [`duplicate of ${first}`, 'sequence_stale']);
+  assert.equal(offsetsOf(leader.receive(9)), [later]);
+});
+
+test('a message is withheld while its replacement is uncommitted, and delivered if that is not stored', () => {
+  const leader = uniqueQueue();
+  const [first] = told(leader.send(plain, {}));
+  leader.slowDown();
+  leader.send(replacing);
+  assert.equal(offsetsOf(leader.receive(9)), [Number(first) + 1]);
+  leader.refuse();
+  assert.equal(offsetsOf(leader.receive(9)), [first]);
+});
+
+test('a leader that cannot commit calls no send a duplicate, because the message may have ended elsewhere', () => {
+  const leader = uniqueQueue();
+  leader.send(plain);
+  leader.slowDown();
+  assert.is(leader.send(plain), undefined);
+  leader.failOver();
+  assert.equal(told(leader.answer), ['partition_unavailable']);
+});
+
+test('a full table refuses a new id, keeps the old ones, and allows their replacement', () => {
+  const { uniqueIdsMax } = limits;
+  Object.assign(limits, { uniqueIdsMax: 1 });
+  try {
+    const leader = uniqueQueue();
+    const [first] = told(leader.send(plain));
+    const [refused, old, replaced] = told(leader.send({ dedupId: 'b' }, plain, replacing));
+    assert.equal([refused, old, typeof replaced], ['limit_reached', `duplicate of ${first}`, 'number']);
+  } finally {
+    Object.assign(limits, { uniqueIdsMax });
+  }
+});
+
+test('thousands of ids survive a checkpoint, and a purge removes their blocks', () => {
+  const leader = uniqueQueue();
+  const messages = Array.from({ length: 3_000 }, (_, n) => ({ dedupId: `id-${n}` }));
+  leader.send(...messages);
+  leader.settle(leader.receive(500), ack);
+  leader.checkpoint();
+  leader.restart();
+  assert.is(told(leader.send(...messages)).filter((one) => typeof one === 'number').length, 500);
+  leader.ask({ type: 'purge', group: 1, scope: 'all', by: 'u' });
+  leader.checkpoint();
+  leader.restart();
+  assert.is(leader.fold.uniqueIds.parts.size, 0);
+});
+
+const poll = { type: 'receive', group: 1, max: 2, waitMs: 0, leaseMs: undefined, consumer: 'c', user: 'u' } as const;
+const leased = (leader: OneQueueLeader, n: number) => leader.leased.slice(-1 - (n % 3)).slice(0, 1);
+const job = (n: number) => ({ dedupId: `id-${n % 2}`, key: `k${n % 3}`, priority: n % 7 === 0 ? 1 : 0 });
+const replace = (n: number) => ({ ...job(n), replace: 'own' as const, size: n });
+
+/** Deletes the oldest message that holds an id. */
+function deleteOne(leader: OneQueueLeader, n: number): void {
+  const [holder] = leader.group.uniqueIds?.holdersOf(job(n).dedupId) ?? [];
+  if (holder) leader.ask({ ...holder, type: 'deleteMessage', group: 1, by: 'u' });
+}
+
+const steps: ((leader: OneQueueLeader, n: number) => unknown)[] = [
+  (leader, n) => leader.send(job(n), {}),
+  (leader, n) => leader.send(replace(n)),
+  (leader, n) => leader.send(replace(n), replace(n >> 1)),
+  (leader, n) => leader.send({ ...replace(n), dueAt: leader.now + 10 * n }),
+  (leader, n) => leader.send({ ...replace(n), ttlMs: 1 + 20 * n }),
+  (leader) => leader.ask(poll),
+  (leader) => leader.ask(poll),
+  (leader, n) => leader.settle(leased(leader, n), ack),
+  (leader, n) => leader.settle(leased(leader, n), { ...nack, delayMs: 100 * (n % 2) }),
+  (leader, n) => leader.settle(leased(leader, n), { kind: 'release' }),
+  (leader, n) => leader.reject(leased(leader, n)),
+  (leader) => leader.redrive(),
+  (leader) => leader.ask({ type: 'retry', group: 1, offsets: undefined, delayed: true, by: 'u' }),
+  (leader) => leader.ask({ type: 'purge', group: 1, scope: 'waiting', by: 'u' }),
+  deleteOne,
+  (leader, n) => leader.tick(15 * n),
+  (leader) => leader.slowDown(),
+  (leader) => leader.slowDown(),
+  (leader) => leader.slowReads(),
+  (leader) => leader.store(),
+  (leader) => leader.read(),
+  (leader) => leader.refuse(),
+  (leader) => leader.checkpoint(),
+  (leader, n) => leader.failOver(n % 3),
+];
+
+test('under any mix of uncommitted work, only the first holder of an id runs, and the queue drains', () => {
+  const options = fc.constantFrom<Options>(
+    {},
+    { ordered: 'key' },
+    { maxLength: 3 },
+    { maxLength: 3, dropOldest: true },
+  );
+  const script = fc.array(fc.tuple(fc.nat(steps.length - 1), fc.nat(99)), { minLength: 30, maxLength: 60 });
+  const check = fc.property(options, script, (given, moves) => {
+    const leader = uniqueQueue(given);
+    for (const [step, n] of moves) {
+      steps[step]!(leader, n);
+      const { uniqueIds, miscountedAt, accepted, live, dead, acked, expired, droppedTotal } = leader.group;
+      assert.equal([miscountedAt, accepted], [0, live + dead.count + acked + expired + droppedTotal]);
+      for (const offset of leader.partition.dispatcher(1)?.leases.keys() ?? []) {
+        assert.is(uniqueIds?.blockerOf(offset), undefined);
+      }
+    }
+    leader.store();
+    leader.read();
+    for (let round = 0; round < 200 && leader.group.live > 0; round++) {
+      leader.pass(1_100);
+      leader.settle(leader.receive(100), ack);
+    }
+    const replacements = leader.log.filter(({ message }) => message?.replaces).length;
+    assert.equal([leader.group.live, leader.group.uniqueIds?.count ?? 0], [0, 0]);
+    assert.is(leader.group.dropped[2], replacements);
+    leader.restart();
+  });
+  fc.assert(check, { numRuns: 150 });
+});
+
+test.run();

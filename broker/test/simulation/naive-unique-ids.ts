@@ -1,0 +1,32 @@
+import { type IMessage, Outcome } from '../../../proto/log-messages.ts';
+import { end, isLive, type NaiveMessage, type NaiveQueue } from './naive-queue.ts';
+import { must } from './naive-violation.ts';
+
+/** The messages that hold an id, oldest first. A message loses its id for good when it ends or dies. */
+function holdersOf({ hasUniqueIds, messages }: NaiveQueue, id: string): NaiveMessage[] {
+  return hasUniqueIds && id !== '' ? messages.filter((one) => one.dedupId === id && isLive(one) && !one.deaths) : [];
+}
+
+/** Whether a message must wait for an earlier one with its id. */
+export function isBehind(queue: NaiveQueue, message: NaiveMessage): boolean {
+  return holdersOf(queue, message.dedupId).indexOf(message) > 0;
+}
+
+/** Checks a new message against the holders of its id, and drops the one that it replaces. */
+export function meetHolders(queue: NaiveQueue, offset: number, message: IMessage, at: number) {
+  const holders = holdersOf(queue, message.dedupId ?? '');
+  const producer = message.producer ?? '';
+  const sequence = message.sequence ?? 0;
+  const unique = { producer, sequence, metHolder: holders.length > 0 };
+  if (message.replaces) {
+    const old = holders.pop();
+    must(old !== undefined && old.offset === message.replaces.offset, `${offset} replaces no newest holder of its id`);
+    must(old.size === message.replaces.size, `${offset} gives the wrong size for ${old.offset}`);
+    const isLater = producer !== '' && old.unique?.producer === producer && old.unique.sequence > sequence;
+    must(!isLater, `${offset} replaces ${old.offset}, a later send of its producer`);
+    end(old, Outcome.DROPPED_CANCELLED);
+    old.replacedAt = at;
+  }
+  must(holders.length === 0 || Boolean(message.dueAt), `${offset} is ready while ${holders[0]?.offset} holds its id`);
+  return unique;
+}

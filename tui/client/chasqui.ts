@@ -5,6 +5,7 @@ import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
 import { Definitions } from './definitions/definitions.ts';
 import { type FeedMessage, type FeedOf, type FeedOptions, followFeed, type OpenFeed } from './receive/feed.ts';
+import { Job } from './receive/job.ts';
 import { type HandleOptions, PayloadCheck } from './receive/payload-schema.ts';
 import { Settlers } from './receive/settler.ts';
 import { Grants, ServiceTokens } from './resources/access.ts';
@@ -92,6 +93,7 @@ export class Chasqui implements AsyncDisposable {
       messages: this.messages,
       closing: this.#closing.signal,
       leaving: new Set(),
+      isUnreachable: () => transport.isUnreachable,
     };
     this.#queueParts = {
       groups: this.queues,
@@ -258,10 +260,13 @@ export class Chasqui implements AsyncDisposable {
     return (await this.#transport.call(call)).body as api.Health;
   }
 
-  /** Stops receiving, releases unsettled messages, waits for handlers, sends and settlements, and disconnects. */
+  /**
+   * Stops receiving, releases unsettled messages, waits for handlers, sends and settlements, and disconnects. In a
+   * handler it only begins that and resolves at once, because the handler must end first.
+   */
   close(): Promise<void> {
     this.#closed ??= this.#leave();
-    return this.#closed;
+    return Job.isCallerOf(this.#closing.signal) ? Promise.resolve() : this.#closed;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -39,10 +39,15 @@ export class Fetcher {
   /**
    * Makes one long-poll for up to `max` messages. Returns undefined if it is aborted or fails temporarily.
    * @param until the latest end of the wait, and of a pause after a failure, by `performance.now()`.
+   * @param signal ends this poll. It must also abort when the fetcher's own signal does.
    * @throws ChasquiError
    */
-  async poll(max: number, until = Number.POSITIVE_INFINITY): Promise<Delivery[] | undefined> {
-    const { signal, leaseMs, consumer, waitMs = limits.waitMsDefault } = this.#options;
+  async poll(
+    max: number,
+    until = Number.POSITIVE_INFINITY,
+    signal = this.#options.signal,
+  ): Promise<Delivery[] | undefined> {
+    const { leaseMs, consumer, waitMs = limits.waitMsDefault } = this.#options;
     try {
       if (this.#options.results && !this.#canStoreResults) {
         await this.#messages.requireResults(this.#group, { signal });

@@ -17,6 +17,10 @@ export const abandonMs = 5_000;
 /** How a handler ended. An abandoned handler still runs, until the promise resolves. */
 export type JobEnd = { result?: unknown; error?: unknown; abandoned?: Promise<unknown> };
 
+/** The job whose handler has led to the running code. Browsers cannot tell. */
+const AsyncStore = globalThis.process?.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage;
+const runningJob = AsyncStore && new AsyncStore<Job>();
+
 /** One call of a handler, with its signal and its time limit. */
 export class Job {
   readonly aborter = new AbortController();
@@ -24,6 +28,20 @@ export class Job {
   overdue: Interruption | undefined;
   /** Starts the last wait for the handler. Undefined once the handler has ended. */
   #abandonSoon: (() => void) | undefined;
+  /** Whether the handler has taken its signal. It may then return early when the signal fires. */
+  hasSignal = false;
+  readonly #closing: AbortSignal;
+
+  /** `closing` is the signal of the job's client. */
+  constructor(closing: AbortSignal) {
+    this.#closing = closing;
+  }
+
+  /** Whether the caller is a running handler of the client that has the signal `closing`. */
+  static isCallerOf(closing: AbortSignal): boolean {
+    const job = runningJob?.getStore();
+    return job !== undefined && job.#closing === closing && job.#abandonSoon !== undefined;
+  }
 
   /** Fires the signal, and gives the handler `abandonMs` to end. */
   expire(reason: Interruption): void {
@@ -48,7 +66,7 @@ export class Job {
         resolve(end);
       };
       this.#abandonSoon = () => cancels.push(after(abandonMs, () => finish({ abandoned: ended })));
-      const ended = endOf(handler, finish);
+      const ended = endOf(runningJob ? () => runningJob.run(this, handler) : handler, finish);
     });
   }
 }

@@ -1,61 +1,137 @@
 import { ChasquiError } from '../chasqui-error.ts';
-import type { ReceivedMessage } from './received-message.ts';
+import { after } from '../transport/timers.ts';
+import { ReceivedMessage } from './received-message.ts';
 
+/** A lease that is being kept. Its times are in `performance.now()` ms, because the node's clock may differ from ours. */
 interface Held {
-  /** End of the lease, in `performance.now()` ms. The node's clock may differ from ours. */
+  readonly message: ReceivedMessage;
+  onLost: (error: ChasquiError) => void;
   until: number;
-  readonly onLost: (error: ChasquiError) => void;
+  extendAt: number;
+  isExtending?: boolean;
+  /** Whether `until` was moved because this process was blocked. That happens once for each extension. */
+  hadLastChance?: boolean;
+  /** Why the last extension failed. */
+  failure?: unknown;
 }
+
+/** A timer that fires this late shows that the process was blocked. */
+const blockedMs = 100;
+/** How long a lease that ended while the process was blocked may wait for a late extension. */
+const lastChanceMs = 1_000;
 
 /** Extends the leases of buffered and running messages, three times per lease period. */
 export class LeaseKeeper {
   readonly #leaseMs: number;
-  readonly #held = new Map<ReceivedMessage, Held>();
-  #timer: NodeJS.Timeout | undefined;
+  /** The leases by the id of their message. */
+  readonly #held = new Map<string, Held>();
+  #cancelTimer: (() => void) | undefined;
 
   constructor(leaseMs: number) {
     this.#leaseMs = leaseMs;
   }
 
-  /** Starts extending the message's lease periodically. Calls `onLost` once if the lease is lost anyway. */
+  /** Starts extending the message's lease periodically. Calls `onLost` once if the lease ends anyway. */
   hold(message: ReceivedMessage, onLost: (error: ChasquiError) => void = () => {}): void {
-    const until = this.#held.get(message)?.until ?? performance.now() + this.#leaseMs;
-    this.#held.set(message, { until, onLost });
-    this.#timer ??= setInterval(() => this.#extendAll(), this.#leaseMs / 3);
+    const known = this.#held.get(message.id);
+    if (known?.message === message) known.onLost = onLost;
+    else {
+      if (known !== undefined) this.#lose(known, new ChasquiError('stale_lease'));
+      this.#begin(message, onLost);
+    }
+  }
+
+  /**
+   * Gives the lease of a new delivery to the held message that it repeats. A node that crashed has forgotten its leases,
+   * and may deliver a job to the worker that still runs it. Returns false if there is no such message.
+   */
+  adopt(again: ReceivedMessage): boolean {
+    const { message, onLost } = this.#held.get(again.id) ?? {};
+    // After a restore, the id may belong to another message.
+    if (message === undefined || message.settled || +message.publishedAt !== +again.publishedAt) return false;
+    ReceivedMessage.takeLease(message, again);
+    this.#begin(message, onLost!);
+    return true;
   }
 
   /** Whether the lease is believed to be valid. */
   holds(message: ReceivedMessage): boolean {
-    return this.#held.has(message);
+    return this.#held.get(message.id)?.message === message;
   }
 
   /** Stops extending the lease. Returns whether it was still held. */
   drop(message: ReceivedMessage): boolean {
-    const held = this.#held.delete(message);
+    const isHeld = this.holds(message) && this.#held.delete(message.id);
     if (this.#held.size === 0) {
-      clearInterval(this.#timer);
-      this.#timer = undefined;
+      this.#cancelTimer?.();
+      this.#cancelTimer = undefined;
     }
-    return held;
+    return isHeld;
   }
 
-  #extendAll(): void {
-    const soon = performance.now() + (this.#leaseMs * 2) / 3 + 1;
-    for (const [message, held] of this.#held) if (held.until <= soon) void this.#extend(message, held);
+  #begin(message: ReceivedMessage, onLost: Held['onLost']): void {
+    const now = performance.now();
+    const extendAt = now + this.#leaseMs / 3;
+    this.#held.set(message.id, { message, onLost, until: now + this.#leaseMs, extendAt });
+    if (this.#cancelTimer === undefined) this.#lookAt(extendAt);
   }
 
-  async #extend(message: ReceivedMessage, held: Held): Promise<void> {
-    const asked = performance.now();
+  #lookAt(time: number): void {
+    this.#cancelTimer = after(Math.ceil(time - performance.now()), () => this.#look(time));
+  }
+
+  /** Gives up the leases that have ended, and extends those that are due. */
+  #look(dueAt: number): void {
+    const now = performance.now();
+    let next = now + this.#leaseMs / 3;
+    for (const held of this.#held.values()) {
+      if (held.until <= now && now - dueAt > blockedMs && !held.hadLastChance) {
+        held.hadLastChance = true;
+        held.until = now + lastChanceMs;
+      }
+      if (held.until <= now) this.#lose(held, new ChasquiError('stale_lease', { cause: held.failure ?? noAnswer() }));
+      // Extensions that are nearly due share the request.
+      else if (held.extendAt <= now + this.#leaseMs / 12) void this.#extend(held, now);
+      if (held.until > now) next = Math.min(next, held.until, held.extendAt);
+    }
+    this.#cancelTimer = undefined;
+    if (this.#held.size > 0) this.#lookAt(next);
+  }
+
+  async #extend(held: Held, asked: number): Promise<void> {
+    held.extendAt = asked + this.#leaseMs / 3;
+    if (held.isExtending || held.message.settled) return;
+    held.isExtending = true;
     try {
-      await message.extend(this.#leaseMs);
+      await held.message.extend(this.#leaseMs).catch((error) => this.#extendLate(held, error));
       held.until = asked + this.#leaseMs;
+      held.hadLastChance = false;
     } catch (error) {
-      const stale = error instanceof ChasquiError && error.code === 'stale_lease';
-      if (!stale && performance.now() < held.until) return;
-      // The message was settled or dropped during the request, so its lease was not lost.
-      if (this.#held.get(message) !== held || message.settled) return;
-      this.drop(message);
-      held.onLost(stale ? error : new ChasquiError('stale_lease', { cause: error }));
+      held.failure = error;
+      if (isStale(error)) this.#lose(held, error);
     }
+    held.isExtending = false;
+  }
+
+  /** Resumes a lease that has run out, if the node allows that. Otherwise throws `error`. */
+  async #extendLate(held: Held, error: unknown): Promise<void> {
+    if (!isStale(error) || !this.#isOpen(held)) throw error;
+    await held.message.extend(this.#leaseMs, { late: true }).catch(() => Promise.reject(error));
+  }
+
+  /** Whether a lease is still wanted: it was not dropped, replaced or settled. */
+  #isOpen(held: Held): boolean {
+    return this.#held.get(held.message.id) === held && !held.message.settled;
+  }
+
+  #lose(held: Held, error: ChasquiError): void {
+    if (!this.#isOpen(held)) return;
+    this.drop(held.message);
+    held.onLost(error);
   }
 }
+
+const isStale = (error: unknown): error is ChasquiError =>
+  error instanceof ChasquiError && error.code === 'stale_lease';
+
+const noAnswer = () => new ChasquiError('timed_out', { detail: 'No node answered before the lease ended.' });

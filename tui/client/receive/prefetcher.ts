@@ -43,12 +43,12 @@ export class Prefetcher {
   }
 
   /**
-   * Fetches up to `now` messages to handle immediately, or up to `max` with prefetching. Returns none if the long-poll
-   * times out, is aborted or fails temporarily.
+   * Fetches up to `size` messages, a result of `sizeOf`. The consumer can start `now` of them immediately. Returns none
+   * if the long-poll times out, is aborted or fails temporarily.
    * @throws ChasquiError
    */
-  async fetch(now: number, max: number): Promise<ReceivedMessage[]> {
-    const deliveries = await this.#fetcher.poll(this.sizeOf(now, max));
+  async fetch(now: number, size: number, signal?: AbortSignal): Promise<ReceivedMessage[]> {
+    const deliveries = await this.#fetcher.poll(size, undefined, signal);
     if (!deliveries?.length) return [];
     const messages = deliveries.map(
       (delivery) => new ReceivedMessage(this.#group, delivery, this.#settle, this.#settler.progress),

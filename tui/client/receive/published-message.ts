@@ -1,5 +1,6 @@
 import { decodeUtf8, joinBytes } from '../../../proto/bytes.ts';
 import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.ts';
+import { jobNameOf } from '../../../proto/job-name.ts';
 import { parseWithBigints } from '../../../proto/json-format.ts';
 import { payloadBytes } from './payload-bytes.ts';
 
@@ -24,6 +25,11 @@ export class PublishedMessage<Payload = unknown> {
 
   get id(): string {
     return this.#json.id;
+  }
+
+  /** The name of the job, if it was sent with one. */
+  get name(): string | undefined {
+    return jobNameOf(this.#json);
   }
 
   get key(): string | undefined {

@@ -114,7 +114,7 @@ export class ReceiveLoop<Payload = unknown>
       await this.#leaveAlone();
       this.#forgetOld();
       const { prefetcher, keeper, max } = this.#parts;
-      for (const message of await prefetcher.fetch(1, max)) {
+      for (const message of await prefetcher.fetch(1, prefetcher.sizeOf(1, max))) {
         keeper.hold(message);
         this.#waiting.push(message);
       }

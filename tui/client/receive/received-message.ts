@@ -17,11 +17,12 @@ export interface NackOptions {
 export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload> {
   /** Name of the queue or subscription that delivered the message. */
   readonly group: string;
-  readonly #delivery: Delivery;
+  #delivery: Delivery;
   readonly #settle: (settlement: Settlement) => Promise<Settled>;
   readonly #progress: ProgressReporter | undefined;
   #leaseUntil: Date | undefined;
-  #settled = false;
+  /** The node's answer to the call that settled the message. */
+  #ending: Promise<Settled> | undefined;
   #outcome: Settled | undefined;
 
   constructor(
@@ -40,6 +41,17 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   /** Acks a message for a worker. `onSent` is called when the ack leaves this process, before the node has stored it. */
   static ackForWorker(message: ReceivedMessage, onSent: () => void): Promise<unknown> {
     return message.#end({ kind: 'ack', lease: message.lease, id: message.id, onSent });
+  }
+
+  /** Calls `action` once the node has confirmed an ack of this settled message. */
+  static whenAcked(message: ReceivedMessage, action: () => void): void {
+    message.#ending?.then(({ outcome }) => outcome === 'acked' && action()).catch(() => {});
+  }
+
+  /** Replaces a message's lease with that of a later delivery of the same message. */
+  static takeLease(message: ReceivedMessage, later: ReceivedMessage): void {
+    message.#delivery = later.#delivery;
+    message.#leaseUntil = undefined;
   }
 
   /** The number of this delivery attempt, from 1. */
@@ -78,7 +90,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   /** Whether ack, nack, reject or release was called. */
   get settled(): boolean {
-    return this.#settled;
+    return this.#ending !== undefined;
   }
 
   /** Outcome of `nack` or `reject` once the node has answered: `returned` or `dead`. */
@@ -126,10 +138,15 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     await this.#end({ kind: 'release', lease: this.lease });
   }
 
-  /** Extends the lease to `leaseMs` from now. Returns its new end. */
-  async extend(leaseMs: number): Promise<Date> {
+  /** Extends the lease to `leaseMs` from now. Returns its new end. With `late`, it may resume a lease that ran out. */
+  async extend(leaseMs: number, options?: Pick<AckOptions, 'late'>): Promise<Date> {
     checked('leaseMs', leaseMs, limits.leaseMsMin, limits.leaseMsMax);
-    const { leaseUntil } = await this.#settle({ kind: 'extend', lease: this.lease, leaseMs });
+    const { leaseUntil } = await this.#settle({
+      kind: 'extend',
+      lease: this.lease,
+      leaseMs,
+      ...(options?.late && { late: true }),
+    });
     if (leaseUntil !== undefined) this.#leaseUntil = new Date(leaseUntil);
     return this.leaseUntil;
   }
@@ -140,7 +157,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
    * @throws ChasquiError `invalid_request` if the value is too large or has no JSON form.
    */
   progress(value: unknown): void {
-    if (!this.#settled) this.#progress?.report(this.lease, value);
+    if (!this.settled) this.#progress?.report(this.lease, value);
   }
 
   async #ackWithResult(options: AckOptions): Promise<void> {
@@ -149,9 +166,9 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   }
 
   #end(settlement: Settlement, late?: boolean): Promise<Settled> {
-    this.#settled = true;
     this.#progress?.forget(this.lease);
-    return this.#settle(late ? { ...settlement, late } : settlement);
+    this.#ending = this.#settle(late ? { ...settlement, late } : settlement);
+    return this.#ending;
   }
 }
 

@@ -4,9 +4,10 @@ import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { type GroupMessages, releaseTimeoutMs } from '../resources/group-messages.ts';
 import type { EncodedResult } from '../resources/results.ts';
 import { Batcher } from '../send/batcher.ts';
+import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
-import { sleep } from '../transport/timers.ts';
+import { after, sleep } from '../transport/timers.ts';
 import { ProgressReporter } from './progress-reporter.ts';
 
 /** A consumer's action on one leased message: ack, nack, reject, extend or release. */
@@ -34,19 +35,26 @@ export type Settlement = { readonly late?: true } & (
 
 interface Pending {
   settlement: Settlement;
-  /** Deadline for retries, in `performance.now()` ms. */
-  readonly until: number;
+  /** When the settlement was asked for, in `performance.now()` ms. */
+  readonly since: number;
   readonly resolve: (settled: Settled) => void;
   readonly reject: (error: unknown) => void;
   /** Whether an earlier try may have settled the lease. */
   repeated: boolean;
   failures: number;
+  /** The refusal of an ack that is now tried as a late one. */
+  stale?: ChasquiError;
 }
 
 export interface SettlerOptions {
   /** Timeout of each settlement, including its retries. */
   readonly timeoutMs: number;
   readonly backoff: Backoff;
+  /**
+   * The length of a worker's leases. Its settlements are retried for at least that long, and an ack whose lease has
+   * ended is tried once more as a late ack.
+   */
+  readonly workerLeaseMs?: number;
 }
 
 /** The ways to settle a leased message, in the order in which a node returns their results. */
@@ -73,6 +81,9 @@ export class Settler {
   readonly #batcher: Batcher<Pending>;
   /** Acks and other settlements that wait for a retry, or for a lookup of their outcome after a lost response. */
   readonly #pausing = new Set<Promise<void>>();
+  /** Ends the open requests and pauses. */
+  #aborter = new Aborter();
+  #hurry: { readonly since: number; readonly ms: number; readonly cancel: () => void } | undefined;
 
   constructor(group: string, messages: GroupMessages, options: SettlerOptions) {
     this.#group = group;
@@ -88,19 +99,36 @@ export class Settler {
    * lost.
    */
   settle(settlement: Settlement): Promise<Settled> {
-    const timeoutMs = settlement.kind === 'release' ? releaseTimeoutMs : this.#options.timeoutMs;
-    const until = performance.now() + timeoutMs;
+    const since = performance.now();
     return new Promise((resolve, reject) =>
-      this.#batcher.add({ settlement, until, resolve, reject, repeated: false, failures: 0 }),
+      this.#batcher.add({ settlement, since, resolve, reject, repeated: false, failures: 0 }),
     );
   }
 
+  /** Gives the open settlements at most `ms` from now, and each later one `ms` too, so that a worker can stop. */
+  hurry(ms = this.#options.timeoutMs): void {
+    this.#hurry?.cancel();
+    const cancel = after(ms, () => {
+      const open = this.#aborter;
+      this.#aborter = new Aborter();
+      open.abort(new ChasquiError('outcome_unknown', { detail: 'The worker stopped before a node answered.' }));
+    });
+    this.#hurry = { since: performance.now(), ms, cancel };
+  }
+
+  /** Resolves when no settlement is pending. */
   async idle(): Promise<void> {
     await this.#batcher.idle();
     while (this.#pausing.size > 0) {
       await Promise.all(this.#pausing);
       await this.#batcher.idle();
     }
+    this.#hurry?.cancel();
+  }
+
+  /** The options of a call that is no release. */
+  get #call() {
+    return { signal: this.#aborter.signal, timeoutMs: Math.min(this.#options.timeoutMs, this.#hurry?.ms ?? Infinity) };
   }
 
   async #deliver(batch: readonly Pending[]): Promise<void> {
@@ -110,7 +138,7 @@ export class Settler {
       const onSent = () => {
         for (const pending of batch) onSentOf(pending)?.();
       };
-      const options = onlyReleases ? { timeoutMs: releaseTimeoutMs } : { onSent };
+      const options = onlyReleases ? { timeoutMs: releaseTimeoutMs } : { ...this.#call, onSent };
       const { results, repeated } = await this.#messages.settle(this.#group, requestOf(batch), options);
       for (const [at, pending] of sorted.entries()) {
         pending.repeated ||= repeated;
@@ -123,8 +151,19 @@ export class Settler {
         await this.#deliver(batch.slice(0, batch.length >> 1));
         return this.#deliver(batch.slice(batch.length >> 1));
       }
-      for (const pending of batch) pending.reject(pending.repeated ? unknownOutcome(error) : error);
+      for (const pending of batch) this.#failed(pending, error);
     }
+  }
+
+  /** Handles a settlement whose whole request failed. */
+  #failed(pending: Pending, error: unknown): void {
+    if (error instanceof ChasquiError && this.#options.workerLeaseMs !== undefined) {
+      pending.repeated ||= error.code === 'outcome_unknown';
+      if (this.#again(pending, error)) return;
+    }
+    // A node that takes no late acks refuses the whole request.
+    if (pending.stale !== undefined) this.#refuse(pending, pending.stale);
+    else pending.reject(pending.repeated ? unknownOutcome(error) : error);
   }
 
   /**
@@ -149,7 +188,22 @@ export class Settler {
         ? new ChasquiError('outcome_unknown', { detail: 'The answer does not have one result per lease.' })
         : errorOfItem(result.error);
     pending.repeated ||= mayHaveHappened(error);
-    if ((mayHaveHappened(error) || isTemporaryRefusal(error)) && this.#again(pending, error)) return;
+    if (!this.#again(pending, error) && !this.#ackLate(pending, error)) this.#refuse(pending, error);
+  }
+
+  /** Repeats a worker's ack as a late one if its lease has ended. Returns whether it does. */
+  #ackLate(pending: Pending, error: ChasquiError): boolean {
+    const { settlement } = pending;
+    const isAck = settlement.kind === 'ack' || settlement.kind === 'ackWithResult';
+    if (this.#options.workerLeaseMs === undefined || error.code !== 'stale_lease' || !isAck || settlement.late)
+      return false;
+    pending.stale = error;
+    pending.settlement = { ...settlement, late: true };
+    this.#batcher.add(pending);
+    return true;
+  }
+
+  #refuse(pending: Pending, error: ChasquiError): void {
     if (!pending.repeated) pending.reject(error);
     else if (error.code === 'stale_lease') this.#track(this.#lookUp(pending, error));
     else pending.reject(unknownOutcome(error));
@@ -158,7 +212,7 @@ export class Settler {
   /** Handles a stale lease after a lost response: the message's status shows whether our ack succeeded. */
   async #lookUp({ settlement, resolve, reject }: Pending, error: ChasquiError): Promise<void> {
     const id = 'id' in settlement ? settlement.id : undefined;
-    const isAcked = id !== undefined && (await this.#messages.isAcked(this.#group, id).catch(() => false));
+    const isAcked = id !== undefined && (await this.#messages.isAcked(this.#group, id, this.#call).catch(() => false));
     if (isAcked) resolve({ outcome: 'acked' });
     else reject(unknownOutcome(error));
   }
@@ -170,12 +224,20 @@ export class Settler {
     this.#pausing.add(tracked);
   }
 
-  /** Schedules a retry of a failed ack or other settlement. Returns false if it would come after the deadline. */
-  #again(pending: Pending, { retryAfterMs = 0 }: ChasquiError): boolean {
-    const delayMs = Math.max(retryAfterMs, backoffMs(this.#options.backoff, ++pending.failures));
-    if (performance.now() + delayMs > pending.until) return false;
-    this.#track(sleep(delayMs).then(() => this.#batcher.add(pending)));
+  /** Schedules a retry of a failed ack or other settlement. Returns false if none can help, or its time is up. */
+  #again(pending: Pending, error: ChasquiError): boolean {
+    if (!mayHaveHappened(error) && !isTemporaryRefusal(error)) return false;
+    const delayMs = Math.max(error.retryAfterMs ?? 0, backoffMs(this.#options.backoff, ++pending.failures));
+    if (performance.now() + delayMs > this.#deadlineOf(pending)) return false;
+    const retry = () => this.#batcher.add(pending);
+    this.#track(sleep(delayMs, this.#aborter.signal).then(retry, () => this.#failed(pending, error)));
     return true;
+  }
+
+  #deadlineOf({ settlement, since }: Pending): number {
+    const { timeoutMs, workerLeaseMs = 0 } = this.#options;
+    const own = since + (settlement.kind === 'release' ? releaseTimeoutMs : Math.max(timeoutMs, workerLeaseMs));
+    return this.#hurry ? Math.min(own, Math.max(since, this.#hurry.since) + this.#hurry.ms) : own;
   }
 }
 
@@ -235,6 +297,11 @@ export class Settlers {
       this.#settlers.set(group, settler);
     }
     return settler;
+  }
+
+  /** Creates a settler for one worker, which must wait for it by itself. */
+  ofWorker(group: string, workerLeaseMs: number): Settler {
+    return new Settler(group, this.#messages, { ...this.#options, workerLeaseMs });
   }
 
   /** Resolves when no settlement is pending. */

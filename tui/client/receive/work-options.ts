@@ -31,6 +31,8 @@ export interface WorkOptions extends ReceiveOptions {
    * Default: prints the error with `console.error`.
    */
   readonly onError?: ((error: unknown, message: ReceivedMessage) => void) | undefined;
+  /** Called when the node has confirmed the ack of a job. `result` is the handler's return value. */
+  readonly onDone?: ((message: ReceivedMessage, result: unknown) => void) | undefined;
 }
 
 export interface WorkBatchOptions extends Omit<WorkOptions, 'results' | 'waitMs'> {
@@ -45,7 +47,8 @@ export interface CheckedOptions extends WorkOptions {
   readonly onError: (error: unknown, message: ReceivedMessage) => void;
 }
 
-const names = 'signal concurrency timeoutMs stopGraceMs onError backoff prefetch leaseMs waitMs consumer retryForMs';
+const names =
+  'signal concurrency timeoutMs stopGraceMs onError onDone backoff prefetch leaseMs waitMs consumer retryForMs';
 
 /**
  * Checks the options of a worker, and warns about those that it ignores. `own` is the option that only this method has.
@@ -65,6 +68,7 @@ export function checkOptions(options: WorkOptions, method: string, own: 'results
   const isUsable = backoff === undefined || (backoff.baseMs >= 0 && backoff.maxMs >= 0);
   if (!isUsable) console.warn(`chasqui: ${method}() ignores this backoff. Write { baseMs: 1000, maxMs: 300000 }.`);
   const report = async (error: unknown, message: ReceivedMessage) => (options.onError ?? print)(error, message);
+  const done = async (message: ReceivedMessage, result: unknown) => options.onDone!(message, result);
   return {
     ...options,
     // JavaScript programs write null for "none" too.
@@ -72,6 +76,9 @@ export function checkOptions(options: WorkOptions, method: string, own: 'results
     stopGraceMs: options.stopGraceMs ?? undefined,
     backoff: isUsable ? backoff : undefined,
     onError: (error, message) => void report(error, message).catch((own) => print(own, message, 'onError threw ')),
+    onDone:
+      options.onDone &&
+      ((message, result) => done(message, result).catch((own) => print(own, message, 'onDone threw '))),
   };
 }
 

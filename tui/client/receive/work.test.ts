@@ -209,7 +209,7 @@ test('a lost lease fires the signal of its handler, and nothing is settled', asy
         assert.is(signal.reason.code, 'stale_lease');
         lost.open();
       },
-      { leaseMs: 1_000, signal: aborter.signal },
+      { leaseMs: 1_000, signal: aborter.signal, onError() {} },
     );
     await lost.opened;
     queue.push(2);
@@ -218,7 +218,7 @@ test('a lost lease fires the signal of its handler, and nothing is settled', asy
     await work;
     const asked = node.askedOf('/v1/queues/jobs/settle').map((one) => Object.keys(one.body));
     assert.equal(
-      asked.flat().filter((kind) => kind !== 'extend' && kind !== 'release'),
+      asked.flat().filter((kind) => !['extend', 'late', 'release'].includes(kind)),
       [],
     );
   });

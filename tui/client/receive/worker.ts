@@ -1,5 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, shareAcrossCopies } from '../chasqui-error.ts';
+import { releaseTimeoutMs } from '../resources/group-messages.ts';
 import type { AckOptions } from '../resources/results.ts';
 import { wrongField } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
@@ -8,9 +9,12 @@ import { after, sleep, soon } from '../transport/timers.ts';
 import { failureText } from './failure-text.ts';
 import { interruption, Job, type JobEnd } from './job.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
+import { inOwnTurn } from './own-turn.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
-import { ReceivedMessage } from './received-message.ts';
+import { checked, ReceivedMessage } from './received-message.ts';
+import type { Settler } from './settler.ts';
 import type { CheckedOptions } from './work-options.ts';
+import type { WorkerControls, WorkerState } from './worker-handle.ts';
 
 export type { WorkOptions } from './work-options.ts';
 
@@ -34,8 +38,23 @@ export type BatchHandler<Payload = unknown> = (
   },
 ) => unknown;
 
+export interface WorkerParts {
+  readonly prefetcher: Prefetcher;
+  readonly keeper: LeaseKeeper;
+  readonly settler: Settler;
+  /** The most messages to fetch ahead. */
+  readonly prefetch: number;
+}
+
 export interface WorkerOptions extends CheckedOptions {
   readonly signal: AbortSignal;
+  /** Fires when the client closes. */
+  readonly closing: AbortSignal;
+  /** Closing the client calls each of these functions, and waits for it. */
+  readonly leaving: Set<() => Promise<void>>;
+  /** Prepares the worker's calls. Resolves with undefined if `signal` aborts first. */
+  readonly open: () => Promise<WorkerParts | undefined>;
+  readonly isUnreachable: () => boolean;
   /** The most messages for one call of the handler, and how long the first waits for the others. */
   readonly batch: { readonly size: number; readonly waitMs: number };
   /** Asks the broker whether the message was deleted. Never rejects. */
@@ -48,21 +67,26 @@ const unconfirmedPerPlace = 16;
 const fullDiskBackoff: Backoff = { baseMs: 100, maxMs: 5_000 };
 
 /** Runs a handler on several messages at a time until the signal aborts. */
-export class Worker {
-  readonly #prefetcher: Prefetcher;
-  readonly #keeper: LeaseKeeper;
+export class Worker implements WorkerControls {
   readonly #handler: BatchHandler;
   readonly #options: WorkerOptions;
-  readonly #concurrency: number;
+  #parts: WorkerParts | undefined;
+  #concurrency: number;
   readonly #waiting: ReceivedMessage[] = [];
   readonly #running = new Set<Promise<void>>();
   readonly #jobs = new Set<Job>();
   /** The number of acks without an answer. */
   #unconfirmed = 0;
-  #onConfirmed: (() => void) | undefined;
+  /** The number of jobs that wait for their turn of the event loop. */
+  #starting = 0;
+  /** The number of calls of the handler that have not ended and are not abandoned. */
+  #calls = 0;
   /** The number of abandoned handlers that still run. */
   #abandoned = 0;
+  #isPausedByProgram = false;
   #stopping = false;
+  /** Ends the open poll. */
+  #poll = new AbortController();
   /** Whether the stop has reached the handlers, which it does after the grace time. */
   #isInterrupted = false;
   #cancelGrace: (() => void) | undefined;
@@ -75,30 +99,68 @@ export class Worker {
   /** Wakes the worker's fetch loop when it has room for another message. */
   #wake: () => void = () => {};
 
-  constructor(prefetcher: Prefetcher, keeper: LeaseKeeper, handler: BatchHandler, options: WorkerOptions) {
-    this.#prefetcher = prefetcher;
-    this.#keeper = keeper;
+  constructor(handler: BatchHandler, options: WorkerOptions) {
     this.#handler = handler;
     this.#options = options;
     this.#concurrency = options.concurrency ?? 1;
+  }
+
+  get state(): WorkerState {
+    if (this.#stopping) return 'stopped';
+    if (this.#isPaused) return 'paused';
+    return this.#options.isUnreachable() ? 'unreachable' : 'polling';
+  }
+
+  get running(): number {
+    return this.#calls + this.#abandoned;
+  }
+
+  get concurrency(): number {
+    return this.#concurrency;
+  }
+
+  set concurrency(value: number) {
+    if (value === this.#concurrency) return;
+    this.#concurrency = checked('concurrency', value, 1, limits.leasedMax);
+    this.#replan();
+  }
+
+  pause(): void {
+    this.#isPausedByProgram = true;
+    this.#replan();
+  }
+
+  resume(): void {
+    this.#isPausedByProgram = false;
+    this.#goOn();
   }
 
   /**
    * Works until the signal aborts. Then releases prefetched messages and waits for the running handlers and their acks.
    * @throws ChasquiError
    */
-  async run(): Promise<void> {
-    const { signal } = this.#options;
+  run(): Promise<void> {
+    const { leaving } = this.#options;
+    // The caller of `work` gets the error. `close()` only waits for the end.
+    const leave = () => work.catch(() => {});
+    leaving.add(leave);
+    const work = this.#work().finally(() => leaving.delete(leave));
+    return work;
+  }
+
+  async #work(): Promise<void> {
+    const { signal, open } = this.#options;
     const stop = () => this.#stop(signal.reason);
     signal.addEventListener('abort', stop, { once: true });
     try {
-      while (!signal.aborted) await this.#round();
+      this.#parts = await open();
+      while (!signal.aborted) await this.#round(this.#parts!);
     } finally {
       signal.removeEventListener('abort', stop);
       this.#stop(signal.reason);
       await this.#releaseWaiting();
       await Promise.all(this.#running);
-      if (this.#unconfirmed > 0) await new Promise<void>((resolve) => (this.#onConfirmed = resolve));
+      await this.#parts?.settler.idle();
       this.#cancelGrace?.();
     }
   }
@@ -111,17 +173,35 @@ export class Worker {
     const reason = interruption('stop', 'The worker stopped before the job was done.', cause);
     const interrupt = () => {
       this.#isInterrupted = true;
+      if (stopGraceMs !== undefined) this.#parts?.settler.hurry(releaseTimeoutMs);
       for (const job of this.#jobs)
         if (stopGraceMs !== undefined) job.expire(reason);
         else job.aborter.abort(timeoutMs === undefined ? cause : reason);
     };
+    this.#parts?.settler.hurry();
     if (stopGraceMs === undefined) interrupt();
     else this.#cancelGrace = after(stopGraceMs, interrupt);
+    this.#replan();
+  }
+
+  /** Ends the open poll, which asks for a number of messages that no longer fits. */
+  #replan(): void {
+    this.#poll.abort();
+    this.#poll = new AbortController();
+    this.#goOn();
+  }
+
+  #goOn(): void {
+    this.#startWaiting();
     this.#wake();
   }
 
+  get #keeper(): LeaseKeeper {
+    return this.#parts!.keeper;
+  }
+
   get #isPaused(): boolean {
-    return this.#abandoned >= this.#concurrency;
+    return this.#isPausedByProgram || this.#abandoned >= this.#concurrency;
   }
 
   #releaseWaiting(): Promise<void> {
@@ -129,34 +209,40 @@ export class Worker {
     return releaseAll(this.#waiting.splice(0));
   }
 
-  async #round(): Promise<void> {
+  async #round({ prefetcher, keeper, prefetch }: WorkerParts): Promise<void> {
     if (this.#isPaused && this.#waiting.length > 0) return this.#releaseWaiting();
-    const { batch, prefetch = 0 } = this.#options;
+    const { batch } = this.#options;
     const places = this.#oneByOne ? 1 - this.#running.size : (this.#concurrency - this.#running.size) * batch.size;
     const free = Math.max(0, places - this.#waiting.length);
-    const room = this.#oneByOne ? free : places + prefetch - this.#waiting.length;
-    if (this.#isPaused || this.#prefetcher.sizeOf(free, room) <= 0) {
+    const size = prefetcher.sizeOf(free, this.#oneByOne ? free : places + prefetch - this.#waiting.length);
+    if (this.#isPaused || size <= 0) {
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
       return;
     }
-    const messages = await this.#prefetcher.fetch(free, room);
+    const messages = (await prefetcher.fetch(free, size, this.#poll.signal)).filter((one) => !keeper.adopt(one));
     this.#oneByOne = messages.some(({ alone }) => alone);
     if (this.#oneByOne && messages.length + this.#running.size + this.#waiting.length > 1)
       await releaseAll(messages.splice(0));
     for (const message of messages) {
-      this.#keeper.hold(message);
+      keeper.hold(message);
       this.#waiting.push(message);
     }
     this.#startWaiting();
   }
 
-  /** Starts a job for each full batch, and for the rest if it is due. */
+  get #mayStart(): boolean {
+    return this.#running.size < this.#concurrency && !this.#stopping && !this.#isPaused;
+  }
+
+  /** Plans a job for each full batch, and for the rest if it is due. */
   #startWaiting(isDue = this.#oneByOne || this.#options.batch.waitMs === 0): void {
     const { size, waitMs } = this.#options.batch;
-    while (this.#running.size < this.#concurrency && this.#waiting.length > 0 && !this.#stopping && !this.#isPaused) {
-      if (this.#waiting.length < size && !isDue) {
+    while (this.#mayStart && this.#running.size + this.#starting < this.#concurrency) {
+      const left = this.#waiting.length - this.#starting * size;
+      if (left <= 0) return;
+      if (left < size && !isDue) {
         this.#cancelBatchWait ??= after(waitMs, () => {
           this.#cancelBatchWait = undefined;
           this.#startWaiting(true);
@@ -165,34 +251,50 @@ export class Worker {
       }
       this.#cancelBatchWait?.();
       this.#cancelBatchWait = undefined;
-      const messages = this.#waiting.splice(0, size).filter((message) => this.#keeper.holds(message));
-      if (messages.length === 0) continue;
-      const handled = this.#handle(messages).finally(() => {
-        this.#running.delete(handled);
-        this.#startWaiting();
-        this.#wake();
-      });
-      this.#running.add(handled);
+      this.#starting += 1;
+      inOwnTurn(this.#start);
     }
   }
 
+  readonly #start = (): void => {
+    this.#starting -= 1;
+    const next = this.#mayStart ? this.#waiting.splice(0, this.#options.batch.size) : [];
+    const messages = next.filter((message) => this.#keeper.holds(message));
+    if (messages.length > 0) {
+      const handled = this.#handle(messages).finally(() => {
+        this.#running.delete(handled);
+        this.#goOn();
+      });
+      this.#running.add(handled);
+    } else this.#goOn();
+  };
+
   async #handle(messages: readonly ReceivedMessage[]): Promise<void> {
-    const job = new Job();
+    const job = new Job(this.#options.closing);
     this.#jobs.add(job);
     for (const message of messages)
       this.#keeper.hold(message, (error) => void this.#lost(job, messages, message, error));
     const failed: JobEnd[] = [];
-    const fail = (message: ReceivedMessage, error: unknown) => {
-      if (!messages.includes(message)) throw wrongField('/message', 'is not in this batch: write fail(message, error)');
-      failed[messages.indexOf(message)] = { error };
+    const context = {
+      get signal() {
+        job.hasSignal = true;
+        return job.aborter.signal;
+      },
+      fail(message: ReceivedMessage, error: unknown) {
+        if (!messages.includes(message))
+          throw wrongField('/message', 'is not in this batch: write fail(message, error)');
+        failed[messages.indexOf(message)] = { error };
+      },
     };
     const trace = traceJob(messages);
-    const call = () => this.#handler([...messages], { signal: job.aborter.signal, fail });
+    const call = () => this.#handler([...messages], context);
+    this.#calls += 1;
     const end = await job.run(trace === undefined ? call : () => trace.run(call), this.#options.timeoutMs);
+    this.#calls -= 1;
     const endings = messages.map((message, place) => {
       // A Reject counts even when it is late: a retry would repeat what must not be repeated.
       const isLate = job.overdue !== undefined && !message.settled && !(end.error instanceof Reject);
-      const own = failed[place] ?? (isLate ? { error: job.overdue } : end);
+      const own = failed[place] ?? (isLate ? { error: job.overdue } : this.#unlessCutShort(message, end, job));
       if ('error' in own) trace?.fail(place, failureText(own.error));
       return this.#conclude(message, own, job);
     });
@@ -202,6 +304,14 @@ export class Worker {
     if (!this.#options.results) this.#jobs.delete(job);
     for (const ending of endings) await ending;
     this.#jobs.delete(job);
+  }
+
+  /** Turns a return into a failure if the lease is lost and the handler was told: it may have left its work undone. */
+  #unlessCutShort(message: ReceivedMessage, end: JobEnd, { hasSignal, aborter }: Job): JobEnd {
+    if ('error' in end || message.settled || this.#keeper.holds(message)) return end;
+    if (!hasSignal || !aborter.signal.aborted) return end;
+    const { reason } = aborter.signal;
+    return { error: reason?.code === 'stale_lease' ? reason : new ChasquiError('stale_lease') };
   }
 
   /** Fires the signal of a job that has lost its last lease. */
@@ -215,30 +325,28 @@ export class Worker {
   #abandon(ended: Promise<unknown>, message: ReceivedMessage): void {
     void ended.then(() => {
       this.#abandoned -= 1;
-      this.#startWaiting();
-      this.#wake();
+      this.#goOn();
     });
     if (++this.#abandoned !== this.#concurrency || this.#stopping) return;
     const detail = `The worker takes no messages until an abandoned handler ends (${this.#abandoned} still running). Pass the handler's signal to everything that it awaits.`;
     this.#options.onError(new ChasquiError('limit_reached', { detail }), message);
   }
 
-  /** Reports a failure, and settles the message unless the handler has done so or the lease is lost. */
+  /** Reports a failure, and settles the message unless the handler has done so. */
   async #conclude(message: ReceivedMessage, end: JobEnd, { aborter, overdue }: Job): Promise<void> {
-    const { onError, results, backoff } = this.#options;
+    const { onError, onDone, results, backoff } = this.#options;
     const report = (error: unknown) => onError(error, message);
     if ('error' in end) report(end.error);
-    else if (results && !message.settled && this.#keeper.holds(message))
-      await ackWithResult(message, end, aborter.signal, report).catch(report);
-    if (!this.#keeper.drop(message) || message.settled) return;
+    else if (results && !message.settled) await ackWithResult(message, end, aborter.signal, report).catch(report);
+    const isHeld = this.#keeper.drop(message);
     // A handler that gives up because of the stop costs the message no attempt.
     const isFree = this.#isInterrupted && overdue?.kind !== 'timeout' && !(end.error instanceof Reject);
-    try {
-      if ('error' in end) await (isFree ? message.release() : settleFailure(message, end.error, backoff));
-      else await this.#ack(message, report);
-    } catch (error) {
-      report(error);
-    }
+    let settling: Promise<void> | undefined;
+    if (!message.settled && !('error' in end)) settling = this.#ack(message, report);
+    else if (!message.settled && isHeld)
+      settling = isFree ? message.release() : settleFailure(message, end.error, backoff);
+    if (onDone) ReceivedMessage.whenAcked(message, () => onDone(message, end.result));
+    await settling?.catch(report);
   }
 
   /** Acks a message. Resolves as soon as the ack has left, so that the next job need not wait for the node's disk. */
@@ -247,7 +355,7 @@ export class Worker {
       const mayGoOn = ++this.#unconfirmed <= unconfirmedPerPlace * this.#concurrency * this.#options.batch.size;
       const answered = () => {
         resolve();
-        if (--this.#unconfirmed === 0) this.#onConfirmed?.();
+        this.#unconfirmed -= 1;
       };
       // The ack is written by the end of this turn. A prefetched job must not start before, because it may crash.
       const onSent = () => (this.#waiting.length > 0 ? soon(resolve) : resolve());

@@ -12,6 +12,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { Reason } from '../../../proto/verdict.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
 import { LeaseKeeper } from '../receive/lease-keeper.ts';
+import { handlerOf, type NamedHandlers, notAFunction } from '../receive/named-jobs.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { Prefetcher } from '../receive/prefetcher.ts';
 import { ReceiveLoop } from '../receive/receive-loop.ts';
@@ -19,6 +20,7 @@ import { checked, ReceivedMessage } from '../receive/received-message.ts';
 import type { Settlers } from '../receive/settler.ts';
 import { type CheckedOptions, checkOptions, type WorkBatchOptions, type WorkOptions } from '../receive/work-options.ts';
 import { type BatchHandler, type Handler, Worker, type WorkerOptions } from '../receive/worker.ts';
+import { startWorker, type WorkerHandle } from '../receive/worker-handle.ts';
 import type { Backoff } from '../transport/backoff.ts';
 import { doubtsAddress } from '../transport/foreign-answer.ts';
 import { RetryBudget } from '../transport/retry-budget.ts';
@@ -38,6 +40,8 @@ export interface ConsumerContext {
   readonly closing: AbortSignal;
   /** One function per running consumer, which resolves when it has stopped. Closing the client calls them all. */
   readonly leaving: Set<() => Promise<void>>;
+  /** Whether no node answers the client. */
+  readonly isUnreachable: () => boolean;
 }
 
 /** Dependencies shared by all queue handles, or all subscription handles, of one client. */
@@ -127,49 +131,48 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   /**
    * Calls the handler for each message until `signal` aborts, then waits for the running handlers. If the handler
    * returns, the message is acked. If it throws, the message is retried after a growing pause. If it throws `Reject`,
-   * the message becomes a dead letter. Leases are extended while handlers run.
+   * the message becomes a dead letter. Leases are extended while handlers run. With an object of handlers, the name of
+   * each message chooses one. The returned promise also controls the worker.
    * @throws (rejects with) ChasquiError on a permanent error: `queue_not_found`, `subscription_not_found`,
    * `invalid_token`, …
    */
-  async work(handler: Handler<Payload>, options: WorkOptions = {}): Promise<void> {
-    const one: BatchHandler<Payload> = (messages, { signal }) => handler(messages[0]!, { signal });
-    return this.#work(one, checkOptions(options, 'work', 'results'), { size: 1, waitMs: 0 });
+  work(handler: Handler<Payload> | NamedHandlers<Record<string, Payload>>, options: WorkOptions = {}): WorkerHandle {
+    return startWorker(() => {
+      const handle = handlerOf(handler);
+      const one: BatchHandler = (messages, context) => handle(messages[0]!, context);
+      return this.#worker(one, checkOptions(options, 'work', 'results'), { size: 1, waitMs: 0 });
+    });
   }
 
   /**
    * Works like `work`, but calls the handler with up to `size` messages. `fail(message, error)` fails one of them.
    * @throws (rejects with) ChasquiError as `work`
    */
-  async workBatch(handler: BatchHandler<Payload>, options: WorkBatchOptions = {}): Promise<void> {
-    const size = checked('size', options.size ?? 10, 1, limits.receiveMax);
-    const waitMs = checked('waitMs', options.waitMs ?? 0, 0, limits.leaseMsMax);
-    const shared = { ...checkOptions(options, 'workBatch', 'size'), waitMs: undefined, results: false };
-    return this.#work(handler, shared, { size, waitMs });
+  workBatch(handler: BatchHandler<Payload>, options: WorkBatchOptions = {}): WorkerHandle {
+    return startWorker(() => {
+      if (typeof handler !== 'function') throw notAFunction(handler, 'workBatch(async (messages) => …)');
+      const size = checked('size', options.size ?? 10, 1, limits.receiveMax);
+      const waitMs = checked('waitMs', options.waitMs ?? 0, 0, limits.leaseMsMax);
+      const shared = { ...checkOptions(options, 'workBatch', 'size'), waitMs: undefined, results: false };
+      return this.#worker(handler as BatchHandler, shared, { size, waitMs });
+    });
   }
 
-  async #work(handler: BatchHandler<Payload>, options: CheckedOptions, batch: WorkerOptions['batch']): Promise<void> {
-    const signal = eitherSignal(options.signal, this.#receiving.closing);
-    const group = await this.#optionsUntil(signal, options);
-    if (group === undefined) return;
-    const { leaseMs = group.leaseMs } = options;
-    // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
-    const prefetch = group.maxAttempts === 1 ? 0 : options.prefetch;
-    const prefetcher = this.#prefetcher({ ...options, leaseMs }, signal);
-    const work = new Worker(prefetcher, new LeaseKeeper(leaseMs), handler as BatchHandler, {
-      ...options,
-      prefetch,
-      signal,
-      batch,
-      isDeleted: ({ id }) => this.#isDeleted(id),
-    }).run();
-    // The caller of `work` gets the error. `close()` only waits for the end.
-    const leave = () => work.catch(() => {});
-    this.#receiving.leaving.add(leave);
-    try {
-      await work;
-    } finally {
-      this.#receiving.leaving.delete(leave);
-    }
+  #worker(handler: BatchHandler, options: CheckedOptions, batch: WorkerOptions['batch']): Worker {
+    const { closing, leaving, isUnreachable } = this.#receiving;
+    const signal = eitherSignal(options.signal, closing);
+    const open = async () => {
+      const group = await this.#optionsUntil(signal, options);
+      if (group === undefined) return undefined;
+      const { leaseMs = group.leaseMs } = options;
+      const settler = this.#settlers.ofWorker(this.name, leaseMs);
+      const prefetcher = this.#prefetcher({ ...options, leaseMs }, signal, settler);
+      // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
+      const prefetch = group.maxAttempts === 1 ? 0 : (options.prefetch ?? 0);
+      return { prefetcher, keeper: new LeaseKeeper(leaseMs), settler, prefetch };
+    };
+    const isDeleted = ({ id }: ReceivedMessage) => this.#isDeleted(id);
+    return new Worker(handler, { ...options, signal, closing, leaving, batch, open, isUnreachable, isDeleted });
   }
 
   /** Diagnoses why the queue or subscription is stuck. Returns at least one finding, worst first. */
@@ -271,12 +274,11 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     return status?.groups?.some(({ name, state }) => name === this.name && state === 'dropped') === true;
   }
 
-  #prefetcher(options: WorkOptions, signal: AbortSignal): Prefetcher {
+  #prefetcher(options: WorkOptions, signal: AbortSignal, settler = this.#settlers.of(this.name)): Prefetcher {
     const { backoff, timeoutMs } = this.#receiving;
     const { messages } = this.#groups;
     const check = this.#check;
     const admit = check && ((received: ReceivedMessage[]) => check.keepFitting(received, options));
-    const settler = this.#settlers.of(this.name);
     return new Prefetcher(this.name, messages, settler, { ...options, signal, backoff, timeoutMs, admit });
   }
 }

@@ -8,6 +8,7 @@ import { type Sender, sendAll } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Messages } from './messages.ts';
+import type { NamedQueue } from './named-queue.ts';
 import type { Queues } from './queues.ts';
 
 /** Dependencies shared by all queue handles of one client. */
@@ -64,6 +65,11 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   ): Promise<Result> {
     const { timeoutMs = this.#parts.receiving.timeoutMs } = options;
     return replyOf(await this.send<Result>(expiringAfter(timeoutMs, message), { ...options, timeoutMs, wait: true }));
+  }
+
+  /** Returns this handle with a payload type for each name of a job: `named<{ resize: Picture; mail: Mail }>()`. */
+  named<Jobs>(): NamedQueue<Jobs> {
+    return this as unknown as NamedQueue<Jobs>;
   }
 
   /**

@@ -1,4 +1,5 @@
 import { encodeUtf8, isAnyArrayBuffer, joinBytes, utf8Length } from '../../../proto/bytes.ts';
+import { jobNameHeader } from '../../../proto/job-name.ts';
 import { isJsonContent } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
 import {
@@ -22,6 +23,8 @@ export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
    * may overtake it.
    */
   readonly payload: Payload;
+  /** The name of the job, by which `work({ resize, mail })` chooses a handler. It is the header `chasqui-name`. */
+  readonly name?: string | undefined;
   /** Deliver the message at this time or later. Text is ISO 8601 with a zone. Use either this or `delayMs`. */
   readonly deliverAt?: Date | string | undefined;
   /**
@@ -76,6 +79,7 @@ export interface EncodedMessage {
  * @throws ChasquiError `invalid_request` naming the field that is wrong, `payload_too_large`.
  */
 export function encodeMessage(start: string, message: OutgoingMessage, trace?: TraceHeaders): EncodedMessage {
+  if (message.name !== undefined) return encodeMessage(start, withNameHeader(message), trace);
   const payload = encodePayload(message);
   const size = typeof payload === 'string' ? utf8Length(payload) : payload.length;
   // The client checks the size, because the node would refuse the whole request for a payload that is far too large.
@@ -92,6 +96,13 @@ export function encodeMessage(start: string, message: OutgoingMessage, trace?: T
   }
   if (trace !== undefined) fields += `,"headers":${encodeTraced(message.headers, trace)}`;
   return { fields, payload, size };
+}
+
+function withNameHeader({ name, headers = {}, ...fields }: OutgoingMessage): OutgoingMessage {
+  if (typeof name !== 'string' || name === '') throw wrongField('/name', 'must be a text that is not empty');
+  // The copy below would hide that the headers are no plain object.
+  encodeHeaders(headers);
+  return { ...fields, headers: { ...headers, [jobNameHeader]: name } };
 }
 
 /** Encodes a message's headers with those of a trace, as far as they fit. A message with a trace of its own keeps it. */

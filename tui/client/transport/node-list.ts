@@ -60,6 +60,10 @@ export class NodeList {
   }
 
   /** The addresses of all nodes that the client knows, the configured ones first. */
+  get areAllDown(): boolean {
+    return this.#nodes.every(({ isDown }) => isDown);
+  }
+
   get urls(): readonly string[] {
     return this.#nodes.map((node) => node.url);
   }

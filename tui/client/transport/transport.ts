@@ -123,6 +123,11 @@ export class Transport {
     return this.#nodes.answering;
   }
 
+  /** Whether the last call to each node failed. */
+  get isUnreachable(): boolean {
+    return this.#nodes.areAllDown;
+  }
+
   get urls(): readonly string[] {
     return this.#nodes.urls;
   }

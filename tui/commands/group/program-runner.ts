@@ -150,6 +150,8 @@ export class ProgramRunner {
     const { context, backoff, jobTimeout } = this.#options;
     const { id, attempt } = message;
     const { kind } = (signal.reason ?? {}) as Partial<Interruption>;
+    // The program was told to end, so even exit code 0 does not show that its work is done.
+    if (kind === 'lease_lost') throw signal.reason;
     const isLate = kind === 'timeout' || kind === 'stop';
     if (end.exitCode === 0 && !isLate) return this.#ack(message, end.output, AbortSignal.any([signal, this.stopped]));
     if (context.forced.aborted || kind === 'stop') return message.release();

@@ -1,0 +1,21 @@
+import { soon } from '../transport/timers.ts';
+
+/** How long handlers may start one after another, before timers and sockets are served. */
+const sliceMs = 5;
+/** When the first handler of this round of the event loop started. All workers of the process share it. */
+let sliceStart: number | undefined;
+
+/**
+ * Calls `start` in a turn of the event loop of its own, so that a handler that blocks has ended before the next one
+ * starts. Quick handlers start within one round of the loop, and so their acks share a request.
+ */
+export function inOwnTurn(start: () => void): void {
+  soon(() => {
+    const now = performance.now();
+    if (sliceStart === undefined) soon(() => (sliceStart = undefined));
+    sliceStart ??= now;
+    if (now - sliceStart <= sliceMs) start();
+    // The extra round lets acks and extensions leave first.
+    else soon(() => inOwnTurn(start));
+  });
+}

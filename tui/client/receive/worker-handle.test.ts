@@ -1,0 +1,145 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { gate } from '../test/gate.ts';
+import { rejection } from '../test/rejection.ts';
+import { ScriptedQueue } from '../test/scripted-queue.ts';
+import { withClient } from '../test/with-client.ts';
+import { withNodeAndClient } from '../test/with-node.ts';
+import { withWorker } from '../test/with-worker.ts';
+
+test('a paused worker leaves new messages to others, ends its running job, and goes on after resume()', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'jobs', maxAttempts: 1 });
+    const jobs = client.queue('jobs');
+    const end = gate();
+    const done: unknown[] = [];
+    await jobs.send({ payload: 1 });
+    const worker = jobs.work(() => end.opened, { concurrency: 2, onDone: (message) => done.push(message.json()) });
+    const isWaiting = async () => (await jobs.consumers()).some(({ waiting }) => waiting > 0);
+    await waitUntil('it runs and polls', async () => worker.running === 1 && (await isWaiting()));
+    assert.is(worker.state, 'polling');
+    worker.pause();
+    await jobs.send({ payload: 2 });
+    end.open();
+    await waitUntil('the first is done', () => done.length === 1);
+    const [second] = await jobs.receiveBatch({ waitMs: 60_000 });
+    assert.equal([worker.state, worker.running, second!.attempt], ['paused', 0, 1]);
+    await second!.release();
+    worker.resume();
+    await waitUntil('the second is done', () => done.length === 2);
+    await client.close();
+    assert.equal([await worker, worker.state], [undefined, 'stopped']);
+  }));
+
+test('a new concurrency takes effect at once, and a lower one lets the running jobs end', () =>
+  withWorker(async ({ queue, jobs, options }) => {
+    queue.push(1, 2, 3, 4, 5);
+    const end = gate();
+    const beside: number[] = [];
+    const worker = jobs.work(() => beside.push(worker.running) && end.opened, options);
+    await waitUntil('one runs', () => worker.running === 1);
+    worker.concurrency = 3;
+    await waitUntil('three run', () => worker.running === 3);
+    worker.concurrency = 1;
+    assert.throws(() => (worker.concurrency = 0), /concurrency is not an integer/);
+    end.open();
+    await waitUntil('all are acked', () => queue.leases('ack').length === 5);
+    assert.equal([beside, worker.concurrency], [[1, 2, 3, 1, 1], 1]);
+  }));
+
+test('a worker is unreachable while its node is away', () => {
+  const queue = new ScriptedQueue('jobs');
+  return withClient(queue.script, async ({ client, node }) => {
+    const worker = client.queue('jobs').work(() => {});
+    await waitUntil('it polls', () => queue.received.length === 1);
+    await node.stop();
+    await waitUntil('it has noticed', () => worker.state === 'unreachable');
+    await node.restart();
+    await waitUntil('it polls again', () => worker.state === 'polling');
+  });
+});
+
+test('onDone follows the answer to an ack, also to one of the handler, and follows no failure', () => {
+  const queue = new ScriptedQueue('jobs');
+  queue.push('returns', 'acks', 'nacks', 'throws');
+  const stored = gate();
+  return withClient(
+    async (asked) => (asked.path.endsWith('/settle') && (await stored.opened)) || queue.script(asked),
+    async ({ client, node }) => {
+      const done: unknown[] = [];
+      void client.queue('jobs').work(
+        (message) => {
+          if (message.json() === 'throws') throw new Error('bad luck');
+          if (message.json() === 'acks') void message.ack();
+          if (message.json() === 'nacks') void message.nack();
+          return 42;
+        },
+        { concurrency: 4, onError() {}, onDone: (message, result) => done.push(`${message.json()} ${result}`) },
+      );
+      await waitUntil('an ack has left', () => node.askedOf('/v1/queues/jobs/settle').length > 0);
+      assert.equal(done, []);
+      stored.open();
+      await waitUntil('all are settled', () => queue.settled.length === 4);
+      await client.close();
+      assert.equal(done.sort(), ['acks 42', 'returns 42']);
+    },
+  );
+});
+
+test('a handler can wait for close(), and its job is acked', () => {
+  const queue = new ScriptedQueue('jobs');
+  queue.push(1);
+  return withClient(queue.script, async ({ client }) => {
+    const jobs = client.queue('jobs');
+    await jobs.work(() => jobs.info().then(() => client.close()));
+    assert.equal(queue.leases('ack'), ['lease-1']);
+  });
+});
+
+test('a handler that is no function is refused before a message is taken', () =>
+  withWorker(async ({ queue, jobs }) => {
+    const refusal = async (worker: Promise<void>) => (await rejection(worker)).message;
+    assert.match(await refusal(jobs.work('./processor.js' as never)), 'import the file, and write work(async');
+    assert.match(await refusal(jobs.workBatch('./processor.js' as never)), 'write workBatch(');
+    for (const given of [undefined, {}, [() => {}]])
+      assert.match(await refusal(jobs.work(given as never)), 'not a function');
+    assert.match(await refusal(jobs.work({ concurrency: 2 } as never)), 'concurrency is not a handler');
+    assert.equal(queue.received, []);
+  }));
+
+test('a job runs in the handler of its name, and an unknown name makes a dead letter that says so', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'media' });
+    const plain = client.queue('media');
+    const media = plain.named<{ resize: { width: number }; mail: { to: string } }>();
+    await media.send([
+      { name: 'resize', payload: { width: 80 }, headers: { size: 'small' } },
+      { name: 'mail', payload: { to: 'ana' } },
+    ]);
+    // @ts-expect-error The name is not one of the jobs.
+    await media.send({ name: 'toString', payload: { to: 'ana' } });
+    // @ts-expect-error The payload belongs to the other name.
+    void (() => media.send({ name: 'mail', payload: { width: 80 } }));
+    await plain.send({ payload: 0 });
+    assert.match((await rejection(plain.send({ name: '', payload: 0 }))).message, 'name must be a text');
+    const seen: unknown[] = [];
+    void media.work(
+      {
+        resize: (job) => seen.push([job.name, job.json().width, job.headers.size]),
+        mail: (job) => seen.push([job.name, job.json().to]),
+      },
+      { onError() {} },
+    );
+    await waitUntil('two are dead', async () => (await plain.info()).counts.dead === 2);
+    assert.equal(seen, [
+      ['resize', 80, 'small'],
+      ['mail', 'ana'],
+    ]);
+    assert.equal((await plain.browse({ state: 'dead' })).messages.map(({ error }) => error).sort(), [
+      'The job has no name: send it with a name, or with the header chasqui-name. This worker handles: resize, mail.',
+      'There is no handler for the job "toString". This worker handles: resize, mail.',
+    ]);
+  }));
+
+test.run();

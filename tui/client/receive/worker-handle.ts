@@ -1,0 +1,39 @@
+/**
+ * What a worker is doing. `polling`: it takes messages when it has room. `paused`: by `pause()`, or until an abandoned
+ * handler ends. `unreachable`: no node answers. `stopped`: it takes no more messages, but its last jobs may still run.
+ */
+export type WorkerState = 'polling' | 'paused' | 'unreachable' | 'stopped';
+
+export interface WorkerControls {
+  readonly state: WorkerState;
+  /** The number of calls of the handler that have not ended. */
+  readonly running: number;
+  /**
+   * How many calls of the handler run at once. A lower number lets the running ones end.
+   * @throws ChasquiError `invalid_request` when it is set out of range.
+   */
+  concurrency: number;
+  /** Takes no more messages until `resume()`. Running jobs and other workers go on. */
+  pause(): void;
+  resume(): void;
+}
+
+/** A running worker. As a promise, it resolves when the worker has stopped and its jobs have ended. */
+export interface WorkerHandle extends Promise<void>, WorkerControls {}
+
+/** Creates a worker and runs it. If `create` throws, the handle rejects. */
+export function startWorker(create: () => WorkerControls & { run(): Promise<void> }): WorkerHandle {
+  let worker: WorkerControls = { state: 'stopped', running: 0, concurrency: 0, pause() {}, resume() {} };
+  const run = async () => {
+    const created = create();
+    worker = created;
+    await created.run();
+  };
+  return Object.defineProperties(run(), {
+    state: { get: () => worker.state },
+    running: { get: () => worker.running },
+    concurrency: { get: () => worker.concurrency, set: (value: number) => (worker.concurrency = value) },
+    pause: { value: () => worker.pause() },
+    resume: { value: () => worker.resume() },
+  }) as WorkerHandle;
+}

@@ -1,0 +1,22 @@
+import type { Receipt } from '../../../proto/http/messages.ts';
+import type { NamedHandlers } from '../receive/named-jobs.ts';
+import type { WorkOptions } from '../receive/work-options.ts';
+import type { WorkerHandle } from '../receive/worker-handle.ts';
+import type { OutgoingMessage } from '../send/outgoing-message.ts';
+import type { EndedReceipt, SendAndWaitOptions } from '../send/requests.ts';
+import type { CallOptions } from '../transport/transport.ts';
+
+/** A message with one of the names in `Jobs`, and the payload of that name. */
+export type NamedJob<Jobs> = {
+  [Name in keyof Jobs & string]: OutgoingMessage<Jobs[Name]> & { readonly name: Name };
+}[keyof Jobs & string];
+
+/** The calls of a queue's handle that send and run jobs, with a payload type for each name. */
+export interface NamedQueue<Jobs> {
+  send<Result = unknown>(job: NamedJob<Jobs>, options: SendAndWaitOptions): Promise<EndedReceipt<Result>>;
+  send<Result = unknown>(jobs: readonly NamedJob<Jobs>[], options: SendAndWaitOptions): Promise<EndedReceipt<Result>[]>;
+  send(job: NamedJob<Jobs>, options?: CallOptions): Promise<Receipt>;
+  send(jobs: readonly NamedJob<Jobs>[], options?: CallOptions): Promise<Receipt[]>;
+  request<Result = unknown>(job: NamedJob<Jobs>, options?: Omit<SendAndWaitOptions, 'wait'>): Promise<Result>;
+  work(handlers: NamedHandlers<Jobs>, options?: WorkOptions): WorkerHandle;
+}

@@ -1,3 +1,4 @@
+import { jobNameOf } from '../../../proto/job-name.ts';
 import type { BrowsedMessage } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
 import { searchOption } from '../common-options.ts';
@@ -40,6 +41,7 @@ export const browse = (kind: GroupKind) =>
         { title: 'ATTEMPTS', align: 'right', cell: (one) => String(one.attempts + Number(one.state === 'leased')) },
         ...stateColumns[state],
         { title: 'PRIORITY', align: 'right', isOptional: true, cell: ({ priority }) => String(priority ?? '') },
+        { title: 'NAME', isOptional: true, cell: (message) => jobNameOf(message) ?? '' },
         { title: 'KEY', cell: ({ key = '' }) => key },
         { title: 'PAYLOAD', cell: payloadText },
       ]),

@@ -67,7 +67,10 @@ export class ProgramRunner {
     this.#running += 1;
     this.#cancelIdle();
     try {
-      await this.#settle(message, await this.#run(message, signal), signal);
+      const end = await this.#run(message, signal);
+      // The program was told to end, so even exit code 0 does not show that its work is done.
+      if (signal.reason?.kind === 'lease_lost') throw signal.reason;
+      await this.#settle(message, end, signal);
     } catch (error) {
       this.#fail(error);
       if (!message.settled) await message.release();
@@ -150,8 +153,6 @@ export class ProgramRunner {
     const { context, backoff, jobTimeout } = this.#options;
     const { id, attempt } = message;
     const { kind } = (signal.reason ?? {}) as Partial<Interruption>;
-    // The program was told to end, so even exit code 0 does not show that its work is done.
-    if (kind === 'lease_lost') throw signal.reason;
     const isLate = kind === 'timeout' || kind === 'stop';
     if (end.exitCode === 0 && !isLate) return this.#ack(message, end.output, AbortSignal.any([signal, this.stopped]));
     if (context.forced.aborted || kind === 'stop') return message.release();

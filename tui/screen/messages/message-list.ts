@@ -1,3 +1,4 @@
+import { jobNameOf } from '../../../proto/job-name.ts';
 import { reasonText } from '../../commands/message/event-text.ts';
 import { bytesText } from '../../commands/print/units.ts';
 import { type Column, countText } from '../lists/columns.ts';
@@ -189,6 +190,7 @@ const payloadColumn: Column<Message> = { title: 'payload', cut: 'end', minWidth:
 
 /** The columns that appear only if a listed message has a value for them. */
 const optionalColumns: readonly Column<Message>[] = [
+  { title: 'name', cut: 'end', drop: 1, text: (message) => jobNameOf(message) ?? '' },
   { title: 'priority', align: 'right', drop: 2, text: ({ priority }) => String(priority ?? '') },
   { title: 'key', cut: 'end', drop: 2, text: ({ key = '' }) => key },
   { title: 'order', drop: 1, text: keyOrderText },

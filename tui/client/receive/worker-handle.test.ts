@@ -1,6 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { withProxy } from '../../../broker/test/rig/with-proxy.ts';
+import { connect } from '../connect.ts';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
@@ -48,17 +50,20 @@ test('a new concurrency takes effect at once, and a lower one lets the running j
     assert.equal([beside, worker.concurrency], [[1, 2, 3, 1, 1], 1]);
   }));
 
-test('a worker is unreachable while its node is away', () => {
-  const queue = new ScriptedQueue('jobs');
-  return withClient(queue.script, async ({ client, node }) => {
-    const worker = client.queue('jobs').work(() => {});
-    await waitUntil('it polls', () => queue.received.length === 1);
-    await node.stop();
-    await waitUntil('it has noticed', () => worker.state === 'unreachable');
-    await node.restart();
-    await waitUntil('it polls again', () => worker.state === 'polling');
-  });
-});
+test('a worker is unreachable while its node is away', () =>
+  withNodeAndClient((admin, { url, adminToken }) =>
+    withProxy(url, async (proxy) => {
+      await admin.queues.create({ name: 'jobs' });
+      await using client = await connect({ nodes: proxy.address, refreshToken: adminToken });
+      const worker = client.queue('jobs').work(() => {}, { waitMs: 200 });
+      await waitUntil('it polls', async () => (await admin.queue('jobs').consumers()).length === 1);
+      proxy.refusing = true;
+      proxy.cutAll();
+      await waitUntil('it has noticed', () => worker.state === 'unreachable');
+      proxy.refusing = false;
+      await waitUntil('it polls again', () => worker.state === 'polling');
+    }),
+  ));
 
 test('onDone follows the answer to an ack, also to one of the handler, and follows no failure', () => {
   const queue = new ScriptedQueue('jobs');

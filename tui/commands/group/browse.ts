@@ -37,11 +37,11 @@ export const browse = (kind: GroupKind) =>
     view: ({ state = 'ready' }) =>
       table<BrowsedMessage>(`No message of this ${kind.word} is ${state}.`, [
         { title: 'ID', cell: ({ id }) => id },
+        { title: 'NAME', isLeftOutIfEmpty: true, cell: (message) => jobNameOf(message) ?? '' },
         { title: 'AGE', align: 'right', cell: ({ publishedAt }) => ageText(publishedAt) },
         { title: 'ATTEMPTS', align: 'right', cell: (one) => String(one.attempts + Number(one.state === 'leased')) },
         ...stateColumns[state],
         { title: 'PRIORITY', align: 'right', isOptional: true, cell: ({ priority }) => String(priority ?? '') },
-        { title: 'NAME', isOptional: true, cell: (message) => jobNameOf(message) ?? '' },
         { title: 'KEY', cell: ({ key = '' }) => key },
         { title: 'PAYLOAD', cell: payloadText },
       ]),

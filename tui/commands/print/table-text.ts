@@ -70,7 +70,9 @@ export class TableText<Row> {
     const cells = rows.map((row) => this.#columns.map((column) => safeText(column.cell(row))));
     if (this.#widths !== undefined) return this.#lines(cells);
     const isEmpty = (index: number) => cells.every((row) => row[index] === '');
-    const titles = this.#columns.map(({ title, isOptional }, index) => (isOptional && isEmpty(index) ? '' : title));
+    const titles = this.#columns.map(({ title, isOptional, isLeftOutIfEmpty }, index) =>
+      (isOptional || isLeftOutIfEmpty) && isEmpty(index) ? '' : title,
+    );
     this.#widths = titles.map((title, index) =>
       Math.max(stringWidth(title), ...cells.map((line) => stringWidth(line[index]!))),
     );
@@ -95,6 +97,7 @@ export class TableText<Row> {
       const room = ' '.repeat(widths[index]! - stringWidth(cell));
       return this.#columns[index]!.align === 'right' ? room + cell : cell + room;
     });
-    return fitText(padded.join(gap).trimEnd(), this.#options.columns);
+    const shown = padded.filter((cell, index) => cell !== '' || !this.#columns[index]!.isLeftOutIfEmpty);
+    return fitText(shown.join(gap).trimEnd(), this.#options.columns);
   }
 }

@@ -6,6 +6,8 @@ export interface Column<Row> {
   readonly align?: 'right';
   /** Marks a table column whose title is hidden while its cells are empty. Such columns come last. */
   readonly isOptional?: true;
+  /** Marks a table column that keeps its place, but takes no room while its cells are empty. */
+  readonly isLeftOutIfEmpty?: true;
   readonly cell: (row: Row) => string;
 }
 

@@ -22,6 +22,11 @@ test('a message is sent, received, extended, released, nacked, rejected, redrive
     assert.is((await client.queues.info('orders')).counts.acked, 1);
   }));
 
+test('a list of named jobs shows their names', () =>
+  withQueue([{ name: 'resize', payload: 1 }], async (ui) => {
+    assert.match(await ui.press('r'), / name .* resize /is);
+  }));
+
 test('a second ack does nothing, and another queue opens with its ready messages', () =>
   withQueue(orders(3), async (ui, client) => {
     await client.queues.create({ name: 'other' });

@@ -24,6 +24,8 @@ export interface Symptoms {
   webhookWaiting?: { readonly node: string; readonly max: number };
   /** The oldest lease. */
   held?: { readonly consumer: string; readonly message: string; readonly since: number };
+  /** A ready message whose end a caller waits for. */
+  awaited?: { readonly message: string };
   /** A failed message that holds back `blocks` later messages of its key. */
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
   /** The keys of blocking messages, by id. They stand apart, because an older node shows `blocked` to every caller. */
@@ -80,6 +82,7 @@ export interface Health {
 
 /** A consumer that polls is invisible between its calls, so an ack counts as a consumer for this long. */
 const consumerGraceMs = 5_000;
+const deadlockMs = 5_000;
 const sendingMs = 5_000;
 const recentDeadMs = 3_600_000;
 /** A smaller backlog is normal: so many messages, or so many seconds of work. */
@@ -238,6 +241,17 @@ const warnings = [
       facts: { ready },
       sentence: `No consumers, ${count(ready)} waiting${oldestAt === undefined ? '' : `, oldest ${age(now - oldestAt)}`}.`,
     }),
+  },
+  {
+    cause: 'deadlock',
+    applies: ({ symptoms: { awaited, held, lastAck, rateUsedUp }, paused, now }) =>
+      Boolean(awaited && held && !paused && !rateUsedUp) &&
+      now - Math.max(held!.since, lastAck?.since ?? 0) >= deadlockMs,
+    explain({ symptoms: { awaited, held }, now }) {
+      const { since, consumer, message } = held!;
+      const sentence = `Possible deadlock: a caller waits for ${awaited!.message}, while ${message} has run for ${age(now - since)}. If jobs wait for other jobs, use two queues.`;
+      return { since, facts: { awaited: awaited!.message, consumer, message }, sentence };
+    },
   },
   {
     cause: 'held_too_long',

@@ -91,6 +91,26 @@ scenario('a queue is also full by bytes, and when the disk is full', async ({ qu
   assert.is((await why('q'))[0], 'full: Full disk: refuses new messages.');
 });
 
+scenario('a parent that holds the only place while it waits for its child is a deadlock', async (rig) => {
+  const { queue, take, why, clock, router } = rig;
+  await queue('q', 2);
+  const [parent] = await take('q', 1);
+  clock.tick(6_000);
+  assert.equal(await why('q'), ['keeping_up: Keeps up.'], 'a long job alone is none');
+  const child = (await router.queues.browse(ann, 'q', { state: 'ready', limit: 1 })).items[0]!.id;
+  const stop = new AbortController();
+  const wait = router.messageEnds(ann, { ids: [parent!.id, child], waitMs: 60_000 }, stop.signal);
+  let found: string[] = [];
+  for (let asked = 0; asked < 1_000 && !found[0]?.startsWith('deadlock'); asked++) found = await why('q');
+  assert.equal(found, [
+    `deadlock: Possible deadlock: a caller waits for ${child}, while ${parent!.id} has run for 6s. If jobs wait for other jobs, use two queues.`,
+  ]);
+  await take('q', 1);
+  assert.equal(await why('q'), ['keeping_up: Keeps up.']);
+  stop.abort();
+  await wait.catch(() => {});
+});
+
 scenario('a message that is held for twice the lease time names its consumer', async ({ queue, take, why, clock }) => {
   await queue('q', 2);
   clock.tick(600_000);

@@ -54,6 +54,15 @@ export class EndWaits {
     return source.waitFor(waitMs, (wake) => this.#add(source, { messages, wake }, waiter));
   }
 
+  /** The offset of one message of this queue that a call waits for, and that `fits`. */
+  find(queue: number, fits: (offset: number) => boolean): number | undefined {
+    for (const { messages } of this.#queues.get(queue)?.waits ?? []) {
+      const found = messages.find(({ offset, origin }) => origin.queue === queue && fits(offset));
+      if (found) return found.offset;
+    }
+    return undefined;
+  }
+
   /** Registers a wait, and returns the function that removes it. */
   #add({ log }: QuerySource, wait: Wait, waiter: string | undefined): () => void {
     const ids = new Set(wait.messages.map(({ origin }) => origin.queue));

@@ -4,6 +4,7 @@ import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { Meters } from '../../core/partition/activity.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { firstLine } from '../history/series.ts';
+import { endWaitsOf } from './message-ends.ts';
 import { type QuerySource, readDeadLetterCauses, readEntries } from './query-source.ts';
 
 /** Caches the time and error of each group's newest dead letter, until its dead letters change. */
@@ -98,8 +99,16 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   if (lease) {
     const message = formatMessageId(partition, lease.offset);
     symptoms.held = { consumer: lease.consumer, message, since: Math.max(leader.activity.since, lease.grantedAt ?? 0) };
+    Object.assign(symptoms, awaitedSymptom(source, group));
   }
   return group.definition.webhook ? { ...symptoms, ...source.hooks.webhookSymptoms?.(group.id) } : symptoms;
+}
+
+/** Finds a ready message whose end a caller waits for. */
+function awaitedSymptom({ leader, partition }: QuerySource, { id, scheduled }: DeliveryGroup): Symptoms {
+  const { leases } = leader!.dispatcher(id)!;
+  const offset = endWaitsOf(leader!)?.find(id, (one) => !leases.has(one) && !scheduled.has(one));
+  return offset === undefined ? {} : { awaited: { message: formatMessageId(partition, offset) } };
 }
 
 function lastUses(meters: Meters | undefined): Symptoms {

@@ -29,6 +29,9 @@ class LeaderMemory {
 
 const memories = new WeakMap<object, LeaderMemory>();
 
+/** The calls that wait at this leader. Undefined if none ever did. */
+export const endWaitsOf = (leader: object): EndWaits | undefined => memories.get(leader)?.waits;
+
 /** An offset without a message of a queue: it was pruned, or it holds another kind of entry. */
 type Missing = { readonly offset: number; readonly origin?: undefined; readonly isPruned: boolean };
 type Asked = AwaitedMessage | Missing;

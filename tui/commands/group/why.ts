@@ -59,6 +59,7 @@ function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]
     webhook_waiting: ['cluster', 'events'],
     dead_not_moved: facts.reason === 'setter_has_no_right' ? own('update', '--dead-to', `${facts.target}`) : undefined,
     no_consumers: own('receive'),
+    deadlock: own('browse', '--state', 'leased'),
     held_too_long: ['message', 'status', String(facts.message)],
     blocked_key: own('browse', '--state', 'blocking'),
     failing: facts.retrying ? own('retry') : own('consumers'),

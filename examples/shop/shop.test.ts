@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { startTestBroker } from 'chasqui/testing';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { freePorts } from '../../broker/test/rig/free-ports.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 
 /** Plays the bank, the mail service and the warehouse. The bank declines 13, and answers when `gate` has resolved. */
@@ -33,9 +34,12 @@ test('the shop runs each job once, through a deploy of its worker and a restart 
     SERVICES_URL: services.url,
     WAREHOUSE_SECRET: `whsec_${'A'.repeat(32)}`,
   };
-  const startWorker = () =>
+  const startWorker = (own = {}) =>
     workers.adopt(
-      spawn(process.execPath, [fileURLToPath(new URL('shop.js', import.meta.url))], { env, stdio: 'ignore' }),
+      spawn(process.execPath, [fileURLToPath(new URL('shop.js', import.meta.url))], {
+        env: { ...env, ...own },
+        stdio: 'ignore',
+      }),
       (child) => child.kill('SIGKILL'),
     );
   /** Places an order, and runs `meanwhile` while the bank works on its payment. */
@@ -48,9 +52,18 @@ test('the shop runs each job once, through a deploy of its worker and a restart 
   };
 
   await broker.client.queues.create({ name: 'orders' });
-  const first = startWorker();
+  const [port] = await freePorts(1);
+  const first = startWorker({ HEALTH_PORT: String(port) });
   const exit = once(first, 'exit');
   await pay(1, async () => {
+    const progress = async () => {
+      const [payment] = (await broker.client.queue('payments').browse({ state: 'leased' })).messages;
+      return (await broker.client.messages.status(payment!.id)).groups[0]!.progress;
+    };
+    await waitUntil('the payment shows its progress', async () => (await progress()) === 'waiting for the bank');
+    const health = () => fetch(`http://127.0.0.1:${port}`, { headers: { connection: 'close' } });
+    await waitUntil('one job runs', async () => (await (await health()).text()) === '1 running');
+    assert.is((await health()).status, 200);
     first.kill('SIGTERM');
     startWorker();
   });

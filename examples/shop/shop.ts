@@ -5,9 +5,11 @@
  *     node dist/examples/shop/shop.js
  *
  * Environment: SERVICES_URL, which has the bank, the mail service and the warehouse; WAREHOUSE_SECRET, which signs the
- * webhook; CHASQUI_URL and CHASQUI_TOKEN, or else the current context (`chasqui login`).
+ * webhook; HEALTH_PORT, if you want a health check; CHASQUI_URL and CHASQUI_TOKEN, or else the current context
+ * (`chasqui login`).
  */
-import { connect, Reject } from 'chasqui/client';
+import { createServer } from 'node:http';
+import { connect, Reject } from 'chasqui-client';
 
 interface Order {
   readonly id: number;
@@ -15,7 +17,7 @@ interface Order {
   readonly amount: number;
 }
 
-const { SERVICES_URL: services, WAREHOUSE_SECRET: webhookSecret = '' } = process.env;
+const { SERVICES_URL: services, WAREHOUSE_SECRET: webhookSecret = '', HEALTH_PORT: healthPort } = process.env;
 
 async function call(service: string, body: object, signal: AbortSignal): Promise<void> {
   const { ok, status } = await fetch(`${services}/${service}`, { method: 'POST', body: JSON.stringify(body), signal });
@@ -46,12 +48,14 @@ await chasqui.definitions.apply({
   ],
 });
 
-const [payments, mails, shipments] = [chasqui.queue('payments'), chasqui.queue('mails'), chasqui.queue('shipments')];
+const payments = chasqui.queue('payments');
+const shipments = chasqui.queue('shipments');
+const mails = chasqui.queue('mails').named<{ thanks: Order; declined: Order }>();
 const stop = new AbortController();
 process.once('SIGTERM', () => stop.abort());
 const options = { concurrency: 4, timeoutMs: 60_000, stopGraceMs: 20_000, signal: stop.signal };
 
-await Promise.all([
+const workers = [
   chasqui.queue('orders').work(async (message) => {
     const order = message.json<Order>();
     // The dedupId makes the send safe to repeat.
@@ -60,16 +64,33 @@ await Promise.all([
 
   payments.work(async (message, { signal }) => {
     const order = message.json<Order>();
+    message.progress('waiting for the bank');
     await call('bank', order, signal);
+    message.progress('paid');
     await shipments.send({ payload: order, dedupId: message.id });
-    await mails.send({ payload: { ...order, text: 'Thank you' }, dedupId: message.id });
+    await mails.send({ name: 'thanks', payload: order, dedupId: message.id });
   }, options),
 
   chasqui.queue('unpaid').work(async (message) => {
-    await mails.send({ payload: { ...message.json<Order>(), text: 'Your payment failed' }, dedupId: message.id });
+    await mails.send({ name: 'declined', payload: message.json<Order>(), dedupId: message.id });
   }, options),
 
-  mails.work((message, { signal }) => call('mail', message.json<Order>(), signal), options),
+  mails.work(
+    {
+      thanks: (message, { signal }) => call('mail', { ...message.json(), text: 'Thank you' }, signal),
+      declined: (message, { signal }) => call('mail', { ...message.json(), text: 'Your payment failed' }, signal),
+    },
+    options,
+  ),
 
   chasqui.queue('reports').work((message, { signal }) => call('report', { report: message.json() }, signal), options),
-]);
+];
+
+const health = createServer((_, response) => {
+  const isHealthy = workers.every(({ state }) => state === 'polling');
+  const running = workers.reduce((sum, worker) => sum + worker.running, 0);
+  response.writeHead(isHealthy ? 200 : 503).end(`${running} running`);
+});
+if (healthPort) health.listen(Number(healthPort), '127.0.0.1').unref();
+
+await Promise.all(workers);

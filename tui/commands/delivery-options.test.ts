@@ -33,6 +33,16 @@ test('a blocked key is shown by browse, status and why, and a worker keeps to th
     assert.is((await run('queue receive q')).rows[0].id, second.id);
   }));
 
+test('browse has a column of names only if a job has one', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    await run('queue send q 1');
+    const table = async () => (await run('queue browse q', { terminal: { stdout: true } })).out;
+    assert.not.match(await table(), 'NAME');
+    await run('queue send q 2 --header chasqui-name=resize');
+    assert.match(await table(), /NAME +AGE.* resize /s);
+  }));
+
 test('a subscription keeps key order and priorities for earlier messages, and again after a seek', () =>
   withCommands(async ({ run }) => {
     await using client = await connect();

@@ -271,5 +271,5 @@ export const rooms: readonly Room[] = [
   // A feed is searched on the screen, by the node's rules.
   { at: ['tui/screen/messages/'], ours: ['tui/', 'proto/', 'broker/core/search/'], packages: [], node: true },
   { at: ['tui/'], ours: ['tui/', 'proto/'], packages: [], node: true },
-  { at: ['examples/'], ours: [], packages: ['chasqui'], node: true },
+  { at: ['examples/'], ours: [], packages: ['chasqui', 'chasqui-client'], node: true },
 ];

@@ -99,7 +99,7 @@ test('run-time code uses nothing that is only there for development', () => {
   for (const { path, text } of sources) {
     for (const { specifier, kind } of readImports(text)) {
       const name = packageOf(specifier);
-      if (name === undefined || name === 'chasqui') continue;
+      if (name === undefined || name === 'chasqui' || name === 'chasqui-client') continue;
       if (ships(path) && kind !== 'type' && devDependencies[name] !== undefined)
         findings.push(`${path}: ${name} is for development`);
       if (dependencies[name] === undefined && devDependencies[name] === undefined)

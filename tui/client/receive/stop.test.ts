@@ -35,7 +35,12 @@ for (const transport of ['rest', 'auto'] as const) {
         const queues = await filledQueues(admin, 25, 200);
         let done = 0;
         for (let round = 0; round < 4; round++) {
-          const client = await connect({ nodes: proxy.address, refreshToken: adminToken, transport });
+          const client = await connect({
+            nodes: proxy.address,
+            learnNodes: false,
+            refreshToken: adminToken,
+            transport,
+          });
           const busy = gate();
           const goal = done + 150 + round * 7;
           for (const { name } of queues) void client.queue(name).work(() => ++done === goal && busy.open());
@@ -51,7 +56,7 @@ test('an aborted batch and a closed loop give back the messages that were on the
   withNodeAndClient((admin, { url, adminToken }) =>
     withProxy(url, async (proxy) => {
       const queues = await filledQueues(admin, 1, 2);
-      const client = await connect({ nodes: proxy.address, refreshToken: adminToken });
+      const client = await connect({ nodes: proxy.address, learnNodes: false, refreshToken: adminToken });
       const jobs = client.queue('jobs-0');
       await jobs.info();
       proxy.delayMs = 100;
@@ -91,7 +96,7 @@ test('a stop gives up a poll that the node neither ends nor answers', () =>
   withNodeAndClient((admin, { url, adminToken }) =>
     withProxy(url, async (proxy) => {
       await admin.queues.create({ name: 'jobs' });
-      await using client = await connect({ nodes: proxy.address, refreshToken: adminToken });
+      await using client = await connect({ nodes: proxy.address, learnNodes: false, refreshToken: adminToken });
       const stop = new AbortController();
       const batch = client.queue('jobs').receiveBatch({ waitMs: 60_000, signal: stop.signal });
       await waitUntil('it waits', async () => (await admin.queue('jobs').consumers()).length === 1);

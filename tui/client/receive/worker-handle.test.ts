@@ -54,7 +54,7 @@ test('a worker is unreachable while its node is away', () =>
   withNodeAndClient((admin, { url, adminToken }) =>
     withProxy(url, async (proxy) => {
       await admin.queues.create({ name: 'jobs' });
-      await using client = await connect({ nodes: proxy.address, refreshToken: adminToken });
+      await using client = await connect({ nodes: proxy.address, learnNodes: false, refreshToken: adminToken });
       const worker = client.queue('jobs').work(() => {}, { waitMs: 200 });
       await waitUntil('it polls', async () => (await admin.queue('jobs').consumers()).length === 1);
       proxy.refusing = true;

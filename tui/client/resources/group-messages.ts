@@ -101,7 +101,7 @@ export class GroupMessages {
   }
 
   /** Whether the message was acked in this queue or subscription. */
-  async isAcked(group: string, id: string, options: CallOptions): Promise<boolean> {
+  async isAcked(group: string, id: string, options: CallOptions = {}): Promise<boolean> {
     const call = { ...options, method: 'GET', path: messagePaths.one(id), repeatable: true } as const;
     const { groups } = await this.#calls.ask<MessageStatus>(call);
     return groups.some(({ name, state }) => name === group && state === 'acked');

@@ -14,7 +14,7 @@ import { queueKind, send } from './queue/queue-commands.ts';
 import { create, rm, update } from './resource-commands.ts';
 import { explain } from './route/explain.ts';
 import * as schedule from './schedule/schedule-commands.ts';
-import { login, register } from './session/session-commands.ts';
+import { login, logout, register } from './session/session-commands.ts';
 import * as sub from './sub/sub-commands.ts';
 import * as token from './token/token-commands.ts';
 import * as topic from './topic/topic-commands.ts';
@@ -44,14 +44,14 @@ export const verbs = {
   ...verbsOf('schedule ', { create: schedule.create, update: schedule.update, rm: schedule.rm }),
   ...verbsOf('schedule ', { pause: schedule.pause, resume: schedule.resume, run: schedule.run }),
   ...verbsOf('route ', { explain }),
-  ...verbsOf('client ', { disconnect: client.disconnect, rm: client.rm }),
+  ...verbsOf('client ', { disconnect: client.disconnect, rm: client.rm, prune: client.prune }),
   ...verbsOf('user ', user),
   ...verbsOf('grant ', { add: grant.add, rm: grant.rm }),
   ...verbsOf('access ', { explain: grant.explain }),
   ...verbsOf('token ', { create: token.create, rm: token.rm }),
   ...verbsOf('context ', context),
   ...verbsOf('cluster ', { drain, lead, settings }),
-  ...verbsOf('', { login, register }),
+  ...verbsOf('', { login, logout, register }),
 };
 
 export type VerbName = keyof typeof verbs;

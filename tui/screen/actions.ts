@@ -1,6 +1,6 @@
 import { createDemoResources, removeDemoResources } from '../commands/demo/demo-resources.ts';
 import { runTraffic } from '../commands/demo/traffic.ts';
-import { errorText } from './connection.ts';
+import { errorText, isLoggedOut } from './connection.ts';
 import { openHelp, openPalette } from './dialogs/finder.ts';
 import { openLog } from './dialogs/log.ts';
 import { ask } from './dialogs/question.ts';
@@ -9,6 +9,7 @@ import type { Screen } from './screen.ts';
 import { isTooSmall } from './terminal/box.ts';
 import { counted } from './terminal/numbers.ts';
 import { suspend } from './terminal/programs.ts';
+import { logOutAction } from './views/contexts/log-out.ts';
 import { openFlow } from './views/flow/flow.ts';
 import { spanAction } from './views/queues/history.ts';
 
@@ -66,6 +67,7 @@ function globalActions(screen: Screen, page: Page): Action[] {
     { key: 'log', label: 'your commands', name: 'log', run: () => openLog(screen) },
     spanAction(screen),
     { key: 'demo', label: 'demo traffic', name: 'demo', changes: true, run: screen.keep(demoSwitch) },
+    logOutAction(screen),
     { key: 'refresh', label: 'refresh', run: () => connection.polls.refresh() },
     { key: 'help', label: 'all keys', name: 'help', inFooter: true, run: () => openHelp(screen, here) },
     { key: 'quit', label: 'quit', inFooter: true, run: (signal) => quit(screen, signal) },
@@ -79,12 +81,13 @@ async function quit(screen: Screen, signal: AbortSignal): Promise<void> {
   const isShown = screen.connection.broker.contextName === options.contextName;
   const programs = await options.client.stats({ scope: 'names' }, { signal, timeoutMs: 2_000 }).then(
     ({ node }) => node.programs,
-    () => (isShown ? screen.connection.totals().value?.programs : 0),
+    (error) => (isLoggedOut(error) ? 'unknown' : isShown ? screen.connection.totals().value?.programs : 0),
   );
   signal.throwIfAborted();
   if (!programs) return terminal.quit('quit');
   const broker = isShown ? 'this broker' : `the broker ${options.contextName}`;
-  const text = `${counted(programs, 'program')} ${programs === 1 ? 'uses' : 'use'} ${broker}.`;
+  const who = programs === 'unknown' ? 'Programs may' : counted(programs, 'program');
+  const text = `${who} ${programs === 1 ? 'uses' : 'use'} ${broker}.`;
   if (isTooSmall(screen.size)) throw new Error(`${text} Ctrl-C stops it.`);
   const keep = {
     label: 'Keep it running',

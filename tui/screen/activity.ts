@@ -117,6 +117,11 @@ export class Activity {
     return this.jobs.findLast(({ dueAt }) => dueAt === undefined);
   }
 
+  /** Throws while a job is under way, because a job cannot follow the screen to another session. */
+  mustBeIdle(): void {
+    if (this.jobs.length > 0) throw new Error('A job is still under way. Wait for it, or stop it first.');
+  }
+
   undo(): void {
     const job = this.undoable;
     const seconds = Math.max(1, Math.round((Date.now() - (this.#deletedAt ?? 0)) / 1000));

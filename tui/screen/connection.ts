@@ -82,12 +82,12 @@ export class Connection {
     return this.polls.read(`stopped ${name}`, fetch, { everyMs: 2_000 }).value === true;
   }
 
-  async leave(): Promise<void> {
+  async leave(keepsClient: boolean): Promise<void> {
     this.polls.stop();
     const { promise, resolve } = Promise.withResolvers<void>();
     const timer = setTimeout(resolve, leaveMs);
     void Promise.allSettled([...this.onLeave].map((work) => work()))
-      .then(this.broker.close)
+      .then(keepsClient ? undefined : this.broker.close)
       .then(() => resolve(), resolve);
     await promise;
     clearTimeout(timer);

@@ -2,9 +2,9 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { views as viewNames } from '../commands/ui/views.ts';
 import { actionsHere } from './actions.ts';
-import { keysOf, keyTable } from './keys.ts';
+import { keysOf, keyTable, noEffectText } from './keys.ts';
 import { createShop } from './test/shop.ts';
-import { withScreen } from './test/with-screen.ts';
+import { keyEvents, withScreen } from './test/with-screen.ts';
 import { views } from './views/views.ts';
 
 test('no key has a second meaning', () => {
@@ -59,8 +59,27 @@ test('at 80×24 all tabs fit, and the help shows every key of a place, in at mos
       await ui.press('<escape>');
     }
     assert.match(await ui.press('1?shells default'), /▸ U +Make the context the default of shells/);
-    assert.match(await ui.press('<enter>'), 'This key does nothing here.');
+    assert.match(await ui.press('<enter>'), 'U does nothing here. It works on a context (6).');
     assert.match(await ui.press('<ctrl-u>p<enter>'), 'Send to orders');
+  }));
+
+test('a key without effect says so, and where it works', () =>
+  withScreen({ view: 'events' }, async (ui) => {
+    assert.match(await ui.press('c'), 'c does nothing here. It works in the lists of queues (1)');
+    assert.match(await ui.press('%'), '% does nothing here. ? shows the keys.');
+    assert.match(await ui.press('в'), 'в does nothing here. The keys are the letters a to z: switch your keyboard');
+    const working = actionsHere(ui.screen).map(({ key }) => key);
+    for (const [meaning, { keys }] of Object.entries(keyTable))
+      if (![...working, 'back', 'interrupt'].includes(meaning))
+        assert.match(noEffectText(keys[0], false), 'It works', meaning);
+  }));
+
+test('an arrow whose Esc arrives first moves the cursor, and the form keeps its text', () =>
+  withScreen({ view: 'queues' }, async (ui) => {
+    await ui.press('cordrs');
+    ui.session.input(keyEvents('<escape>'));
+    assert.not.match(ui.text, 'ordrs', 'Esc does not wait');
+    assert.match(await ui.press('[D<escape>[De<enter>'), 'Queue orders created.');
   }));
 
 test.run();

@@ -1,3 +1,5 @@
+import { keyLabel } from './terminal/input.ts';
+
 /**
  * The table of keys. An action names a meaning from this table and never a key, so a key means the same in every view.
  * The help and docs/keys.md list the keys in this order.
@@ -35,6 +37,7 @@ export const keyTable = {
 
   send: { keys: ['p'], meaning: 'Send or publish a message, or run a schedule now' },
   receive: { keys: ['r'], meaning: 'Receive a message' },
+  consume: { keys: ['C'], meaning: 'Consume: messages arrive by themselves until Esc' },
   ack: { keys: ['a'], meaning: 'Ack a received message' },
   nack: { keys: ['x'], meaning: 'Nack a received message: it is retried' },
   reject: { keys: ['X'], meaning: 'Reject a received message: it becomes a dead letter' },
@@ -59,6 +62,7 @@ export const keyTable = {
   flow: { keys: ['F'], meaning: 'Show the map of the flow' },
   log: { keys: ['@'], meaning: 'Show your actions as shell commands' },
   demo: { keys: ['T'], meaning: 'Start or stop demo traffic' },
+  logOut: { keys: ['L'], meaning: 'Log out, after a question' },
   refresh: { keys: ['ctrl-r'], meaning: 'Refresh now' },
   redraw: { keys: ['ctrl-l'], meaning: 'Redraw the screen' },
   suspend: { keys: ['ctrl-z'], meaning: 'Suspend to the shell; fg returns' },
@@ -82,4 +86,36 @@ export function groupOf(meaning: Meaning): string {
 export function keysOf(meaning: Meaning | undefined): readonly string[] {
   if (meaning === undefined) return [];
   return typeof meaning === 'number' ? [String(meaning)] : keyTable[meaning].keys;
+}
+
+/** The places in which keys work, for a key that is pressed elsewhere. */
+const keysByPlace: Readonly<Record<string, readonly Meaning[]>> = {
+  'in a list': ['open', 'search', 'copy'],
+  'in a list or a text': ['down', 'up', 'pageDown', 'pageUp', 'first', 'last'],
+  'where there are tabs or columns to choose': ['left', 'right'],
+  'where there are several panes': ['nextPane', 'previousPane'],
+  'in the lists of queues, topics, subscriptions and MQTT clients': ['sort'],
+  'in the lists of queues (1), topics (2), subscriptions (3), users (5), contexts (6) and schedules (9)': ['create'],
+  'on a queue, topic, subscription, schedule or context': ['options', 'delete'],
+  'on a queue, subscription, schedule or node, and in a feed': ['pause', 'resume'],
+  'on a queue (1), a topic (2) or a schedule (9)': ['send'],
+  'on a queue (1), a topic (2) or a subscription (3)': ['feed'],
+  'on a queue (1) or a subscription (3)': ['receive', 'consume', 'retry', 'deadLetters', 'redriveAll'],
+  'on a topic (2)': ['subscribe', 'explain'],
+  'on a context (6)': ['useContext'],
+  'on a message that you have received with r': ['ack', 'nack', 'reject', 'extend', 'release'],
+  'on a dead letter (D)': ['redrive'],
+  'on the messages of a queue or subscription': ['mark', 'markAll'],
+  'on a message': ['resend', 'save', 'pager', 'pipe'],
+  'in a message that you have opened with Enter': ['next', 'previous', 'format'],
+  'in the payload of a form': ['newLine', 'editor'],
+};
+
+/** Says that a key has no effect here, and what helps. */
+export function noEffectText(name: string, isDialog: boolean): string {
+  const start = `${keyLabel(name)} does nothing here.`;
+  if (isDialog) return `${start} Enter confirms, Esc cancels.`;
+  if (/^(?![a-z])\p{L}/iu.test(name)) return `${start} The keys are the letters a to z: switch your keyboard layout.`;
+  const place = Object.entries(keysByPlace).find(([, meanings]) => meanings.flatMap(keysOf).includes(name))?.[0];
+  return `${start} ${place === undefined ? '? shows the keys.' : `It works ${place}.`}`;
 }

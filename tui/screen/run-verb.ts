@@ -7,7 +7,7 @@ import type { Job } from './activity.ts';
 import { errorText } from './connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
 import { nextRuns } from './dialogs/next-runs.ts';
-import { ask } from './dialogs/question.ts';
+import { ask, declining } from './dialogs/question.ts';
 import { showSecret } from './dialogs/secret.ts';
 import type { Action } from './page.ts';
 import type { Screen } from './screen.ts';
@@ -140,7 +140,8 @@ async function confirm(screen: Screen, first: Prepared, signal: AbortSignal): Pr
     run: (confirmed: AbortSignal) => guard(screen, choice, questions[index] ?? '', confirmed),
   }));
   const deletes = key === 'delete' || verbs[verb].destroys || verb.endsWith(' rm');
-  ask(screen, { title: capitalized(label), answers, deletes });
+  const keep = deletes ? [declining(screen, 'Keep')] : [];
+  ask(screen, { title: capitalized(label), text: questions[0], answers: [...keep, ...answers], isRisky: deletes });
 }
 
 /** Makes the user type the name first, if the verb is protected. */

@@ -129,6 +129,17 @@ export class Screen {
     page.onClose?.();
   }
 
+  /** Returns a function that comes back to this page and pane. A page that has cleaned up stays closed. */
+  bookmark(): () => void {
+    const { page, zoomed } = this;
+    const pane = this.focused();
+    return () => {
+      if (!this.pages.includes(page) && page.onClose === undefined) this.open(page);
+      if (pane !== undefined) this.focus(pane);
+      this.zoomed = zoomed;
+    };
+  }
+
   /** The space for pages: everything but two rows at the top and two at the bottom. */
   get body(): Area {
     return { left: 0, top: 2, width: this.size.width, height: this.size.height - 4 };
@@ -173,17 +184,21 @@ export class Screen {
     this.activity.tell('ok', `Copied ${name}.`);
   }
 
-  /** Switches to another broker. Only the log is kept, so no key can act on data of the previous one. */
-  connect(broker: Broker): void {
-    void this.disconnect();
+  /**
+   * Switches to another broker. Only the log is kept, so no key can act on data of the previous one. Resolves when the
+   * previous one has got its messages back.
+   */
+  connect(broker: Broker): Promise<void> {
+    const left = this.disconnect(broker.client === this.client);
     this.#kept.clear();
     this.startNote = undefined;
     this.connection = new Connection(broker, this.redraw);
+    return left;
   }
 
-  async disconnect(): Promise<void> {
+  async disconnect(keepsClient = false): Promise<void> {
     this.#closeAll();
-    this.#leaving = Promise.all([this.#leaving, this.connection.leave()]);
+    this.#leaving = Promise.all([this.#leaving, this.connection.leave(keepsClient)]);
     await this.#leaving;
   }
 

@@ -1,12 +1,13 @@
 import { actionsHere } from './actions.ts';
 import { errorText } from './connection.ts';
 import { drawFrame, type Frame } from './frame.ts';
-import { keysOf } from './keys.ts';
+import { keysOf, noEffectText } from './keys.ts';
 import type { Action, Page } from './page.ts';
 import { Screen, type ScreenOptions, type Terminal, type View } from './screen.ts';
 import { contains, isTooSmall } from './terminal/box.ts';
 import type { Input, KeyEvent, MouseEvent } from './terminal/input.ts';
 import { sliceLine } from './terminal/line.ts';
+import { SplitKeys, undoEscape } from './terminal/split-keys.ts';
 import { fieldKeys, type TextEdit } from './terminal/text-field.ts';
 import { openFlow } from './views/flow/flow.ts';
 
@@ -19,6 +20,7 @@ const typedAheadMax = 10_000;
 /** Runs a screen: takes input in order, runs actions and draws frames. It needs no terminal. */
 export class Session {
   readonly screen: Screen;
+  readonly splitKeys = new SplitKeys();
   readonly #onFrame: (frame: Frame) => void;
   readonly #clock = setInterval(() => this.#redraw(), 1_000);
   #frame: Frame | undefined;
@@ -30,6 +32,8 @@ export class Session {
   /** Aborts the action that is running. */
   #running: AbortController | undefined;
   #waitingSince: number | undefined;
+  /** Goes back to the place before the last Esc. */
+  #undoEscape = (): void => {};
   #inputCount = 0;
   #isWarnedOfLoss = false;
   #isOver = false;
@@ -50,7 +54,7 @@ export class Session {
   }
 
   input(inputs: readonly Input[]): void {
-    for (const input of inputs) {
+    for (const input of inputs.flatMap<Input>((each) => ('name' in each ? this.splitKeys.join(each) : each))) {
       const name = 'name' in input ? input.name : '';
       if (name === 'ctrl-c') this.#interrupt();
       else if (name === 'escape' && this.#isKeptWaiting) this.#stopWaiting();
@@ -140,6 +144,11 @@ export class Session {
 
   #press(key: KeyEvent): boolean {
     const { screen } = this;
+    if (key === undoEscape) {
+      this.#undoEscape();
+      return true;
+    }
+    if (key.name === 'escape') this.#undoEscape = screen.bookmark();
     const pane = screen.focused();
     const edit = pane?.edit && editOf(key);
     if (edit !== undefined) {
@@ -152,9 +161,9 @@ export class Session {
     const action = matching.find((each) => screen.refusalOf(each) === undefined) ?? matching[0];
     if (!action?.isInstant && (screen.view === undefined || pane?.isLoading?.())) return false;
     if (action !== undefined) this.#run(action);
-    else this.#typedAhead.unshift(...otherReading(key));
-    if (action === undefined && key.text !== '' && screen.page.isDialog)
-      screen.activity.tell('note', 'Enter confirms, Esc cancels.');
+    else if (otherReading(key).length > 0) this.#typedAhead.unshift(...otherReading(key));
+    // Esc has had its effect: it has cleared the status line.
+    else if (key.name !== 'escape') screen.activity.tell('note', noEffectText(key.name, screen.page.isDialog === true));
     return true;
   }
 

@@ -1,6 +1,6 @@
 // The two dialogs that find an action by typing: the palette (`:`) and the help (`?`).
 import { type VerbName, verbs } from '../../commands/verbs.ts';
-import { keysOf, keyTable } from '../keys.ts';
+import { keysOf, keyTable, noEffectText } from '../keys.ts';
 import { type Column, tableLines } from '../lists/columns.ts';
 import { matcher, remember } from '../lists/search.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
@@ -11,6 +11,7 @@ import { keyLabel } from '../terminal/input.ts';
 import { clickable, fitLine, type Line, paragraph, span, spread } from '../terminal/line.ts';
 import { clamp } from '../terminal/numbers.ts';
 import { editField, emptyField, fieldKeys, fieldLine, fieldOf, oneLine } from '../terminal/text-field.ts';
+import { formVerbs, namesOf, placeActions } from './command-names.ts';
 import { groupedKeys } from './key-groups.ts';
 
 interface Entry {
@@ -99,11 +100,6 @@ const keysColumn: Column<Entry> = {
 const moveKeys = new Set<Action['key']>([...moveActions(0, () => {}).map(({ key }) => key), 'back', 'palette']);
 const recentCommands = (): string[] => [];
 
-/** Verbs that need no selection, because their form asks for everything. */
-const formVerbs = (Object.keys(verbs) as VerbName[]).filter((name) =>
-  /^(queue|sub|topic|user|grant|access|cluster) (?!ls|update|resend|ack|nack|reject|extend|release)/.test(name),
-);
-
 const webhookAction = (screen: Screen): Action =>
   verbAction(screen, {
     verb: 'queue create',
@@ -120,6 +116,7 @@ function namedEntries(screen: Screen, here: readonly Action[], typed: string): E
     ...screen.views.flatMap((view) => view.commands?.(screen, typed) ?? []),
     ...formVerbs.map((verb) => verbAction(screen, { verb, label: verb, form: {}, isJob: verb.endsWith(' redrive') })),
     webhookAction(screen),
+    ...placeActions(screen, here),
   ];
   // Options are many. They are offered only if the last typed word is a part of their name.
   const word = typed.toLowerCase().split(' ').at(-1)!;
@@ -141,12 +138,14 @@ function rank(typed: string, { name, about }: Entry): number {
     position = text.indexOf(letter, position) + 1;
     return position > 0;
   });
-  const isExact = text === wanted || (wanted === 'q' && text === 'quit');
+  const names = namesOf(text);
   return [
-    isExact,
+    text === wanted || (wanted === 'q' && text === 'quit'),
     text.endsWith(` ${wanted}`),
+    names.some((each) => ` ${each}`.endsWith(` ${wanted}`)),
     text.startsWith(wanted),
     matches(text),
+    names.some(matches),
     matches(`${text} ${about}`),
     hasLettersInOrder,
   ].indexOf(true);
@@ -191,7 +190,8 @@ export function openHelp(screen: Screen, here: () => readonly Action[]): void {
     const ofKeys = Object.entries(keyTable).map(([key, { keys, meaning }]) => {
       const bound = actions.filter((each) => each.key === key);
       const action = bound.find((each) => screen.refusalOf(each) === undefined) ?? bound[0];
-      const entry = { ...elsewhere, keys: keys.map(keyLabel).join(' '), about: meaning };
+      const refusal = noEffectText(keys[0], false);
+      const entry = { ...elsewhere, refusal, keys: keys.map(keyLabel).join(' '), about: meaning };
       return action === undefined ? entry : { ...entry, refusal: screen.refusalOf(action), run: action.run };
     });
     const named = namedEntries(screen, actions, '').filter(({ keys }) => /^\d*$/.test(keys));

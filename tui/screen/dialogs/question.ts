@@ -19,22 +19,22 @@ export interface Question {
   readonly answers: readonly Answer[];
   /** The index of the answer on which the cursor starts. */
   readonly chosen?: number;
-  /** Whether the answers delete something. The cursor then starts on a further answer, "Keep". */
-  readonly deletes?: boolean;
+  /** Whether only the first answer is harmless. Pasted text then cannot move the cursor away from it. */
+  readonly isRisky?: boolean;
 }
 
+/** The answer that changes nothing. It drops the keys that were typed ahead, because they may be pasted text. */
+export const declining = ({ activity }: Screen, label: string): Answer => ({
+  label,
+  note: 'Changes nothing. ↓ goes to the next answer.',
+  run: async () => {
+    activity.tell('note', 'Nothing was changed.');
+    return false;
+  },
+});
+
 /** Opens a question. The cursor and Enter choose an answer, and Esc cancels. No letter answers a question. */
-export function ask(screen: Screen, question: Question): void {
-  const { title, text = question.answers[0]?.text, chosen: first = 0, deletes = false } = question;
-  const keep: Answer = {
-    label: 'Keep',
-    note: 'Changes nothing. ↓ goes to the next answer.',
-    run: async () => {
-      screen.activity.tell('note', 'Nothing was changed.');
-      return false;
-    },
-  };
-  const answers = deletes ? [keep, ...question.answers] : question.answers;
+export function ask(screen: Screen, { title, text, answers, chosen: first = 0, isRisky = false }: Question): void {
   let chosen = Math.max(0, first);
   const move = (by: number): void => {
     chosen = clamp(chosen + by, 0, answers.length - 1);
@@ -67,7 +67,7 @@ export function ask(screen: Screen, question: Question): void {
   };
   screen.open({
     isDialog: true,
-    ignoresTypedAhead: deletes,
+    ignoresTypedAhead: isRisky,
     layout: (area) => {
       const width = Math.min(area.width, text === undefined ? 36 : 72);
       const height = Math.max(...answers.map((answer) => linesFor(answer, width - 2).length)) + 2;

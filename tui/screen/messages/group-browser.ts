@@ -5,7 +5,7 @@ import type { Screen } from '../screen.ts';
 import { counted, formatCount, zoneSuffix } from '../terminal/numbers.ts';
 import { openDeadLetters } from './dead-letters.ts';
 import { feedAction } from './feed.ts';
-import { Leases } from './leases.ts';
+import { type Leases, leasesOf } from './leases.ts';
 import { preciseTime } from './life.ts';
 import { Loader } from './loader.ts';
 import { type Group, groupClient, isLeaderless, type Message } from './message.ts';
@@ -38,7 +38,7 @@ export class GroupBrowser {
     this.#screen = screen;
     this.#noun = noun;
     this.#parent = parent;
-    this.#leases = new Leases(screen);
+    this.#leases = screen.keep(leasesOf);
     this.#loader = new Loader(screen);
     this.#passing = new Passing(screen);
     const { age, left, consumer, due, cause, error, attempts, address } = messageColumns(screen);

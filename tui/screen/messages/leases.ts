@@ -1,12 +1,15 @@
 import { randomUUID } from 'node:crypto';
-import type { Queue, Settled, Subscription } from '../../client/client.ts';
+import { limits } from '../../../proto/limits.ts';
+import type { CallOptions, Queue, Settled, Subscription } from '../../client/client.ts';
 import { shellLine } from '../../commands/print/shell-line.ts';
-import type { Outcome } from '../../commands/verb.ts';
+import type { Connection } from '../connection.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { counted, formatCount, formatLeft } from '../terminal/numbers.ts';
+import { truncateText } from '../terminal/text.ts';
 import { type Group, groupClient, type Message, toMessage } from './message.ts';
+import { summaryOf } from './payload.ts';
 
 /** The screen's name in the list of consumers. */
 const consumer = 'ui';
@@ -33,22 +36,22 @@ function whyNothingCame({ name, counts, paused, options }: Queue | Subscription)
   return `${ready} ${causes.filter(Boolean).join(', or ') || 'none was delivered. Try again'}.`;
 }
 
+/** Creates the leases that all views share, for `screen.keep`. */
+export const leasesOf = (screen: Screen): Leases => new Leases(screen);
+
 /** The messages that the user has received and not yet settled. They are released when the connection closes. */
 export class Leases {
   readonly #screen: Screen;
+  /** The connection that holds the leases. The screen may have gone on to another. */
+  readonly #connection: Connection;
   /** The received messages by lease token, oldest first. */
   readonly #held = new Map<string, Held>();
 
   constructor(screen: Screen) {
     this.#screen = screen;
-    const { client, connection } = screen;
-    connection.onLeave.add(() =>
-      Promise.allSettled(
-        [...this.#held].map(([lease, { group }]) => {
-          this.#drop(lease);
-          return groupClient({ client }, group).settle({ release: [lease] }, { timeoutMs: 2_000 });
-        }),
-      ),
+    this.#connection = screen.connection;
+    this.#connection.onLeave.add(() =>
+      Promise.allSettled([...this.#held.values()].map(({ group }) => this.releaseAll(group))),
     );
   }
 
@@ -57,27 +60,58 @@ export class Leases {
     return [...this.#held.values()].flatMap(({ group, message }) => (group.name === name ? [message] : [])).reverse();
   }
 
-  /** Receives one message, and returns its id. */
-  async receive(group: Group, signal: AbortSignal): Promise<string | undefined> {
+  /** Leases messages, and holds them. */
+  async take(group: Group, request: { max: number; waitMs?: number }, call: CallOptions = {}): Promise<Message[]> {
+    const { client } = this.#connection.broker;
+    const { messages } = group.noun === 'queue' ? client.queues : client.subscriptions;
+    return (await messages.receive(group.name, { ...request, consumer }, call)).map((delivery) => {
+      const { id, lease, attempt } = delivery;
+      const message = { ...toMessage(delivery), lease, state: 'leased', attempts: attempt - 1 } as const;
+      // A message comes again if its leader has died. Only the new lease is valid.
+      for (const old of this.of(group)) if (old.id === id) this.#drop(old.lease!);
+      this.#hold(group, message);
+      return message;
+    });
+  }
+
+  /** Receives one message, and returns its id. `showsPayload` is for a view without a list of messages. */
+  async receive(group: Group, signal: AbortSignal, showsPayload = false): Promise<string | undefined> {
     const { activity, client, connection } = this.#screen;
     const { noun, name } = group;
     const requestId = randomUUID();
     const logged = { command: shellLine(['chasqui', noun, 'receive', name]), requestId };
-    const { messages } = noun === 'queue' ? client.queues : client.subscriptions;
-    const [delivery] = await messages.receive(name, { max: 1, consumer }, { signal, requestId });
-    if (delivery === undefined)
+    const [message] = await this.take(group, { max: 1 }, { signal, requestId });
+    if (message === undefined)
       return void activity.tell('note', whyNothingCame(await groupClient({ client }, group).info({ signal })), logged);
-    const { id, lease, leaseUntil, attempt } = delivery;
-    // A message comes again if its leader has died. Only the new lease is valid.
-    for (const old of this.of(group)) if (old.id === id) this.#drop(old.lease!);
-    this.#hold(group, { ...toMessage(delivery), lease, state: 'leased', attempts: attempt - 1 });
-    activity.tell(
-      'ok',
-      `Received ${id}. Settle it within ${formatLeft(Date.parse(leaseUntil) - connection.now())}.`,
-      logged,
-    );
+    const { id, leaseUntil = '' } = message;
+    const payload = showsPayload ? ` ${truncateText(summaryOf(message), 100)}` : '';
+    const left = formatLeft(Date.parse(leaseUntil) - connection.now());
+    activity.tell('ok', `Received ${id}. Settle it within ${left}.${payload}`, logged);
     connection.polls.refresh();
     return id;
+  }
+
+  /** Acks or releases messages, and returns the ones whose lease was still valid. */
+  async settle(group: Group, how: 'ack' | 'release', messages: readonly Message[]): Promise<Message[]> {
+    if (messages.length === 0) return [];
+    const leases = messages.map(({ lease }) => lease!);
+    // After a release that fails, the leases end by themselves.
+    if (how === 'release') for (const lease of leases) this.#drop(lease);
+    const results = await groupClient(this.#connection.broker, group).settle({ [how]: leases }, { timeoutMs: 4_000 });
+    for (const lease of leases) this.#drop(lease);
+    return messages.filter((_, index) => 'outcome' in results[index]!);
+  }
+
+  /** Gives back the held messages of a group without counting an attempt. Returns their number. */
+  async releaseAll(group: Group): Promise<number> {
+    return (await this.settle(group, 'release', this.of(group).slice(0, limits.settleMax))).length;
+  }
+
+  async extendAll(group: Group, leaseMs: number): Promise<void> {
+    const extend = this.of(group).map(({ lease }) => ({ lease: lease!, leaseMs }));
+    if (extend.length === 0) return;
+    const results = await groupClient(this.#connection.broker, group).settle({ extend }, { timeoutMs: leaseMs });
+    this.#settled(results.map((result, index) => ({ ...result, lease: extend[index]!.lease })));
   }
 
   /** Puts the user's messages at the start of the node's list of leases. A complete list also shows which are lost. */
@@ -90,10 +124,15 @@ export class Leases {
   }
 
   /** The actions that settle the user's own leases among `messages`. */
-  actions(group: Group, messages: readonly Message[], onDone?: () => void): Action[] {
+  actions(
+    group: Group,
+    messages: readonly Message[],
+    onDone?: () => void,
+    ifNotHeld = 'Receive a message first: press r.',
+  ): Action[] {
     const own = messages.filter(({ lease = '' }) => this.#held.has(lease));
     const holder = messages[0]?.consumer;
-    const refusal = holder ? `Only ${holder} can settle this message.` : 'Receive a message first: press r.';
+    const refusal = holder ? `Only ${holder} can settle this message.` : ifNotHeld;
     const what = own.length === 1 ? own[0]!.id : counted(own.length, 'message');
     return (Object.keys(settlements) as (keyof typeof settlements)[]).map((key) =>
       verbAction(this.#screen, {
@@ -105,14 +144,14 @@ export class Leases {
         values: { name: group.name, lease: own.map(({ lease }) => lease).join('\n') },
         ...(settlements[key] && { form: { title: `${settlements[key]} ${what}` } }),
         onDone: (outcome) => {
-          this.#settled(outcome);
+          this.#settled(outcome.rows);
           onDone?.();
         },
       }),
     );
   }
 
-  #settled({ rows }: Outcome): void {
+  #settled(rows: readonly unknown[]): void {
     for (const { lease, leaseUntil, outcome } of rows as ({ lease: string } & Partial<Settled>)[]) {
       const held = this.#held.get(lease);
       if (held !== undefined && leaseUntil !== undefined) this.#hold(held.group, { ...held.message, leaseUntil });
@@ -121,14 +160,14 @@ export class Leases {
   }
 
   #hold(group: Group, message: Message): void {
-    const { activity, connection } = this.#screen;
+    const { activity } = this.#screen;
     const { id, lease = '', leaseUntil = '' } = message;
     const expire = (): void => {
       this.#drop(lease);
       activity.tell('note', `Your lease of ${id} has ended. That counts as a failed attempt.`);
     };
     clearTimeout(this.#held.get(lease)?.expiry);
-    const expiry = setTimeout(expire, Math.max(0, Date.parse(leaseUntil) - connection.now())).unref();
+    const expiry = setTimeout(expire, Math.max(0, Date.parse(leaseUntil) - this.#connection.now())).unref();
     this.#held.set(lease, { group, message, expiry });
   }
 

@@ -143,6 +143,7 @@ function resize(session: Session): void {
  */
 function terminalModes(session: Session, hasMouse: boolean) {
   const onData = (data: Buffer | string): void => {
+    session.splitKeys.noteBytes(String(data));
     const events = mouseEvents(String(data));
     if (events.length > 0) session.input(events);
   };
@@ -150,7 +151,7 @@ function terminalModes(session: Session, hasMouse: boolean) {
     set: (): void => {
       stdout.write(`\r\u001b[K\u001b[?7l${hasMouse ? '\u001b[?1000h\u001b[?1006h' : ''}`);
       // A paused stream emits only the data that Ink reads.
-      if (hasMouse) stdin.pause().on('data', onData);
+      stdin.pause().on('data', onData);
     },
     reset: (): void => {
       stdout.write(`\u001b[?7h${hasMouse ? '\u001b[?1006l\u001b[?1000l' : ''}`);

@@ -4,7 +4,7 @@ import { type ListSort, parseListSearch, trafficSecondsMax } from '../../../prot
 import type { ListWindow } from '../../commands/overview.ts';
 import { type Listed, listWindow } from '../../commands/overview.ts';
 import { bytesText } from '../../commands/print/units.ts';
-import { verbs } from '../../commands/verbs.ts';
+import { isCommandName } from '../dialogs/command-names.ts';
 import { type Column, nameColumn, nothing } from '../lists/columns.ts';
 import type { List, WindowQuery } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
@@ -101,7 +101,7 @@ export const resourceCommands = (screen: Screen, noun: Noun, typed: string): Act
   createAction(screen, noun),
   ...namesFor(screen, noun, typed).map((name) => ({
     // A command of the same name would hide the entry.
-    name: `${Object.hasOwn(verbs, `${noun} ${name}`) || /^(receive|read)$/.test(name) ? 'go to ' : ''}${noun} ${name}`,
+    name: `${isCommandName(`${noun} ${name}`) ? 'go to ' : ''}${noun} ${name}`,
     label: `Go to this ${words[noun]}`,
     run: () => showResource(screen, noun, name),
   })),

@@ -4,7 +4,8 @@ import { connect } from '../../../client/client.ts';
 import { ContextStore } from '../../../client/contexts/context-store.ts';
 import { withNodeAndClient } from '../../../client/test/with-node.ts';
 import { password, withCommands } from '../../../commands/test/with-commands.ts';
-import { TestScreen } from '../../test/with-screen.ts';
+import { isLoggedOut } from '../../connection.ts';
+import { TestScreen, withScreen } from '../../test/with-screen.ts';
 
 const shellContext = async () => (await new ContextStore().read()).current;
 
@@ -59,6 +60,36 @@ test('a screen without a session opens with the login form, and saves its connec
     await ui.until(/✖ not logged in.*Log in to new/s);
     assert.match(await ui.press(`bob<tab>${password}<enter>`), /● live.*connected to new as bob/s);
     assert.is(await shellContext(), 'ana');
+  }));
+
+test('L ends the session at the node after giving messages back, and the screen offers to log in', () =>
+  withCommands(async ({ run, url }) => {
+    await run('queue create secrets');
+    await run('queue send secrets 1');
+    await using client = await connect();
+    await using ui = new TestScreen(client, { contextName: 'ana', view: 'queues' });
+    assert.match(await ui.press('rLj<enter>'), /● live.*Nothing was changed/s);
+    const { accessToken } = (await new ContextStore().get('ana')).context;
+    await ui.press('L<down><enter>');
+    assert.not.match(await ui.until(/✖ not logged in.*Log in to ana.*✔ Logged out/s), 'secrets');
+    await using copy = await connect({ nodes: url, token: accessToken! });
+    assert.ok(await copy.users.me().then(() => false, isLoggedOut), 'the token has ended');
+    assert.match(await ui.press(`ana<tab>${password}<enter>1`), /● live.*\[ready 1\]/s);
+    assert.is((await run('queue browse secrets')).rows[0].attempts, 0);
+  }));
+
+test('the first admin can set a password before logging out, and is not logged in again without it', () =>
+  withScreen({}, async (_, client, { url }) => {
+    let ownerLogins = 0;
+    const logInAsOwner = async () => void ownerLogins++;
+    await using ui = new TestScreen(client, { logInAsOwner, startedHere: 'node' });
+    assert.match(await ui.press(':logout<enter>'), /first admin has no\W+password.*▸ Stay logged in/s);
+    await ui.press('<down><enter>a new password<tab>a new password<enter>');
+    await ui.until(/✖ not logged in.*Log in to local/s);
+    assert.is(ownerLogins, 0);
+    await using fresh = await connect({ nodes: url });
+    await fresh.sessions.logIn({ username: 'admin', password: 'a new password' });
+    assert.match(await ui.press('<escape>q'), 'Programs may use this broker.');
   }));
 
 test.run();

@@ -124,7 +124,7 @@ function contextActions(screen: Screen, { name, current, protected: isProtected 
 
 /** Connects this screen to a saved context. The default of shells stays as it is. */
 async function connectTo(screen: Screen, contextName: string, signal: AbortSignal): Promise<void> {
-  if (screen.activity.jobs.length > 0) throw new Error('A job is still under way. Wait for it, or stop it first.');
+  screen.activity.mustBeIdle();
   const own = contextName === screen.options.contextName ? screen.options : undefined;
   await asOwner(async () => {
     const client = await connect({ context: contextName, onOutage() {} });
@@ -133,7 +133,7 @@ async function connectTo(screen: Screen, contextName: string, signal: AbortSigna
       const mark = await markOfContext(contextName);
       const { current = contextName } = await new ContextStore().read();
       signal.throwIfAborted();
-      screen.connect({ ...own, client, contextName, mark, close: () => client.close() });
+      void screen.connect({ ...own, client, contextName, mark, close: () => client.close() });
       if (screen.view === contextsView || screen.options.view === undefined) screen.view = undefined;
       const shells = current === contextName ? '' : ` Shells stay with ${current}. 6 lists all contexts.`;
       screen.activity.tell('ok', `This screen is connected to ${contextName} as ${username}.${shells}`);

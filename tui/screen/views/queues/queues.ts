@@ -15,7 +15,9 @@ import {
   rateColumn,
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
+import { askToConsume } from '../../messages/consume.ts';
 import { GroupBrowser } from '../../messages/group-browser.ts';
+import { leasesOf } from '../../messages/leases.ts';
 import { delayedIn, isLeaderless } from '../../messages/message.ts';
 import type { Action, Page } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
@@ -93,7 +95,7 @@ function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readon
     actions: () => [
       ...messages.actions(),
       { ...createAction(screen, noun), key: 'create', inFooter: true },
-      ...groupActions(screen, noun, list.selected),
+      ...manageActions(screen, noun, list.selected),
       ...deleteActions(screen, noun, list.selected, screen.focused(screen.pages[0]) === list),
     ],
   });
@@ -155,13 +157,38 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
   }));
 }
 
-/** The actions that change a group. Home has them too, because its verdicts name their keys. */
+/** The actions on a group for a view without its list of messages, such as home. */
 export function groupActions(screen: Screen, noun: GroupNoun, group: Group | undefined): Action[] {
+  const leases = screen.keep(leasesOf);
+  const named = { noun, name: group?.name ?? '' };
+  return [
+    ...leases.actions(named, leases.of(named).slice(0, 1)),
+    {
+      key: 'receive',
+      label: 'receive',
+      name: `${noun} receive`,
+      changes: true,
+      refusal: group === undefined && `No ${words[noun]} is selected.`,
+      run: async (signal) => (await leases.receive(named, signal, true)) !== undefined,
+    },
+    ...manageActions(screen, noun, group),
+  ];
+}
+
+function manageActions(screen: Screen, noun: GroupNoun, group: Group | undefined): Action[] {
   const { name = '', paused, options } = group ?? {};
   const refusal = group === undefined && `No ${words[noun]} is selected.`;
   const values = { name };
   const focus = group && isFull(group) ? (options?.maxLength ? 'maxLength' : 'maxBytes') : undefined;
   return [
+    {
+      key: 'consume',
+      label: 'consume',
+      name: `${noun} work`,
+      changes: true,
+      refusal,
+      run: (signal) => askToConsume(screen, { noun, name }, options!.leaseMs, signal),
+    },
     verbAction(screen, {
       verb: `${noun} update`,
       key: 'options',

@@ -1,0 +1,141 @@
+// Consuming by push: a page on which the messages of a queue or subscription arrive by themselves.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { shellLine } from '../../commands/print/shell-line.ts';
+import { errorText } from '../connection.ts';
+import { ask } from '../dialogs/question.ts';
+import type { Action } from '../page.ts';
+import type { Screen } from '../screen.ts';
+import { span } from '../terminal/line.ts';
+import { counted, formatCount } from '../terminal/numbers.ts';
+import { type Leases, leasesOf } from './leases.ts';
+import type { Group, Message } from './message.ts';
+import { MessageList, messageColumns } from './message-list.ts';
+
+/** The most messages that wait for the user's ack. */
+export const heldMax = 20;
+/** The most messages that stay in the list after an automatic ack. */
+const ackedMax = 100;
+/** The length of a long poll. It is never aborted, because messages in a lost answer would each cost an attempt. */
+const waitMs = 1_000;
+
+/** Asks how to ack, and then consumes until the page is closed. */
+export async function askToConsume(screen: Screen, group: Group, leaseMs: number, signal: AbortSignal): Promise<void> {
+  const kind = group.noun === 'sub' ? 'subscription' : 'queue';
+  const { actions } = await screen.client.users.rights({ kind, name: group.name }, { signal });
+  if (!actions.includes('receive')) throw new Error(`You lack the consume right to ${group.name}. Ask its owner.`);
+  const start = (acksAll: boolean) => () => {
+    if (acksAll && screen.connection.mark.protected) throw new Error('This context is protected. Ack by key.');
+    new Consumer(screen, group, acksAll).open(leaseMs);
+  };
+  ask(screen, {
+    title: 'Consume',
+    text: `Consume ${group.name}? Its messages arrive here until you press Esc. Other consumers do not get them.`,
+    isRisky: true,
+    answers: [
+      { label: 'Ack each by key', note: 'Esc gives back the messages that you have not acked.', run: start(false) },
+      { label: 'Ack all automatically', note: 'An acked message is gone. This cannot be undone.', run: start(true) },
+    ],
+  });
+}
+
+class Consumer {
+  readonly #screen: Screen;
+  readonly #group: Group;
+  readonly #acksAll: boolean;
+  readonly #leases: Leases;
+  #acked: Message[] = [];
+  #ackedCount = 0;
+  #error: string | undefined;
+  #isStopped = false;
+
+  constructor(screen: Screen, group: Group, acksAll: boolean) {
+    this.#screen = screen;
+    this.#group = group;
+    this.#acksAll = acksAll;
+    this.#leases = screen.keep(leasesOf);
+  }
+
+  open(leaseMs: number): void {
+    const { activity, connection } = this.#screen;
+    const { noun, name } = this.#group;
+    const list = this.#list();
+    const keeping = setInterval(() => this.#leases.extendAll(this.#group, leaseMs).catch(() => {}), leaseMs / 3);
+    const received = this.#receive();
+    const giveBack = async (): Promise<void> => {
+      const count = await this.#leases.releaseAll(this.#group);
+      activity.tell('ok', `Stopped consuming ${name}.${count > 0 ? ` Gave back ${counted(count, 'message')}.` : ''}`);
+    };
+    const onClose = (): void => {
+      this.#isStopped = true;
+      clearInterval(keeping);
+      const givenBack = giveBack().catch((error: unknown) => activity.tell('error', errorText(error)));
+      const ended = () => Promise.all([givenBack, received]);
+      connection.onLeave.add(ended);
+      void ended().then(() => connection.onLeave.delete(ended));
+    };
+    const cancel: Action = { key: 'back', label: 'stop consuming', inFooter: true, run: () => this.#screen.close() };
+    this.#screen.open({ layout: (area) => list.place(area), actions: () => [cancel], onClose });
+    const command = shellLine(['chasqui', noun, 'receive', name, '--follow', ...(this.#acksAll ? ['--ack'] : [])]);
+    activity.tell('ok', `Consuming ${name}.`, { command });
+  }
+
+  #list(): MessageList {
+    const { name, noun } = this.#group;
+    const { age, attempts, address } = messageColumns(this.#screen);
+    let follows = this.#acksAll;
+    return new MessageList(this.#screen, {
+      title: () => [
+        span(`Consuming ${name}  `, 'title'),
+        span(this.#error ?? this.#state, this.#error ? 'danger' : 'muted'),
+      ],
+      noun: 'message',
+      canMark: !this.#acksAll,
+      rows: () => ({ value: [...this.#acked, ...this.#leases.of(this.#group).reverse()] }),
+      searchText: ({ id, key = '', bytes }) => `${id} ${key} ${bytes.toString('utf8', 0, 4_096)}`,
+      searchHint: 'words  !word',
+      follows: () => (follows ? 'last' : undefined),
+      onMove: (by) => {
+        follows = this.#acksAll && by === Infinity;
+      },
+      columns: () => [age, attempts, ...(noun === 'sub' ? [address] : [])],
+      empty: () => [this.#error ?? `Waiting for a message of ${name}.`, 'Esc  stop consuming'],
+      // A released message would come back at once, and leases are extended without a key.
+      actions: (messages, onDone) =>
+        this.#leases
+          .actions(this.#group, messages, onDone, 'This message is already acked.')
+          .filter(({ key }) => key !== 'release' && key !== 'extend'),
+    });
+  }
+
+  get #state(): string {
+    const held = this.#leases.of(this.#group).length;
+    if (held >= heldMax) return `${held} held: ack some to get more`;
+    return this.#acksAll ? `${formatCount(this.#ackedCount)} acked automatically` : `${held} held, at most ${heldMax}`;
+  }
+
+  /** Receives until the page is closed. After an error it tries again. */
+  async #receive(): Promise<void> {
+    while (!this.#isStopped) {
+      const room = heldMax - this.#leases.of(this.#group).length;
+      try {
+        await (room > 0 ? this.#receiveOnce(room) : sleep(100));
+        this.#error = undefined;
+      } catch (error) {
+        this.#error = errorText(error);
+        await sleep(waitMs);
+      }
+    }
+  }
+
+  async #receiveOnce(max: number): Promise<void> {
+    const messages = await this.#leases.take(this.#group, { max, waitMs });
+    if (messages.length === 0) return;
+    if (this.#isStopped) return void (await this.#leases.settle(this.#group, 'release', messages));
+    if (this.#acksAll) {
+      const acked = await this.#leases.settle(this.#group, 'ack', messages);
+      this.#acked = [...this.#acked, ...acked].slice(-ackedMax);
+      this.#ackedCount += acked.length;
+    }
+    this.#screen.redraw();
+  }
+}

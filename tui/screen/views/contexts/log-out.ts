@@ -1,0 +1,53 @@
+import { ask, declining } from '../../dialogs/question.ts';
+import type { Action } from '../../page.ts';
+import { runVerb } from '../../run-verb.ts';
+import type { Screen } from '../../screen.ts';
+
+/** The user that a node creates at its first start. Its password is random, unless somebody has set one. */
+const firstAdmin = 'admin';
+
+export function logOutAction(screen: Screen): Action {
+  return {
+    key: 'logOut',
+    label: 'log out',
+    name: 'logout',
+    changes: true,
+    run: (signal) => askToLogOut(screen, signal),
+  };
+}
+
+async function askToLogOut(screen: Screen, signal: AbortSignal): Promise<void> {
+  const { users } = screen.client;
+  const { contextName } = screen.connection.broker;
+  screen.activity.mustBeIdle();
+  const [{ username }, { token }] = await Promise.all([users.me({ signal }), users.rights({}, { signal })]);
+  if (token !== undefined) throw new Error(`The token ${token} has no session to end. :login logs in a user.`);
+  const run: Action['run'] = (confirmed) => logOut(screen, confirmed);
+  const setPassword: Action['run'] = (confirmed) => {
+    const form = { title: `New password for ${username}`, text: 'Then you are logged out.', fields: ['password'] };
+    const use = { verb: 'user passwd', label: 'set password', values: { username }, form } as const;
+    return runVerb(screen, { ...use, onDone: () => run(confirmed) }, confirmed);
+  };
+  const mayLackPassword = username === firstAdmin;
+  const warning =
+    ' The first admin has no password until you set one. Without it, you must restart the node to log in.';
+  ask(screen, {
+    title: 'Log out',
+    text: `Log out ${username}? Shells that use the context ${contextName} are logged out too.${mayLackPassword ? warning : ''}`,
+    isRisky: true,
+    answers: [
+      declining(screen, 'Stay logged in'),
+      ...(mayLackPassword ? [{ label: 'Set a password, then log out', run: setPassword }] : []),
+      { label: 'Log out', note: 'chasqui logout', run },
+    ],
+  });
+}
+
+async function logOut(screen: Screen, signal: AbortSignal): Promise<void> {
+  // Without `logInAsOwner`, the screen does not log in again by itself.
+  const broker = { ...screen.connection.broker, mark: screen.connection.mark, logInAsOwner: undefined };
+  // Received messages and the demo's queues can be given back only while the session lasts.
+  await screen.connect(broker);
+  // The second connection has none of the user's data.
+  await runVerb(screen, { verb: 'logout', label: 'log out', onDone: () => screen.connect(broker) }, signal);
+}

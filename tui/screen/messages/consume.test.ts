@@ -2,9 +2,10 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
+import { listWindow } from '../../commands/overview.ts';
 import type { Screen } from '../screen.ts';
 import { TestScreen, withScreen } from '../test/with-screen.ts';
-import { type Group, groupActions, queuesView } from '../views/queues/queues.ts';
+import { groupActions, queuesView } from '../views/queues/queues.ts';
 import { givenQueue, orders } from './test/given.ts';
 
 const withOrders = (count: number, body: Parameters<typeof withScreen>[1]) =>
@@ -93,10 +94,10 @@ test('a user without the right is refused before the question', () =>
 
 test('a view without a list of messages receives and acks in place, and shares its leases with the queues', () =>
   withOrders(2, async (_, client) => {
-    const { queues } = await client.queues.list();
+    const { items } = await listWindow(client, 'queue', { search: '', sort: 'name', limit: 1 }, {});
     const open = (screen: Screen) => ({
       layout: () => [],
-      actions: () => groupActions(screen, 'queue', queues[0] as Group),
+      actions: () => groupActions(screen, 'queue', items[0]),
     });
     await using ui = new TestScreen(client, { view: 'plain', views: [{ name: 'plain', open }, queuesView] });
     assert.match(await ui.press('r'), /Received \S+ Settle it within .*1000/);

@@ -25,7 +25,7 @@ test('--view knows every tab', () => {
   );
 });
 
-test('at 80×24 all tabs fit, and the help shows every key of a place, in at most four words', () =>
+test('at 80×24 all tabs fit, and the help shows every working key of a place, in at most four words', () =>
   withScreen({ given: createShop }, async (ui) => {
     await ui.resize(80, 24);
     for (const place of [
@@ -48,7 +48,9 @@ test('at 80×24 all tabs fit, and the help shows every key of a place, in at mos
         ui.text.split('\n')[1]!,
         new RegExp(views.map(({ name, tab = name, narrowTab = tab }, key) => `${key} ${narrowTab}`).join('.*')),
       );
-      const actions = actionsHere(ui.screen).filter(({ key }) => typeof key === 'string');
+      const actions = actionsHere(ui.screen).filter(
+        (action) => typeof action.key === 'string' && !ui.screen.refusalOf(action),
+      );
       const help = await ui.press('?');
       for (const { label } of actions) assert.ok(label.split(' ').length <= 4, label);
       for (const [key, bound] of Map.groupBy(actions, (action) => action.key))

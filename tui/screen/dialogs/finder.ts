@@ -231,8 +231,9 @@ function keyColumns(screen: Screen, actions: readonly Action[], { width, height 
     return bound.find(works) ?? bound.slice(0, 1);
   });
   const columnCount = clamp(Math.floor(width / 26), 3, 4);
-  const isShort = all.length >= columnCount * height;
-  const shown = isShort ? all.filter((action) => works(action) && keysOf(action.key)[0]!.length === 1) : all;
+  const fitting = [all, all.filter(works)].find(({ length }) => length < columnCount * height);
+  const isShort = fitting === undefined;
+  const shown = fitting ?? all.filter((action) => works(action) && keysOf(action.key)[0]!.length === 1);
   const cell = (keys: string, label: string, isDim = false): Line =>
     fitLine(
       [span(`${keys.padStart(isShort ? 5 : 9)} `, isDim ? 'muted' : 'key'), span(label, isDim ? 'muted' : undefined)],

@@ -8,7 +8,6 @@ import { views } from '../views/views.ts';
 import { copyToClipboard } from './clipboard.ts';
 import { FullScreen } from './components/full-screen.tsx';
 import { LookContext } from './components/row.tsx';
-import { speedUpGraphemes } from './fast-graphemes.ts';
 import { mouseEvents, splitKeys } from './input.ts';
 import { InterruptMute } from './interrupt-mute.ts';
 import { backgroundQuery, lookOf, withoutAnswer } from './look.ts';
@@ -29,7 +28,6 @@ interface InkLink {
 
 /** Runs the screen until the user quits. The terminal is restored however the screen ends. */
 export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
-  speedUpGraphemes();
   const ending = Promise.withResolvers<'quit' | 'keep'>();
   const ink: InkLink = { show: () => {}, suspend: (work) => work() };
   const mute = new InterruptMute();

@@ -7,7 +7,7 @@ const segmenter = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
 const oneColumnEach = /^[\x20-\x7e\xc0-\u024f\u0400-\u045f\u2500-\u25fc\u2800-\u28ff·…‖•★✔✖←↑→↓]*$/;
 
 /** Whether each character takes one column. Such text skips the slow split into graphemes. */
-const isPlain = (text: string): boolean => oneColumnEach.test(text);
+export const isPlain = (text: string): boolean => oneColumnEach.test(text);
 
 export function graphemes(text: string): string[] {
   return isPlain(text) ? [...text] : Array.from(segmenter.segment(text), ({ segment }) => segment);

@@ -1,7 +1,8 @@
-import { Text } from 'ink';
+import { Text, Transform } from 'ink';
 import { createContext, type FunctionComponent, memo, use } from 'react';
 import { fitLine, type Line, paintLine } from '../line.ts';
 import type { Look } from '../look.ts';
+import { isPlain } from '../text.ts';
 
 export const LookContext = createContext<Look>({ colors: 256 });
 
@@ -25,8 +26,12 @@ interface RowProps {
 
 /** One row of a table, a chart, a text or a bar. */
 export const Row = memoByContent(function Row({ line, width, isOpaque }: RowProps) {
-  const text = separated(paintLine(fitLine(line, width), use(LookContext)));
-  return <Text wrap="truncate">{isOpaque ? text : text.trimEnd() || ' '}</Text>;
+  const fitted = fitLine(line, width);
+  const painted = paintLine(fitted, use(LookContext));
+  const text = isOpaque ? painted : painted.trimEnd() || ' ';
+  if (!fitted.every((each) => isPlain(each.text))) return <Text wrap="truncate">{separated(text)}</Text>;
+  // Ink cleans and measures a Text in every frame, but not the result of a Transform. A plain row is known to fit.
+  return <Transform transform={() => text}> </Transform>;
 });
 
 /** Splits the joined letters of Indic scripts, Thai and Lao. Ink gives such a pair one column, and terminals two. */

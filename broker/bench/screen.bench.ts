@@ -36,7 +36,8 @@ class ShownText {
     if (text !== '' || command === 'K')
       this.rows[this.#row] = (this.rows[this.#row] ?? '').slice(0, this.#column).padEnd(this.#column) + text;
     this.#column += text.length;
-    if (command === 'A' || command === 'E') this.#row += command === 'A' ? -count : count;
+    if (command === 'A') this.#row -= count;
+    if (command === 'B' || command === 'E') this.#row += count;
     if (command === 'G' || command === 'E') this.#column = command === 'G' ? count - 1 : 0;
   }
 }

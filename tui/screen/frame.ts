@@ -1,7 +1,7 @@
 import { footerLine, statusLines, tabsLine, topLine } from './bars.ts';
 import type { Screen } from './screen.ts';
 import { type Area, type Box, insideOf, isTooSmall, type Size, smallestSize, withBorder } from './terminal/box.ts';
-import { fitLine, type Line, lineText, overlayLine, paragraph, span } from './terminal/line.ts';
+import { fitLine, type Line, lineText, lineWidth, overlayLine, paragraph, span } from './terminal/line.ts';
 
 /** The content of a pane, and its place. */
 export interface DrawnPane extends Box {
@@ -67,6 +67,22 @@ function drawPanes(screen: Screen): DrawnPane[] {
     const box = pane.draw(insideOf(area), pane === focused);
     return { ...(index < dialog ? dimmed(box) : box), area, isFocused: pane === focused, isDialog };
   });
+}
+
+/** The cell of the screen at which typed text appears, if the focused pane has a field. */
+export function textCursorOf(panes: readonly DrawnPane[]): { x: number; y: number } | undefined {
+  const pane = panes.find(({ isFocused }) => isFocused);
+  if (pane === undefined) return undefined;
+  const { area, lines } = pane;
+  const inside = insideOf(area);
+  const border = (area.height - inside.height) / 2;
+  for (const [row, line] of lines.slice(0, inside.height).entries()) {
+    const index = line.findIndex(({ token }) => token === 'cursor');
+    if (index < 0) continue;
+    const column = Math.min(lineWidth(line.slice(0, index)), inside.width - 1);
+    return { x: area.left + border + column, y: area.top + border + row };
+  }
+  return undefined;
 }
 
 function dimmed({ title, foot = [], lines }: Box): Box {

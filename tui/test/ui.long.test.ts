@@ -104,6 +104,32 @@ const withHistory = ({ source }: RegExp) =>
 const withoutCharts = (screen: string): string =>
   screen.replace(/[▁-█\u2800-\u28ff·]+|└?\d\d:\d\d(:\d\d)?/g, '').replace(/ +/g, ' ');
 
+test("the terminal's cursor stands at the text cursor, where an input method opens", () =>
+  withUp(narrow, async (rig) => {
+    const { terminal } = rig;
+    const untilCursorIsBehind = (text: string) =>
+      waitUntil(`the cursor is behind ${text}`, async () => {
+        const rows = (await terminal.screen()).split('\n');
+        const y = rows.findIndex((row) => row.includes(text));
+        const place = await terminal.format('#{cursor_flag} #{cursor_x} #{cursor_y}');
+        assert.is(place, `1 ${rows[y]!.indexOf(text) + text.length} ${y}`);
+        return true;
+      });
+    await terminal.type(':xyzzy');
+    await untilCursorIsBehind('> xyzzy');
+    await terminal.press('Left');
+    await untilCursorIsBehind('> xyzz');
+    await terminal.resize({ columns: 100, rows: 20 });
+    await terminal.press('Left');
+    await untilCursorIsBehind('> xyz');
+    await terminal.press('Escape');
+    await waitUntil('the cursor is hidden', async () => (await terminal.format('#{cursor_flag}')) === '0');
+    await terminal.type('1cparcels');
+    await untilCursorIsBehind('  parcels');
+    await terminal.press('C-u', 'C-c');
+    await assertGivenBack(rig);
+  }));
+
 test('ten kilobytes are pasted as one text, and sent as they are', () =>
   withUp(wide, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });

@@ -31,8 +31,8 @@ test('blanks take no escape sequences, unless their style can be seen', () => {
   const painted = (...line: ReturnType<typeof span>[]) => paintLine(line, { colors: 16 }).replaceAll('\u001b', '');
   const [zero, gap] = [span('·', 'muted'), span('  ')];
   assert.is(painted(zero, gap, zero, gap), '[2m·  ·[22m  ');
-  assert.is(painted(span('a', 'cursor'), gap, span('b', 'cursor')), '[7ma[27m  [7mb[27m');
-  assert.is(painted(zero, span(' ', 'cursor')), '[2m·[22m[7m [27m');
+  assert.is(painted(span('a', 'proposed'), gap, span('b', 'proposed')), '[7ma[27m  [7mb[27m');
+  assert.is(painted(zero, span(' ', 'proposed')), '[2m·[22m[7m [27m');
 });
 
 test.run();

@@ -178,7 +178,7 @@ export const fieldKeys: readonly FieldKey[] = [
 export function fieldLine({ value, cursor, isProposed }: TextField, width: number): Line {
   const before = tailOf(rowText(value.slice(Math.max(0, cursor - 8 * width), cursor)), width - 2);
   const after = headOf(rowText(value.slice(cursor, cursor + 8 * width)), width - textWidth(before));
-  return isProposed ? [span(`${before} `, 'cursor')] : withCursor(before, after);
+  return isProposed ? [span(before, 'proposed'), span(' ', 'cursor')] : withCursor(before, after);
 }
 
 /** Draws a field in at most `height` rows, scrolled to its cursor. */

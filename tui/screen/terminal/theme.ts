@@ -23,7 +23,9 @@ const styles = {
   selected: [],
   'selected-elsewhere': [bold],
   tab: [inverse, bold],
-  cursor: [inverse],
+  // The terminal's cursor stands on this cell, and would cancel inverse colours.
+  cursor: [underline],
+  proposed: [inverse],
   'chart-backlog': [cyan],
   'chart-in': [green],
   'chart-out': [magenta],

@@ -1,6 +1,6 @@
 // biome-ignore-all lint/suspicious/noArrayIndexKey: rows and panes are identified by their place
-import { Box } from 'ink';
-import type { Picture } from '../../frame.ts';
+import { Box, useCursor } from 'ink';
+import { type Picture, textCursorOf } from '../../frame.ts';
 import { type Area, contains } from '../box.ts';
 import type { Line } from '../line.ts';
 import { Pane } from './pane.tsx';
@@ -8,6 +8,7 @@ import { memoByContent, Row } from './row.tsx';
 
 /** The whole screen. If nothing in it has changed, Ink does no work. */
 export const FullScreen = memoByContent(function FullScreen({ size, header, panes, footer }: Picture) {
+  const cursor = textCursorOf(panes);
   const shown = panes.filter(({ area }, index) => !panes.slice(index + 1).some((over) => covers(over.area, area)));
   return (
     <Box {...size} flexShrink={0} flexDirection="column" justifyContent="space-between">
@@ -16,9 +17,16 @@ export const FullScreen = memoByContent(function FullScreen({ size, header, pane
         <Pane key={panes.indexOf(pane)} {...pane} isDialog={pane.isDialog && index > 0} />
       ))}
       <Bar lines={footer} width={size.width} />
+      {cursor && <TextCursor {...cursor} />}
     </Box>
   );
 });
+
+/** Shows the terminal's own cursor, at which an input method opens. */
+function TextCursor(position: { readonly x: number; readonly y: number }) {
+  useCursor().setCursorPosition(position);
+  return null;
+}
 
 const covers = (over: Area, { left, top, width, height }: Area): boolean =>
   contains(over, left, top) && contains(over, left + width - 1, top + height - 1);

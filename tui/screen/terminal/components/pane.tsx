@@ -1,13 +1,16 @@
 import { Box, type BoxProps } from 'ink';
 import { use } from 'react';
 import type { DrawnPane } from '../../frame.ts';
+import { toAscii } from '../ascii.ts';
 import { borderLabel, insideOf } from '../box.ts';
 import { type Line, lineWidth } from '../line.ts';
+import type { Look } from '../look.ts';
+import { styleChange, styleOf } from '../theme.ts';
 import { LookContext, memoByContent, Row } from './row.tsx';
 
 /** A pane or a dialog: a border with a title and a foot, around the rows of a table, a chart or a text. */
 export const Pane = memoByContent(function Pane({ area, title, foot = [], lines, isFocused, isDialog }: DrawnPane) {
-  const { colors, isAscii } = use(LookContext);
+  const look = use(LookContext);
   const { width, height } = insideOf(area);
   const rows = Array.from({ length: isDialog ? height : Math.min(height, lines.length) }, (_, row) => (
     // biome-ignore lint/suspicious/noArrayIndexKey: a row is identified by its place
@@ -19,15 +22,32 @@ export const Pane = memoByContent(function Pane({ area, title, foot = [], lines,
         {rows}
       </Box>
     );
-  const border = isFocused ? { borderColor: colors === 0 ? '' : 'cyan' } : { borderDimColor: true };
   return (
-    <Box position="absolute" {...area} flexDirection="column" borderStyle={isAscii ? 'classic' : 'round'} {...border}>
+    <Box position="absolute" {...area} flexDirection="column" borderStyle={borderOf(look, isFocused)}>
       {rows}
       <Label line={borderLabel(title, width)} place={{ top: -1, left: 0 }} />
       <Label line={borderLabel(foot, width)} place={{ bottom: -1, right: 0 }} />
     </Box>
   );
 });
+
+/** The characters of a border, in the theme's style. The style of an edge begins and ends in its corners. */
+function borderOf(look: Look, isFocused: boolean): NonNullable<BoxProps['borderStyle']> {
+  const style = styleOf({ token: isFocused ? 'border-focused' : 'border' }, look);
+  const sign = (text: string) => (look.isAscii ? toAscii(text) : text);
+  const start = styleChange([], style);
+  const end = styleChange(style, []);
+  return {
+    topLeft: start + sign('╭'),
+    top: sign('─'),
+    topRight: sign('╮') + end,
+    left: start + sign('│') + end,
+    right: start + sign('│') + end,
+    bottomLeft: start + sign('╰'),
+    bottom: sign('─'),
+    bottomRight: sign('╯') + end,
+  };
+}
 
 /** A text on a border. */
 function Label({ line, place }: { readonly line: Line; readonly place: BoxProps }) {

@@ -51,14 +51,16 @@ async function openScreen({ token, url, folder }: BenchBroker) {
   const terminal = new ShownText();
   const shown = () => terminal.rows.join('\n');
   child.stdout.setEncoding('utf8').on('data', (text) => terminal.write(text));
-  /** Types keys, and returns the ms until the screen has drawn the expected text. */
-  const press = async (keys: string, expected: RegExp): Promise<number> => {
+  /** Types keys, and returns the ms until the screen has drawn the expected text. Without one, any output counts. */
+  const press = async (keys: string, expected?: RegExp): Promise<number> => {
     const [since, signal] = [performance.now(), AbortSignal.timeout(60_000)];
     child.stdin.write(keys);
-    while (!expected.test(shown())) {
+    let hasDrawn = false;
+    while (!(expected?.test(shown()) ?? hasDrawn)) {
       await once(child.stdout, 'data', { signal }).catch(() => {
         throw new Error(`The screen did not draw ${expected}:\n${shown()}`);
       });
+      hasDrawn = true;
     }
     return performance.now() - since;
   };
@@ -68,8 +70,11 @@ async function openScreen({ token, url, folder }: BenchBroker) {
 
 type Screen = Awaited<ReturnType<typeof openScreen>>;
 
+const homeText = /╭ Topics/;
+const queuesText = /▸[^\n]*q-000077[\s\S]*╭ Messages/;
+
 /** One round of keys, each with the text that shows its result. Steps without a name only lead to the next. */
-const steps: readonly (readonly [name: string, keys: string, expected: RegExp])[] = [
+const steps: readonly (readonly [name: string, keys: string, expected?: RegExp])[] = [
   ['j', 'j', / 2 of /],
   ['PgDn', '\x1b[6~', / \d\d of /],
   ['G', 'G', / ([\d,]+) of \1 /],
@@ -85,6 +90,11 @@ const steps: readonly (readonly [name: string, keys: string, expected: RegExp])[
   ['the colon key', ':', /Go to/],
   ['a name after the colon key', 'q-000042', /queue q-000042/],
   ['', escapeKey, /q quit/],
+  ['0, to home', '0', homeText],
+  // Tab may change only the colours of two borders.
+  ['Tab on home', '\t'],
+  ['Tab on home', '\t'],
+  ['1, to the queues', '1', queuesText],
 ];
 
 async function keyFindings(screen: Screen, pids: readonly number[], rounds: number): Promise<Finding[]> {
@@ -126,17 +136,27 @@ async function cpuShare({ pid }: Screen, work: () => Promise<unknown>): Promise<
   return (100 * (cpuMs() - before.cpuMs)) / (performance.now() - before.at);
 }
 
-async function idleFinding(screen: Screen, seconds: number): Promise<Finding> {
-  await pause(1_000 * seconds);
-  const value = await cpuShare(screen, () => pause(5_000 * seconds));
-  return { what: 'queues while nothing changes', value, unit: '% of a core', atMost: 3 };
+async function idleFindings(screen: Screen, seconds: number): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  const places = [
+    ['queues', '1', queuesText],
+    ['home', '0', homeText],
+  ] as const;
+  for (const [name, keys, expected] of places) {
+    await screen.press(keys, expected);
+    await pause(1_000 * seconds);
+    const value = await cpuShare(screen, () => pause(5_000 * seconds));
+    findings.push({ what: `${name} while nothing changes`, value, unit: '% of a core', atMost: 3 });
+  }
+  return findings;
 }
 
 async function loadFindings(screen: Screen, node: BenchBroker, seconds: number): Promise<Finding[]> {
   const memory = () => Number(readFileSync(`/proc/${screen.pid}/statm`, 'latin1').split(' ')[1]);
   const findings: Finding[] = [];
   const places = [
-    ['home', '0', /Needs attention/],
+    ['home', '0', homeText],
+    ['map in motion', 'F', /^(?![\s\S]*╭ Topics)[\s\S]*╭ Flow/],
     ['queues', '1j', /▸[^\n]*orders/],
     ['the feed', 'f', /Live feed of/],
   ] as const;
@@ -146,7 +166,7 @@ async function loadFindings(screen: Screen, node: BenchBroker, seconds: number):
     const before = memory();
     const value = await cpuShare(screen, () => runTraffic(node, 3 * seconds));
     findings.push(
-      { what: `${name} at 1,000 messages a second`, value, unit: '% of a core', atMost: 20 },
+      { what: `${name}, 1,000 messages a second`, value, unit: '% of a core', atMost: 20 },
       { what: `${name}: memory after ${3 * seconds} s`, value: memory() / before, unit: '×' },
     );
   }
@@ -167,9 +187,10 @@ async function answer(scale: Scale): Promise<Answer> {
   await screen.press('', /▸[^\n]*q-000077/);
   scale.note('measuring');
   const keys = await keyFindings(screen, [screen.pid, node.processes[0]!.pid], 7 * scale.rounds);
+  const idle = await idleFindings(screen, scale.seconds);
   return {
     rows: [],
-    findings: [...keys, await idleFinding(screen, scale.seconds), ...(await loadFindings(screen, node, scale.seconds))],
+    findings: [...keys, ...idle, ...(await loadFindings(screen, node, scale.seconds))],
     durability: node.durability,
   };
 }

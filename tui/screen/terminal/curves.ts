@@ -1,7 +1,7 @@
 // The parts that all charts share: curves of Braille dots, the scale beside them, and the time axis below them.
 import { dotBits, emptyCell } from './braille.ts';
 import { type Line, overlayLine, type Span, span } from './line.ts';
-import { formatTime } from './numbers.ts';
+import { formatTime, zoneSuffix } from './numbers.ts';
 import { textWidth } from './text.ts';
 
 /** The lowest and the highest dot of one column of a curve, counted from 0 at the bottom. `null` is unknown. */
@@ -55,12 +55,7 @@ export function timeTicks(from: number, until: number, columns: number): Label[]
 }
 
 /** The local time zone at an instant: `UTC`, `UTC-5` or `UTC+5:30`. */
-export function zoneName(at: number): string {
-  const east = -new Date(at).getTimezoneOffset();
-  const minutes = Math.abs(east) % 60;
-  const hours = `${east < 0 ? '-' : '+'}${Math.floor(Math.abs(east) / 60)}`;
-  return `UTC${east === 0 ? '' : hours}${minutes === 0 ? '' : `:${minutes}`}`;
-}
+export const zoneName = (at: number): string => zoneSuffix(new Date(at)).trim() || 'UTC';
 
 /** Puts labels into one row. A label that would touch an earlier one, or leave the row, is left out. */
 export function labelLine(labels: readonly Label[], width: number): Line {

@@ -124,8 +124,9 @@ test("the terminal's cursor stands at the text cursor, where an input method ope
     await untilCursorIsBehind('> xyz');
     await terminal.press('Escape');
     await waitUntil('the cursor is hidden', async () => (await terminal.format('#{cursor_flag}')) === '0');
+    await terminal.resize(narrow);
     await terminal.type('1cparcels');
-    await untilCursorIsBehind('  parcels');
+    await untilCursorIsBehind('parcels');
     await terminal.press('C-u', 'C-c');
     await assertGivenBack(rig);
   }));

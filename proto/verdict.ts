@@ -1,4 +1,5 @@
 // The rules that say why a queue or subscription is stuck. Causes and the names of facts are the contract.
+import { commonestError } from './error-pattern.ts';
 
 /** One finding about a queue or subscription. */
 export interface Reason {
@@ -188,9 +189,7 @@ const failures = [
     },
     explain({ retrying = 0, symptoms }) {
       const percent = failedPercent(symptoms);
-      const errors = symptoms.tries?.flatMap((one) => one.errors) ?? [];
-      const times = (error: string) => errors.filter((other) => other === error).length;
-      const [error] = [...new Set(errors)].filter(Boolean).sort((a, b) => times(b) - times(a));
+      const error = commonestError(symptoms.tries?.flatMap((one) => one.errors).filter(Boolean) ?? []);
       const share = percent >= 0 && `${percent}% of recent attempts failed`;
       const amount = [percent > 0 && share, retrying && `${count(retrying)} waiting for a retry`]
         .filter(Boolean)

@@ -84,10 +84,10 @@ scenario('errors that differ only in numbers are one cause, and only readers get
   );
   const errors = async (actor: Actor) =>
     (await rig.router.overview.history(actor, {}, q)).errors.map(({ count, error }) => `${count} ${error}`);
-  assert.equal(await errors(ann), ['3 order 4 is unknown', '2 HTTP 500', '1 HTTP 404']);
+  assert.equal(await errors(ann), ['3 order # is unknown', '2 HTTP 500', '1 HTTP 404']);
   assert.equal(await errors({ ...ann, scope: { pattern: '*', rights: ['publish'] } }), []);
   for (const word of 'abcdefgh') await rig.fail(word);
-  assert.equal((await errors(ann)).slice(0, 2), ['3 order 4 is unknown', '2 HTTP 500']);
+  assert.equal((await errors(ann)).slice(0, 2), ['3 order # is unknown', '2 HTTP 500']);
   assert.is((await errors(ann)).length, 5);
 });
 

@@ -1,3 +1,4 @@
+import { mergeErrors } from '../../../proto/error-pattern.ts';
 import { historySpans, type Measure } from '../../../proto/history-spans.ts';
 import type { History } from '../../../proto/http/history.ts';
 import { errorWords } from '../../../proto/verdict.ts';
@@ -116,7 +117,7 @@ function mergeMarks({ catalog }: Directory, parts: readonly HistoryPart[], ofNod
 function mergeCauses(parts: readonly HistoryPart[], since: number): History['errors'] {
   const causes = parts.flatMap((part) => part.causes).filter(({ lastAt }) => lastAt >= since);
   const errors = Array.from(Map.groupBy(causes, ({ key }) => key).values(), (same) => ({
-    error: errorWords(same[0]!.error),
+    error: errorWords(same.map(({ error }) => error).reduce(mergeErrors)),
     count: same.reduce((sum, { count }) => sum + count, 0),
     firstAt: instant(Math.min(...same.map(({ firstAt }) => firstAt))),
     lastAt: instant(Math.max(...same.map(({ lastAt }) => lastAt))),

@@ -1,13 +1,14 @@
 // The counts of one queue, subscription or topic over a day. Only seconds with a change take memory, and older seconds
 // are merged into longer steps. A series is plain data, because it is saved and sent to other nodes.
 import { crc32 } from 'node:zlib';
+import { errorPattern, mergeErrors } from '../../../proto/error-pattern.ts';
 import { historySpans } from '../../../proto/history-spans.ts';
 import { VarintReader } from '../../core/group/varint.ts';
 
 /** The counts of one step. `second` is its start since 1970, and `growth` the change of the backlog. */
 export type Row = Record<'second' | 'in' | 'done' | 'failed' | 'growth', number>;
 
-/** The failed attempts with one cause. `error` is the newest example. */
+/** The failed attempts with one cause. `error` has `#` where their errors differ. */
 export interface Cause {
   readonly key: number;
   error: string;
@@ -171,19 +172,18 @@ export const causesMax = 5;
 /** A cause that returns after this time is a new incident. */
 const quietMs = 3_600_000;
 const errorLengthMax = 100;
-const statusOrId = /(?:HTTP|status|code) \d{3}\b|([\w-]*\d[\w-]*)/g;
 
 export function firstLine(text: string): string {
   const [line = ''] = text.trim().split(/[\r\n]/, 1);
   return line.length > errorLengthMax ? `${line.slice(0, errorLengthMax).toWellFormed()}…` : line;
 }
 
-/** Counts a failed attempt. Errors that differ only in numbers and ids have one cause, but HTTP statuses stay apart. */
+/** Counts a failed attempt. Errors of the same pattern have one cause. */
 export function addFailure(series: Series, text: string, at: number): void {
   let cause = series.causes.find(({ error }) => error === text);
   // The copy lets go of the whole text, which may be a long stack trace.
   const error = cause?.error ?? Buffer.from(firstLine(text)).toString();
-  const key = cause?.key ?? crc32(error.replace(statusOrId, (all, id) => (id ? '#' : all))) >> 2;
+  const key = cause?.key ?? crc32(errorPattern(error)) >> 2;
   cause ??= series.causes.find((one) => one.key === key);
   if (cause === undefined || at - cause.lastAt > quietMs) {
     const weight = ({ count, lastAt }: Cause) => (at - lastAt > quietMs ? 0 : count);
@@ -192,7 +192,7 @@ export function addFailure(series: Series, text: string, at: number): void {
     cause = { key, error, count: 0, firstAt: at, lastAt: at };
     series.causes = others.slice(0, causesMax - 1).concat(cause);
   }
-  cause.error = error;
+  if (cause.error !== error) cause.error = mergeErrors(cause.error, error);
   cause.count += 1;
   cause.lastAt = at;
 }

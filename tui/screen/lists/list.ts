@@ -132,6 +132,7 @@ export class List<Row> implements Pane {
   set search(text: string) {
     if (text.trim() === this.#search) return;
     this.#search = text.trim();
+    this.#visible = [];
     this.#reload(this.#search === '' ? this.#here() : 'first');
   }
 

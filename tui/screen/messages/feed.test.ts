@@ -26,6 +26,22 @@ test('a feed follows, pauses on a move, searches, opens a message and says why i
     await ui.until(/The feed has ended/);
   }));
 
+test('a feed opens with the latest messages of its queue or filter, also with consumed ones', () =>
+  withScreen({ view: 'queues', given: (client) => givenQueue(client, orders(2)) }, async (ui, client) => {
+    for (const message of await client.queue('orders').receiveBatch({ max: 2 })) await message.ack();
+    await ui.press('f');
+    await ui.until(/● following.* 1000 .*\n.*▸ .* 1001 /s);
+    await client.queue('orders').send({ payload: 'new' });
+    await ui.until(/1 seen.*▸ [^\n]*new.* 3 of 3 /s);
+    await client.topics.create({ name: 'shop' });
+    for (const path of ['eu', 'us']) await client.topic('shop').publish(path, { payload: `sold in ${path}` });
+    for (const filter of ['shop/eu/#', '*/eu']) {
+      await ui.press('<escape>');
+      openFeed(ui.screen, { filter });
+      await ui.until(/Live feed of [^\n]*eu.*sold in eu.* 1 of 1 /s);
+    }
+  }));
+
 /** Opens a feed that gets these payloads at once. A number or `undefined` is a gap that the node reports. */
 function openScriptedFeed(ui: TestScreen, client: Chasqui, script: readonly (object | number | undefined)[]): void {
   const common = { address: 'shop/eu', publishedAt: '2030-01-01T11:59:58.250Z', publishedBy: 'ana', contentType: '' };
@@ -42,10 +58,10 @@ test('a feed marks its gaps, and looks as recorded', () =>
   withScreen({ view: 'topics', isSteady: true }, async (ui, client) => {
     const payloads = orders(20).map(({ payload }) => payload as object);
     openScriptedFeed(ui, client, [...payloads, 120, ...payloads.slice(0, 3)]);
-    await ui.until(/↑ 120 skipped/);
+    await ui.until(/── 120 skipped/);
     await ui.expectFrames('feed');
     openScriptedFeed(ui, client, [undefined, {}]);
-    await ui.until(/↑ some skipped/);
+    await ui.until(/── some skipped/);
   }));
 
 test('a feed keeps a limited number of messages and bytes, also while it is paused', () =>
@@ -57,7 +73,7 @@ test('a feed keeps a limited number of messages and bytes, also while it is paus
     openScriptedFeed(ui, client, Array(3_000).fill({}));
     await ui.press('z');
     await ui.until(/paused, 3,000 new +3,000 seen, 500 skipped/);
-    assert.match(await ui.press('Zg'), /↑ 500 skipped.* 1 of 2,500/s);
+    assert.match(await ui.press('Zg'), /── 500 skipped.* 1 of 2,500/s);
   }));
 
 test.run();

@@ -8,7 +8,7 @@ import { type Line, span, spread } from '../terminal/line.ts';
 import { formatCount, zoneSuffix } from '../terminal/numbers.ts';
 import { preciseTime } from './life.ts';
 import { type Message, messageMatcher, toMessage } from './message.ts';
-import { MessageList, messageColumns } from './message-list.ts';
+import { MessageList, messageColumns, skippedText } from './message-list.ts';
 import { sendCopyAction } from './repair.ts';
 
 type Source = { readonly queue: string } | { readonly filter: string };
@@ -27,27 +27,24 @@ export const pathColumn = (screen: Screen): Column<Message> => ({
   text: ({ address = '' }) => address.slice(address.indexOf('/') + 1),
 });
 
-interface FeedRow extends Message {
-  /** The number of messages that were skipped before this one. NaN if nobody counted them. */
-  skipped?: number;
-}
-
 /** The most messages, and payload bytes, that a feed keeps. A paused feed holds half as much again. */
 const rowsMax = 5_000;
 const bytesMax = 8 * 1024 * 1024;
+/** The most earlier messages with which a feed opens. */
+const latestMax = 50;
 /** The interval at which new messages are drawn. */
 const drawMs = 250;
 const chartSeconds = 16;
 
-/** Shows new messages as they arrive, without consuming them. Moving the cursor pauses it. */
+/** Shows the latest messages, and new ones as they arrive, without consuming them. Moving the cursor pauses it. */
 class Feed implements Page {
   readonly #screen: Screen;
   readonly #list: MessageList;
   readonly #closing = new AbortController();
   readonly #timer = setInterval(() => this.#showArrived(), drawMs);
-  #rows: readonly FeedRow[] = [];
+  #rows: readonly Message[] = [];
   /** The messages that are not shown yet. */
-  #arrived: FeedRow[] = [];
+  #arrived: Message[] = [];
   #seen = 0;
   #skipped = 0;
   /** The value of `#seen` when the feed was paused. Undefined while it follows. */
@@ -63,14 +60,14 @@ class Feed implements Page {
     this.#screen = screen;
     const name = 'queue' in source ? source.queue : source.filter;
     const address =
-      'queue' in source ? [] : [/^[*+#]/.test(source.filter) ? messageColumns(screen).address : pathColumn(screen)];
+      'queue' in source ? [] : [spansTopics(source.filter) ? messageColumns(screen).address : pathColumn(screen)];
     this.#list = new MessageList(screen, {
       title: `Live feed of ${name}`,
       noun: 'message',
       rows: ({ search }) => this.#read(search),
       follows: () => (this.#seenAtPause === undefined ? 'last' : undefined),
       onMove: (by) => this.#pause(by !== Infinity),
-      columns: () => [...(this.#skipped === 0 ? [] : [gapColumn]), timeColumn, ...address],
+      columns: () => [timeColumn, ...address],
       empty: () => ['New messages appear here as they arrive. Watching does not consume them.'],
       actions: (messages) => [sendCopyAction(screen, messages, name)],
     });
@@ -122,6 +119,8 @@ class Feed implements Page {
       pauseMs: 100,
       onOpen: () => {
         this.#openedAt = connection.now();
+        // The feed also works without them: on an older node, or while its topic does not exist.
+        this.#showLatest(source).catch(() => {});
         redraw();
       },
       onDropped: (count = Number.NaN) => {
@@ -139,6 +138,13 @@ class Feed implements Page {
     }
   }
 
+  /** Puts the messages from before the feed opened above the new ones. */
+  async #showLatest(source: Source): Promise<void> {
+    const latest = await latestOf(this.#screen, source, this.#closing.signal);
+    this.#rows = withoutRepeats([...latest.reverse(), ...this.#rows]);
+    this.#screen.redraw();
+  }
+
   #pause(isPaused: boolean): void {
     this.#seenAtPause = isPaused ? (this.#seenAtPause ?? this.#seen - this.#arrived.length) : undefined;
     this.#showArrived();
@@ -147,7 +153,7 @@ class Feed implements Page {
   #showArrived(): void {
     if (this.#arrived.length === 0) return;
     if (this.#seenAtPause === undefined) {
-      const all = [...this.#rows, ...this.#arrived.splice(0)];
+      const all = withoutRepeats([...this.#rows, ...this.#arrived.splice(0)]);
       this.#rows = all.slice(excess(all, 1));
       this.#screen.redraw();
     } else {
@@ -179,25 +185,39 @@ class Feed implements Page {
   }
 }
 
+const spansTopics = (filter: string): boolean => /^[*+#]/.test(filter);
+
+/** Fetches the latest messages of a source, newest first. */
+async function latestOf({ client, connection }: Screen, source: Source, signal: AbortSignal): Promise<Message[]> {
+  const limit = latestMax;
+  if ('queue' in source) return (await client.latestMessages({ ...source, limit }, { signal })).messages.map(toMessage);
+  const { filter } = source;
+  if (spansTopics(filter)) {
+    const { messages } = await client.latestMessages({ limit }, { signal });
+    const published = messages.filter(({ queue }) => queue === undefined).map(toMessage);
+    return published.filter(messageMatcher(`address:${filter}`, connection.now()));
+  }
+  const { messages } = await client.topics.read(filter.split('/')[0]!, { filter, order: 'newest', limit }, { signal });
+  return messages.map(toMessage);
+}
+
+/** A message that arrives while a feed opens may also be among the latest. */
+const withoutRepeats = (rows: readonly Message[]): Message[] => [
+  ...new Map(rows.map((row) => [row.id + row.publishedAt, row])).values(),
+];
+
 /** The number of oldest rows that exceed this share of the limits. */
-function excess(rows: readonly FeedRow[], share: number): number {
+function excess(rows: readonly Message[], share: number): number {
   let bytes = 0;
-  const isOverLimit = (row: FeedRow, index: number): boolean => {
+  const isOverLimit = (row: Message, index: number): boolean => {
     bytes += row.bytes.length;
     return rows.length - index > share * rowsMax || bytes > share * bytesMax;
   };
   return rows.findLastIndex(isOverLimit) + 1;
 }
 
-const skippedText = (count: number): string => `${Number.isNaN(count) ? 'some' : formatCount(count)} skipped`;
-
-const timeColumn: Column<FeedRow> = {
+const timeColumn: Column<Message> = {
   title: `time${zoneSuffix()}`,
   drop: 1,
   text: ({ publishedAt }) => preciseTime(publishedAt),
-};
-const gapColumn: Column<FeedRow> = {
-  title: '',
-  text: ({ skipped = 0 }) => (skipped === 0 ? '' : `↑ ${skippedText(skipped)}`),
-  token: () => 'danger',
 };

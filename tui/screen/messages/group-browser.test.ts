@@ -76,7 +76,7 @@ test('the screen says when a lease has ended', () =>
 test('the preview follows the cursor, and long numbers stay exact when shown, copied and resent', () => {
   const json = '{"id": 12345678901234567890, "price":1.10}';
   return withQueue([...orders(1), { ...jsonText(json), headers: { note: 'a\nb' } }], async (ui, client) => {
-    assert.match(ui.text, /1000 · Ada Lovelace.*"order": 1000/s);
+    assert.match(ui.text, /order 1000 .*"order": 1000/s);
     assert.match(await ui.press('<tab>jy'), /"id": 12345678901234567890,.*✔ Copied \d+-\d+\./s);
     assert.equal(ui.copied, [json]);
     await ui.press('E<enter>');
@@ -114,7 +114,7 @@ test('scrolling loads more messages, and the node searches all of them', () =>
   withQueue(orders(300), async (ui) => {
     await ui.press('<tab>G');
     await ui.until(/ 300 of 300 /);
-    assert.match(await ui.press('/key:customer-2 129<enter>'), /1290 · Alan.* 1 of 4 /s);
+    assert.match(await ui.press('/key:customer-2 129<enter>'), /1290 +Alan.* 1 of 4 /s);
     assert.match(await ui.press('/nowhere<enter>'), 'No message matches the filter.');
     assert.match(await ui.press('/size:3<enter>'), 'At character 1');
     assert.match(await ui.press('<escape>'), '1 of 300');

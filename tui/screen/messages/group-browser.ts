@@ -8,13 +8,14 @@ import { feedAction } from './feed.ts';
 import { type Leases, leasesOf } from './leases.ts';
 import { preciseTime } from './life.ts';
 import { Loader } from './loader.ts';
-import { type Group, groupClient, isLeaderless, type Message } from './message.ts';
+import { delayedIn, type Group, groupClient, isLeaderless, type Message } from './message.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { isFlowing, Passing } from './passing.ts';
 import { idsOf, redriveMany, repairActions, sendCopyAction } from './repair.ts';
 
 /** A state of messages, or `live` for the messages that pass through. */
 type Tab = BrowseState | 'retrying' | 'live';
+type Counts = Partial<Record<Tab, number | undefined>>;
 
 const noMessages = { value: [] };
 
@@ -65,7 +66,7 @@ export class GroupBrowser {
       },
       streamNote: () => this.#liveNote,
       columns: () => [...columns[this.#tab], ...(noun === 'sub' ? [{ ...address, drop: 1 }] : [])],
-      empty: () => emptyTexts(parent.selected, this.#tab),
+      empty: () => emptyTexts(parent.selected, this.#tab, this.#counts),
       actions: (messages, onDone) => this.#actionsOn(messages, onDone),
     });
   }
@@ -151,10 +152,11 @@ export class GroupBrowser {
   }
 
   /** The counts of the tabs, in their order. A node of an older version does not count retrying messages. */
-  get #counts(): Partial<Record<Tab, number | undefined>> {
+  get #counts(): Counts {
     const { selected } = this.#parent;
     const known = selected && !isLeaderless(selected) ? selected : undefined;
-    const { ready, leased, scheduled, dead } = known?.counts ?? {};
+    const { ready, leased, dead } = known?.counts ?? {};
+    const scheduled = known && delayedIn(known);
     return { ready, leased, ...(known?.retrying !== undefined && { retrying: known.retrying }), scheduled, dead };
   }
 
@@ -201,6 +203,9 @@ export class GroupBrowser {
     const state = this.#tab;
     this.#hasMoved &&= state === 'live' && this.pane.hasFocus;
     if (state === 'live') return this.#passing.read(group, rates.inPerSecond, search, this.#hasMoved);
+    // The node lists retrying messages as scheduled, too. They have had an attempt.
+    const hidesRetrying = state === 'scheduled' && Boolean(this.#counts.retrying);
+    if (hidesRetrying && this.#counts.scheduled === 0) return noMessages;
     const arrange = (listed: Message[], isComplete: boolean) =>
       this.#leases.merge(group, listed, isComplete || search !== '');
     return this.#loader.read({
@@ -209,6 +214,7 @@ export class GroupBrowser {
       wanted,
       total: this.#counts[state] ?? 0,
       page: (query, call) => groupClient(this.#screen, group).browse({ ...query, state }, call),
+      ...(hidesRetrying && { isListed: ({ attempts }) => !attempts }),
       // Extending a lease, or an attempt that fails again, changes no count. So these tabs have no version.
       ...(state === 'leased' && { arrange }),
       ...(state !== 'leased' && state !== 'retrying' && { version: Object.values(counts).join() }),
@@ -226,25 +232,29 @@ export class GroupBrowser {
   }
 }
 
-function emptyTexts(group: Queue | Subscription | undefined, tab: Tab): string[] {
+function emptyTexts(group: Queue | Subscription | undefined, tab: Tab, counts: Counts): string[] {
   if (group === undefined) return ['The messages of the selected row appear here.'];
-  const { counts, options } = group;
+  const { options } = group;
   const texts = {
     live: ['Messages appear here as they pass through. Watching does not take them.'],
     retrying: ['No message waits for a retry.', 'A message that failed waits here until its next attempt.'],
     ready: [
       'No message is ready.',
       'filter' in group ? `Messages that are published to ${group.filter} arrive here.` : 'p  send one',
-      ...(counts.dead > 0 ? [`D  repair ${counted(counts.dead, 'dead letter')}`] : []),
+      ...(counts.dead ? [`D  repair ${counted(counts.dead, 'dead letter')}`] : []),
     ],
     leased: ['No message is leased.', 'r  receive one'],
-    scheduled: ['No message is scheduled.', 'A message with a delay waits here until it is due.'],
+    scheduled: counts.scheduled
+      ? ['Too many retrying messages come first.', '/  search for a scheduled one']
+      : ['No message is scheduled.', 'A message with a delay waits here until it is due.'],
     dead: [
       'No dead letters.',
       `A message ends here if it is rejected or fails ${counted(options.maxAttempts, 'time')}.`,
     ],
   };
-  const others = (['ready', 'leased', 'scheduled'] as const).filter((state) => state !== tab && counts[state] > 0);
-  const elsewhere = others.map((state) => `${formatCount(counts[state])} ${state}`).join(', ');
+  const others = (['ready', 'leased', 'retrying', 'scheduled'] as const).filter(
+    (state) => state !== tab && counts[state],
+  );
+  const elsewhere = others.map((state) => `${formatCount(counts[state]!)} ${state}`).join(', ');
   return [...texts[tab], ...(elsewhere ? [`→  see ${elsewhere}`] : [])];
 }

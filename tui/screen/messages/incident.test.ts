@@ -29,6 +29,16 @@ test('a failing queue opens on its errors, and R retries the marked, the matchin
     assert.is((await client.queues.info('orders')).counts.scheduled, 1);
   }));
 
+test('a retrying message is not also counted or listed as scheduled, and has a count at 80 columns', () =>
+  withRetrying(12, async (ui, client) => {
+    assert.match(await ui.resize(80, 24), /leased +retry +sched .*▸ ✖ +orders +· +· +12 +· .*12\] scheduled 0/s);
+    const row = ui.frame.rows.find((line) => line.some(({ text }) => text.startsWith('orders  ')))!;
+    assert.is(row.find(({ text }) => text.startsWith('orders'))!.token, 'danger');
+    assert.match(await ui.press('l'), /No message is scheduled.*see 12 retrying/s);
+    await client.queue('orders').send({ payload: { order: 7777 }, delayMs: 3_600_000 });
+    await ui.until(/\[scheduled 1\].*▸ [^\n]*7777.*1 of 1 ╯/s);
+  }));
+
 test('marks end with a change of queue, tab, context or user', () =>
   withRetrying(12, async (ui, client) => {
     await client.queues.create({ name: 'other' });
@@ -106,6 +116,22 @@ test('a healthy queue shows its messages as they pass, takes none, and shows a s
     await ui.until(/▸ [^\n]*third/);
     await send(...Array<string>(200).fill('flood'));
     await ui.until(/flood.*a sample/s);
+  }));
+
+test('the tab live previews the row under the cursor, and draws a gap after a visit to another tab', () =>
+  withFlow(async (ui, _, send) => {
+    await ui.until(/\[live\]/);
+    for (const text of ['first', 'second']) {
+      await send(text);
+      const shown = await ui.until(new RegExp(`▸ \\d+-\\d+ .*${text}`));
+      assert.match(shown, `── ${/▸ (\d+-\d+)/.exec(shown)![1]} ─`);
+      assert.not.match(shown, 'skipped');
+    }
+    await ui.press('l');
+    await send('unseen');
+    await ui.press('h');
+    await send('third');
+    await ui.until(/third.*\n.*── some skipped ─.*\n.*second/);
   }));
 
 test('the feed of a healthy queue ends with its view, and a user who may not watch gets the ready messages', () =>

@@ -27,6 +27,8 @@ interface MessageRequest {
     readonly cursor?: string;
     readonly looked?: number;
   }>;
+  /** Leaves out some of the node's messages. Without a search, at most `loadedMax` are examined. */
+  isListed?(message: Message): boolean;
   /** Adjusts the fetched rows. */
   arrange?(messages: Message[], isComplete: boolean): Message[];
 }
@@ -71,20 +73,22 @@ export class Loader {
     return { value: partial.found };
   }
 
-  async #fetch({ key, search, wanted, page, arrange }: MessageRequest, call: CallOptions): Promise<Message[]> {
+  async #fetch(request: MessageRequest, call: CallOptions): Promise<Message[]> {
+    const { key, search, wanted, total, page, isListed, arrange } = request;
     let found: Message[] = [];
     let looked = 0;
     let cursor: string | undefined;
     this.#partial = undefined;
     do {
-      const limit = Math.min(limits.browsePayloadsMax, wanted - found.length);
+      const limit = Math.min(limits.browsePayloadsMax, isListed ? Infinity : wanted - found.length);
       const answer = await page({ limit, ...(search && { search }), ...(cursor && { cursor }) }, call);
       call.signal?.throwIfAborted();
-      found = found.concat(answer.messages.map(toMessage));
+      found = found.concat(answer.messages.map(toMessage).filter(isListed ?? Boolean));
       looked += answer.looked ?? answer.messages.length;
       cursor = answer.cursor;
       if (search !== '') this.#partial = { key, found, looked };
       this.#screen.redraw();
+      if (isListed && search === '' && (found.length >= total || looked >= loadedMax)) break;
     } while (cursor && found.length < wanted && found.reduce((sum, { bytes }) => sum + bytes.length, 0) < bytesMax);
     this.#partial = undefined;
     this.#fetchedAt = Date.now();

@@ -14,7 +14,8 @@ import { headLines, type MessageActions, openInspector, payloadActions } from '.
 import { lifeLines } from './life.ts';
 import type { Loader } from './loader.ts';
 import { attemptsOf, errorOf, keyOrderText, type Message } from './message.ts';
-import { previewLines, summaryOf } from './payload.ts';
+import { previewLines } from './payload.ts';
+import { PayloadColumns } from './payload-columns.ts';
 
 /** The list of queues, subscriptions or topics whose selected row has the messages. */
 export type ParentList<Row> = Pick<List<Row>, 'selected' | 'isLoading'>;
@@ -29,9 +30,6 @@ interface MessageListSpec extends Omit<Extract<ListSpec<Message>, { rows: unknow
   streamNote?(): string | undefined;
 }
 
-/** The least time for which a list that moves by itself shows the details of one message. */
-const readingMs = 3_000;
-
 /** A list of messages, with the life and payload of the selected one below or beside it. */
 export class MessageList extends List<Message> {
   readonly #screen: Screen;
@@ -39,20 +37,22 @@ export class MessageList extends List<Message> {
   /** The number of rows when the user asked for the last one, until the rest has arrived. */
   #rowsBeforeJump: number | undefined;
   readonly #sidePane: Pane = { draw: (size) => this.#drawSide(size) };
-  #detailed: { readonly message: Message; readonly since: number } | undefined;
 
   constructor(screen: Screen, spec: MessageListSpec) {
+    const payloads = new PayloadColumns();
     super(screen, {
       searchHint: 'words  !word  key:order-*  header.NAME:value  after:2h',
       ...spec,
       id: ({ id }) => id,
+      gapAbove: ({ skipped = 0 }) => (skipped === 0 ? undefined : skippedText(skipped)),
       rows: (query) => spec.rows(this.#rowsBeforeJump === undefined ? query : { ...query, wanted: Infinity }),
-      columns: () => [
+      columns: (visible) => [
         { title: 'id', text: ({ id }) => id },
         ...spec.columns(),
-        ...optionalColumns.filter(({ text }) => this.rows.some(text)),
+        ...optionalColumns,
         { title: 'size', align: 'right', drop: 4, text: ({ bytes }) => bytesText(bytes.length), token: () => 'muted' },
-        { ...payloadColumn, drop: spec.columns().some(({ text }) => text === errorOf) ? 3 : undefined },
+        // In a narrow list, the payload gives way to the last error.
+        ...payloads.of(visible, `${spec.scope?.()} ${this.search}`, spec.columns().some(isError) ? 3 : undefined),
       ],
       actions: (message) => this.#actionsOn(message),
     });
@@ -93,7 +93,7 @@ export class MessageList extends List<Message> {
     }
     const screen = this.#screen;
     const hasSide = screen.pages.some((page) => screen.layout(page).some(([pane]) => pane === this.#sidePane));
-    const message = hasSide || height < 4 ? undefined : this.#messageInDetail();
+    const message = hasSide || height < 4 ? undefined : this.selected;
     const rowsMax = Math.min(height - 2, Math.ceil(0.68 * height), Math.max(13, height - 11));
     const listHeight = message ? Math.min(Math.max(this.rows.length + 1, 6), rowsMax) : height;
     const box = super.draw({ width, height: listHeight }, isFocused);
@@ -108,18 +108,9 @@ export class MessageList extends List<Message> {
   }
 
   #drawSide(size: Size): Box {
-    const message = this.#messageInDetail();
+    const message = this.selected;
     if (message === undefined) return { title: [], lines: [[], [span(' No message is selected.', 'muted')]] };
     return { title: [span(`Message ${message.id}`, 'title')], lines: this.#details(message, size, headLines) };
-  }
-
-  /** The selected message. A stream that the user only watches keeps each one for long enough to read it. */
-  #messageInDetail(): Message | undefined {
-    const { selected: message } = this;
-    const since = performance.now();
-    if (message === undefined || this.#spec.streamNote?.() === undefined || this.hasFocus) this.#detailed = undefined;
-    else if (since - (this.#detailed?.since ?? -Infinity) > readingMs) this.#detailed = { message, since };
-    return this.#detailed?.message ?? message;
   }
 
   /** The payload, and above it the life if there is room. A long life loses its middle. */
@@ -130,7 +121,7 @@ export class MessageList extends List<Message> {
   ): Line[] {
     const room = height - Math.min(previewLines(message, { width, height }).length, Math.floor(height / 3));
     // In a feed that follows its newest message, each life would be replaced before it is loaded.
-    const isRacing = this.#spec.follows?.() === 'last';
+    const isRacing = this.#spec.follows?.() === (this.#spec.streamNote?.() === undefined ? 'last' : 'first');
     const head = height < 7 || isRacing ? [] : withoutStacks(headOf(this.#screen, message, width));
     if (head.length > room) head.splice(2, head.length - room + 1, [span('     …', 'muted')]);
     const payload = previewLines(message, { width, height: height - head.length });
@@ -185,8 +176,9 @@ function withoutStacks(lines: readonly Line[]): Line[] {
   });
 }
 
-/** The column of payloads. In a narrow list, it gives way to the last error. */
-const payloadColumn: Column<Message> = { title: 'payload', cut: 'end', minWidth: 24, text: summaryOf };
+export const skippedText = (count: number): string => `${Number.isNaN(count) ? 'some' : formatCount(count)} skipped`;
+
+const isError = ({ text }: Column<Message>): boolean => text === errorOf;
 
 /** The columns that appear only if a listed message has a value for them. */
 const optionalColumns: readonly Column<Message>[] = [

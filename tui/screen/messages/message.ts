@@ -12,6 +12,8 @@ export interface Message extends Omit<MessageJson, 'payload' | 'payloadBase64'> 
   readonly isJson: boolean;
   /** The lease token, if this screen has received the message. */
   readonly lease?: string;
+  /** In a feed: the number of messages that are missing above this one. NaN if nobody counted them. */
+  skipped?: number;
 }
 
 export function toMessage(json: MessageJson): Message {

@@ -61,15 +61,27 @@ export class Passing {
     }
   }
 
+  #add(message: Message, skipped: number): void {
+    const older = this.#rows.slice(0, rowsMax - 1);
+    if (older[0] !== undefined) older[0] = { ...older[0], skipped };
+    this.#rows = [message, ...older];
+  }
+
   /** A busy feed is closed after each share of messages. The next one starts at the newest, so none is fetched in vain. */
   async #follow(group: Group, perSecond: number, options: { signal: AbortSignal; onOpen(): void }): Promise<void> {
     const pauseMs = Math.min(500, (500 * perSecondMax) / perSecond);
     while (!options.signal.aborted) {
       let [weight, since] = [0, performance.now()];
-      for await (const passed of groupClient(this.#screen, group).feed({ ...options, pauseMs })) {
+      // The messages that passed while the feed was closed are missing.
+      let skipped = Number.NaN;
+      const onDropped = (count = Number.NaN): void => {
+        skipped += count;
+      };
+      for await (const passed of groupClient(this.#screen, group).feed({ ...options, pauseMs, onDropped })) {
         if (group.name !== this.#name) return;
         const message = toMessage(passed.toJSON());
-        this.#rows = [message, ...this.#rows.slice(0, rowsMax - 1)];
+        this.#add(message, skipped);
+        skipped = 0;
         if (performance.now() - since > 950) [weight, since] = [0, performance.now()];
         weight += 1 + message.bytes.length / 10_000;
         this.isSample ||= weight > perSecondMax;

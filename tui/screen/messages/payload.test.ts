@@ -2,22 +2,9 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { lineText } from '../terminal/line.ts';
 import type { Message } from './message.ts';
-import { payloadLines, previewLines, summaryOf } from './payload.ts';
+import { payloadLines, previewLines } from './payload.ts';
 
 const message = (payload: string, isJson = true) => ({ bytes: Buffer.from(payload), isJson }) as Message;
-
-test('a row shows the values of JSON exactly as they were written', () => {
-  const json = '{"id": 12345678901234567890, "name": "A\\u00f1a", "more": [1.10, null, {"a": ":"}, ""]}';
-  assert.is(summaryOf(message(json)), '12345678901234567890 · Aña · 1.10 · null · : · ""');
-  assert.is(summaryOf(message('{"a": []}')), '{"a":[]}');
-  assert.is(summaryOf(message('plain text', false)), 'plain text');
-  assert.is(summaryOf(message('\0\x01a', false)), '00 01 61');
-});
-
-test('a long string can be cut at any place in an escape', () => {
-  for (let start = 0; start < 20; start++)
-    assert.match(summaryOf(message(`["${'x'.repeat(start)}${'\\\\\\u00f1\\"\\\\u12'.repeat(100)}"]`)), /ñ.*…$/);
-});
 
 test('the preview indents JSON only if all of it fits', () => {
   const preview = (height: number) => previewLines(message('{"a":1,"b":2}'), { width: 40, height }).map(lineText);

@@ -6,8 +6,8 @@ import { limits } from '../../../proto/limits.ts';
 import { isJson as isJsonText } from '../../commands/parse/payload.ts';
 import type { LazyLines } from '../lists/text-pane.ts';
 import type { Size } from '../terminal/box.ts';
-import { type Line, span } from '../terminal/line.ts';
-import { wrapText, wrapWords } from '../terminal/text.ts';
+import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
+import { truncateText, wrapText, wrapWords } from '../terminal/text.ts';
 import type { Token } from '../terminal/theme.ts';
 import type { Message } from './message.ts';
 
@@ -31,36 +31,109 @@ export function formatsOf(message: Message): readonly [Format, ...Format[]] {
   return hasControlBytes || !isUtf8(bytes) ? ['bytes', 'text'] : ['text', 'bytes'];
 }
 
-/** The JSON tokens in about the first `length` characters. A long string is cut, but stays a valid token. */
+/** Cuts a JSON token to about `length` characters. A string stays a valid token. */
+function cutToken(token: string, length: number): string {
+  const isCut = token.length > length && token.startsWith('"');
+  return isCut ? `${token.slice(0, length).replace(/\\+(u\w{0,3})?$/, '')}…"` : token.slice(0, length);
+}
+
+/** The JSON tokens in about the first `length` characters. */
 function firstTokens(json: Buffer, length: number): string[] {
   const tokens: string[] = [];
   let left = length;
   for (const token of tokensOf(json)) {
-    const isCut = token.length > length && token.startsWith('"');
-    tokens.push(isCut ? `${token.slice(0, length).replace(/\\+(u\w{0,3})?$/, '')}…"` : token.slice(0, length));
+    tokens.push(cutToken(token, length));
     left -= token.length;
     if (left <= 0) break;
   }
   return tokens;
 }
 
-const summaryLength = 600;
-const summaries = new WeakMap<Buffer, string>();
+/** The values of a payload by their paths, such as `ENERGY.Power`. A payload that is no JSON object has the path ''. */
+type Fields = ReadonlyMap<string, string>;
 
-/** A payload in one row. JSON shows its values without their field names: `2748 · Ada Lovelace · 216`. */
-export function summaryOf(message: Message): string {
-  const summary = summaries.get(message.bytes) ?? summarize(message);
-  summaries.set(message.bytes, summary);
-  return summary;
+const fieldsMax = 24;
+const tokensMax = 2_000;
+const valueLengthMax = 600;
+const knownFields = new WeakMap<Buffer, Fields>();
+
+export function fieldsOf(message: Message): Fields {
+  const { bytes } = message;
+  if (knownFields.has(bytes)) return knownFields.get(bytes)!;
+  const [format] = formatsOf(message);
+  const plain = () => (format === 'text' ? bytes.toString('utf8', 0, valueLengthMax) : hex(bytes.subarray(0, 64)));
+  knownFields.set(bytes, new Map(format === 'JSON' ? jsonFields(bytes) : [['', plain()]]));
+  return knownFields.get(bytes)!;
 }
 
-function summarize(message: Message): string {
-  const { bytes } = message;
-  if (!hasJson(message))
-    return formatsOf(message)[0] === 'text' ? bytes.toString('utf8', 0, summaryLength) : hex(bytes.subarray(0, 64));
-  const tokens = firstTokens(bytes, summaryLength);
-  const values = tokens.filter((token, index) => !'{}[],:'.includes(token) && tokens[index + 1] !== ':');
-  return values.map((token) => (/^"../s.test(token) ? JSON.parse(token) : token)).join(' · ') || tokens.join('');
+const isTime = (value: string): boolean => /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(value);
+const unquoted = (token: string): string => (/^"../s.test(token) ? JSON.parse(token) : token);
+
+/** The first fields of JSON text. A list is one value. Times come last, because the row already has one. */
+function jsonFields(json: Buffer): [path: string, value: string][] {
+  const tokens: string[] = [];
+  for (const token of tokensOf(json)) if (tokens.push(cutToken(token, valueLengthMax)) === tokensMax) break;
+  const fields: [string, string][] = [];
+  const path: string[] = [];
+  for (let at = 0; at < tokens.length && fields.length < fieldsMax; at++) {
+    const token = tokens[at]!;
+    if (token === '{' && tokens[at + 1] !== '}') path.push('');
+    else if (token === '}') path.pop();
+    else if (tokens[at + 1] === ':') path[path.length - 1] = truncateText(unquoted(token), 40);
+    else if (token !== ',' && token !== ':') {
+      const end = endOfValue(tokens, at);
+      fields.push([path.join('.'), unquoted(tokens.slice(at, end + 1).join(''))]);
+      at = end;
+    }
+  }
+  return fields.sort(([, a], [, b]) => Number(isTime(a)) - Number(isTime(b)));
+}
+
+/** The index of the last token of the value that begins at `start`. */
+function endOfValue(tokens: readonly string[], start: number): number {
+  let depth = 0;
+  for (let at = start; at < tokens.length; at++) {
+    depth += Number('[{'.includes(tokens[at]!)) - Number(']}'.includes(tokens[at]!));
+    if (depth === 0) return at;
+  }
+  return tokens.length;
+}
+
+/** The names to show for paths. Neighbours in one object name it once: `ENERGY.Power`, `.Voltage`. */
+export function labelsOf(paths: readonly string[]): string[] {
+  const parentOf = (path = '') => path.slice(0, Math.max(0, path.lastIndexOf('.')));
+  return paths.map((path, at) =>
+    parentOf(path) === parentOf(paths[at - 1]) ? path.slice(parentOf(path).length) : path,
+  );
+}
+
+/** A `name value` pair for each field. Values that differ from those of `before` stand out. */
+function pairsOf(message: Message, valueWidth: number, before = message): Line[] {
+  const fields = fieldsOf(message);
+  const labels = labelsOf([...fields.keys()]);
+  return Array.from(fields, ([path, value], at) => [
+    span(at === 0 ? '' : ' · ', 'muted'),
+    span(path && `${labels[at]} `, 'json-name'),
+    span(truncateText(value, valueWidth), fieldsOf(before).get(path) === value ? undefined : 'changed'),
+  ]);
+}
+
+/** A payload as text: `order 2748 · customer Ada Lovelace · total 216`. */
+export const summaryOf = (message: Message): string => lineText(pairsOf(message, valueLengthMax).flat());
+
+/** A payload in at most `width` columns. It ends with the number of fields that do not fit, such as `+3`. */
+export function summaryLine(message: Message, width: number, before?: Message): Line {
+  const whole = pairsOf(message, width, before);
+  if (lineWidth(whole.flat()) <= width) return whole.flat();
+  // One long value must not hide the other fields.
+  const pairs = whole.length === 1 ? whole : pairsOf(message, Math.max(16, Math.floor(width / 3)), before);
+  const first = (count: number): Line => [
+    ...pairs.slice(0, count).flat(),
+    span(count < pairs.length ? ` +${pairs.length - count}` : '', 'muted'),
+  ];
+  let count = 1;
+  while (count < pairs.length && lineWidth(first(count + 1)) <= width) count += 1;
+  return lineWidth(first(count)) <= width ? first(count) : fitLine(whole[0]!, width);
 }
 
 /** The start of a payload. JSON is indented if all of it fits, and fills the rows otherwise. */

@@ -27,6 +27,7 @@ const styles = {
   cursor: [underline],
   proposed: [inverse],
   'chart-backlog': [cyan],
+  changed: [green, bold],
   'chart-in': [green],
   'chart-out': [magenta],
   'chart-failed': [red],

@@ -29,7 +29,7 @@ test('an address shows its sender, its receivers, a plot for each number, and wh
   withHome(async (ui) => {
     await ui.press('jj');
     const text = await ui.until(/temperature 21.5 → 23/);
-    assert.match(text, /climate +23 · 230 · 231 · auto/);
+    assert.match(text, /climate +temperature 23 · power\.volts \[230,231\] · mode auto/);
     assert.match(text, /by ana, MQTT client sensor.*MQTT client ana\/panel: filter home\/#/s);
     assert.match(text, /temperature +23 +[⠁-⣿]+┌ 23 .*[⠁-⣿] +└ 20 /s);
     assert.match(text, /power\.volts\.1 +231 [ ·⠠]+⠤{6,} .*\n.*│ UTC\S* +└\d\d:\d\d:\d\d /);
@@ -48,7 +48,7 @@ test('a retained value is replaced and cleared from the tree', () =>
   withHome(async (ui, node) => {
     await ui.press('jjj');
     await ui.press('pshut<enter>');
-    await ui.until(/door {2}retained.*door +shut /s);
+    await ui.until(/door +shut .*door {2}retained/s);
     assert.match(await ui.press('d'), 'Clear the retained message of home/kitchen/door?');
     await ui.press('<down><enter>');
     await ui.until(/\[addresses 62\]/);

@@ -8,7 +8,7 @@ import { List, type WindowQuery } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { feedAction } from '../../messages/feed.ts';
 import { lifeLines } from '../../messages/life.ts';
-import { summaryOf } from '../../messages/payload.ts';
+import { summaryLine, summaryOf } from '../../messages/payload.ts';
 import { type Action, type Page, type Placed, withSpare } from '../../page.ts';
 import type { CallOptions } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
@@ -28,7 +28,9 @@ const choicesLengthMax = 8_000;
 
 const countText = ({ addresses }: AddressRow): string => `${formatCount(addresses)} addresses`;
 
-function columnsOf({ connection }: Screen): Column<AddressRow>[] {
+/** `earlier` has the rows of the answer before. A value that has changed since then flashes. */
+function columnsOf({ connection }: Screen, earlier: readonly AddressRow[] = []): Column<AddressRow>[] {
+  const before = (row: AddressRow) => earlier.filter(({ address }) => address === row.address).flatMap(valuesOf)[0];
   const sign = ({ open }: AddressRow) => (open === undefined ? ' ' : open ? '▾' : '▹');
   return [
     {
@@ -44,7 +46,12 @@ function columnsOf({ connection }: Screen): Column<AddressRow>[] {
       cut: 'end',
       minWidth: 12,
       text: (row) => valuesOf(row).map(summaryOf)[0] ?? (row.addresses > 1 ? countText(row) : ''),
-      token: ({ values }) => (values.length === 0 ? 'muted' : undefined),
+      line: (row, width) => {
+        const [latest] = valuesOf(row);
+        return latest
+          ? summaryLine(latest, width, before(row))
+          : [span(row.addresses > 1 ? countText(row) : '', 'muted')];
+      },
     },
     {
       title: 'age',
@@ -81,6 +88,7 @@ export class AddressesPage implements Page {
   /** The branches that the user has opened (true) or closed, the latest last. */
   readonly #choices = new Map<string, boolean>();
   #wasSearch = false;
+  #earlier: readonly AddressRow[] | undefined;
 
   /** `onOldNode` is called if the node cannot list addresses. */
   constructor(screen: Screen, title: () => Line, onOldNode: () => void) {
@@ -92,14 +100,16 @@ export class AddressesPage implements Page {
       ],
       noun: 'address',
       id: ({ address }) => address,
-      columns: columnsOf(screen),
+      columns: () => columnsOf(screen, this.#earlier),
       window: async ({ search, at, limit }, call) => {
         const query = { ...this.#shape(search, at), limit, ...(typeof at === 'string' ? { part: at } : at) };
-        this.answer = await screen.client.topics.addresses(query, call).catch((error: unknown) => {
+        const answer = await screen.client.topics.addresses(query, call).catch((error: unknown) => {
           if (hasCode(error, 'route_not_found') || hasCode(error, 'upgrade_needed')) onOldNode();
           throw error;
         });
-        return { ...this.answer, items: this.answer.rows };
+        this.#earlier = this.answer?.rows;
+        this.answer = answer;
+        return { ...answer, items: answer.rows };
       },
       onMove: () => {
         this.#details.top = 0;
@@ -118,8 +128,8 @@ export class AddressesPage implements Page {
   layout(area: Area): Placed[] {
     if (this.list.selected === undefined) return [[this.list, area]];
     const [first, second] =
-      area.width >= 110
-        ? splitColumns(area, Math.floor(area.width * 0.52))
+      area.width >= 160
+        ? splitColumns(area, Math.floor(area.width * 0.6))
         : splitRows(area, Math.min(Math.max(5, this.answer!.total + 3), Math.ceil(area.height * 0.55)));
     // The details of a branch are a short tree. Those of an address fill the pane with plots and changes.
     const { address, addresses, values } = this.list.selected;

@@ -113,7 +113,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
   const filter: Column<Group> = {
     title: 'filter',
     cut: 'end',
-    drop: 3,
+    drop: 2,
     text: (group) => ('filter' in group ? group.filter : ''),
   };
   const ready = (group: Group): string =>

@@ -1,0 +1,34 @@
+import type { Column } from '../lists/columns.ts';
+import { textWidth } from '../terminal/text.ts';
+import type { Message } from './message.ts';
+import { fieldsOf, labelsOf, summaryLine, summaryOf } from './payload.ts';
+
+/** Chooses the columns for the payloads of one list: one for each field, until a row of another shape is shown. */
+export class PayloadColumns {
+  #scope: string | undefined;
+  /** The paths of the fields that all rows share. Empty once they differ. */
+  #paths: readonly string[] | undefined;
+
+  /** `drop` lets a narrow list drop all of them. Otherwise the first field stays. */
+  of(visible: readonly Message[], scope: string, drop?: number): Column<Message>[] {
+    if (scope !== this.#scope) this.#paths = undefined;
+    this.#scope = scope;
+    for (const fields of visible.map(fieldsOf)) {
+      this.#paths ??= [...fields.keys()];
+      const isAlike = fields.size === this.#paths.length && this.#paths.every((path) => fields.has(path));
+      if (!isAlike || fields.has('')) this.#paths = [];
+    }
+    const paths = this.#paths ?? [];
+    if (paths.length === 0)
+      return [{ title: 'payload', cut: 'end', minWidth: 24, drop, text: summaryOf, line: summaryLine }];
+    return labelsOf(paths).map((title, at) => ({
+      title,
+      titleToken: 'json-name',
+      cut: 'end',
+      minWidth: Math.min(20, textWidth(title)),
+      // The last fields go first. The first three outlast the key and the attempts.
+      drop: at === 0 ? drop : (drop ?? (at < 3 ? 0 : 3)) + at / 100,
+      text: (message) => fieldsOf(message).get(paths[at]!) ?? '',
+    }));
+  }
+}

@@ -136,6 +136,8 @@ export function withScreen(
   body: (ui: TestScreen, client: Chasqui, node: NodeUnderTest) => Promise<void>,
 ): Promise<void> {
   return withNodeAndClient(async (client, node) => {
+    // Loading Ink blocks the node too. On a busy machine, a poll of an open screen would time out.
+    if (setup.isSteady) await import('../terminal/components/test/ink-text.tsx');
     await setup.given?.(client);
     await using ui = new TestScreen(client, setup);
     await ui.until(/● live/);

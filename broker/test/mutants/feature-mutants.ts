@@ -270,4 +270,28 @@ export const featureMutants: readonly Mutant[] = [
     replace: 'false',
     killer: { test: 'dead-letter-mover.test' },
   },
+  {
+    name: 'unique ids: a leased message is replaced',
+    find: '!isRemoved && !dispatcher.isTaken(offset)',
+    replace: '!isRemoved',
+    killer: { test: 'unique-sends.test' },
+  },
+  {
+    name: 'unique ids: a message overtakes the leased one with its id',
+    find: 'if (isBehind(group, offset)) continue;',
+    replace: '',
+    killer: { test: 'unique-sends.test' },
+  },
+  {
+    name: 'unique ids: a deposed leader calls a send a duplicate',
+    find: "if (queue && 'offset' in outcome) unconfirmed.add(outcome);",
+    replace: '',
+    killer: { test: 'unique-sends.test' },
+  },
+  {
+    name: 'unique ids: a replaced message is delivered until the commit',
+    find: 'if (message.replaces) this.#unique.withhold(message, offset);',
+    replace: '',
+    killer: { test: 'unique-sends.test' },
+  },
 ];

@@ -24,8 +24,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'dispatch: an extended lease keeps its old deadline',
-    find: 'leader.leaseDeadlines.remove(lease, lease.deadline); lease.deadline =',
-    replace: 'lease.deadline =',
+    find: 'leader.leaseDeadlines.remove(lease, lease.deadline); if (leaseMs > 0)',
+    replace: 'if (leaseMs > 0)',
     killer: { simulator: 'standalone' },
   },
   {

@@ -2,6 +2,7 @@ import type { ColumnName } from './columns.ts';
 import type { Row } from './row.ts';
 import { deadTo, queueMove } from './rows/dead-letters.ts';
 import { feed } from './rows/feeds.ts';
+import { namedJobs, uniqueIds } from './rows/jobs.ts';
 import { mqttSession, mqttShare } from './rows/mqtt.ts';
 import { orderedQueue, plainQueue, subscription } from './rows/queues.ts';
 import { results } from './rows/results.ts';
@@ -14,6 +15,8 @@ export const rows: readonly Row[] = [
   orderedQueue,
   subscription,
   results,
+  uniqueIds,
+  namedJobs,
   schedule,
   webhook,
   deadTo,

@@ -63,7 +63,7 @@ function globalActions(screen: Screen, page: Page): Action[] {
   return [
     ...views.map(({ name }, key) => ({ key, label: name, run: () => screen.show(name) })),
     { key: 'palette', label: 'go to', inFooter: true, run: () => openPalette(screen, here) },
-    { key: 'flow', label: 'flow map', name: 'map', run: () => openFlow(screen) },
+    { key: 'flow', label: 'map', name: 'map', run: () => openFlow(screen) },
     { key: 'log', label: 'your commands', name: 'log', run: () => openLog(screen) },
     spanAction(screen),
     { key: 'demo', label: 'demo traffic', name: 'demo', changes: true, run: screen.keep(demoSwitch) },

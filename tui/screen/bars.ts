@@ -59,45 +59,43 @@ function healthLine(connection: Connection): Line {
   return [span(`  ✖ ${state}`, 'danger'), span(`, retrying${age}`, 'warn'), trouble];
 }
 
-interface TabStyle {
-  /** Formats a count. If absent, the tabs have no counts. */
-  readonly format?: (count: number) => string;
-  /** `short` uses the narrow names. `tight` also has one space between tabs instead of two. */
-  readonly width?: 'short' | 'tight';
-  /** The number of tabs with a name. The later ones show only their key. */
-  readonly named?: number;
-}
-
-/** The styles of the tabs, from the widest to the narrowest. */
-const tabStyles: readonly TabStyle[] = [
-  { format: formatCount },
-  { format: formatCount, width: 'short' },
-  { format: formatShort, width: 'tight' },
-  ...[10, 8, 7, 6, 5, 3].map((named) => ({ named, width: 'tight' }) as const),
-];
-
-function tab(screen: Screen, view: View, index: number, { format, width, named = Infinity }: TabStyle): Line {
+function tab(screen: Screen, view: View, index: number, format?: (count: number) => string): Line {
   const totals = screen.connection.totals().value;
   const count = totals && view.count?.(totals);
-  const name = (width && view.narrowTab) ?? view.tab ?? view.name;
+  const name = view.tab ?? view.name;
   const suffix = count && format ? ` (${format(count)})` : '';
-  if (view === screen.view) return [span(`[${index} ${name}${suffix}]`, 'tab')];
-  const margin = width === 'tight' ? '' : ' ';
-  return [span(margin + index, 'key'), span(index < named ? ` ${name}` : ''), span(suffix + margin, 'muted')];
+  const line =
+    view === screen.view
+      ? [span(`[${index} ${name}${suffix}]`, 'tab')]
+      : [span(` ${index}`, 'key'), span(` ${name}`), span(`${suffix} `, 'muted')];
+  return clickable(line, () => screen.show(view.name));
 }
 
-/** The tabs, in the widest style that fits. Tight tabs have a margin only if there is room for it. */
+/** The tabs. A narrow screen leaves out their counts, and then the tabs that are far from the open one. */
 export function tabsLine(screen: Screen): Line {
-  let line: Line = [];
-  for (const style of tabStyles) {
-    line = screen.views.flatMap((view, index) => [
-      span(style.width === 'tight' && index > 0 ? ' ' : ''),
-      ...clickable(tab(screen, view, index, style), () => screen.show(view.name)),
-    ]);
-    const spare = screen.size.width - lineWidth(line);
-    if (spare >= 0) return style.width === 'tight' && spare > 0 ? [span(' '), ...line] : line;
-  }
-  return line;
+  const { views, size } = screen;
+  const fits = (line: Line) => lineWidth(line) <= size.width;
+  const tabs = (format?: (count: number) => string) => views.map((view, index) => tab(screen, view, index, format));
+  const whole = [formatCount, formatShort, undefined].map((format) => tabs(format).flat()).find(fits);
+  if (whole !== undefined) return whole;
+  const more = (from: number, to: number): Line => {
+    if (from > to) return [];
+    const keys = span(from === to ? ` ${from}` : ` ${from}-${to}`, 'key');
+    return clickable([keys, span(' more ', 'muted')], () => screen.show(views[from === 0 ? to : from]!.name));
+  };
+  const plain = tabs();
+  const part = (from: number, end: number): Line => [
+    ...more(0, from - 1),
+    ...plain.slice(from, end).flat(),
+    ...more(end, views.length - 1),
+  ];
+  const open = Math.max(0, views.indexOf(screen.view!));
+  // The first tabs are shown if the open one is among them. Otherwise the last ones are, or those up to the open one.
+  const candidates = [
+    ...views.map((_, cut) => part(0, Math.max(open + 1, views.length - cut))),
+    ...views.map((_, cut) => part(Math.min(open, cut), views.length)),
+  ];
+  return candidates.find(fits) ?? part(open - 1, open + 2);
 }
 
 /** The time at which each report about a missing leader was first drawn. */
@@ -161,9 +159,13 @@ export function footerLine(screen: Screen, press: (key: string) => void): Line {
   const working = actionsHere(screen).filter(
     (action) => action.key !== undefined && screen.refusalOf(action) === undefined,
   );
+  const { footerKeys = [] } = screen.page;
+  const place = (key: Meaning) =>
+    footerKeys.includes(key) ? footerKeys.indexOf(key) : footerKeys.length + 1 + commonKeys.indexOf(key);
   const items = working
-    .filter((action) => action.inFooter && working.find(({ key }) => key === action.key) === action)
-    .sort((a, b) => commonKeys.indexOf(a.key!) - commonKeys.indexOf(b.key!))
+    .filter((action) => action.inFooter || footerKeys.includes(action.key!))
+    .filter((action) => working.find(({ key }) => key === action.key) === action)
+    .sort((a, b) => place(a.key!) - place(b.key!))
     .map(({ key, label }) => {
       const name = keysOf(key)[0]!;
       return {

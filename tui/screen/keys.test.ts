@@ -25,7 +25,7 @@ test('--view knows every tab', () => {
   );
 });
 
-test('at 80×24 all tabs fit, and the help shows every working key of a place, in at most four words', () =>
+test('at 80×24 the help shows every working key of a place, in at most four words', () =>
   withScreen({ given: createShop }, async (ui) => {
     await ui.resize(80, 24);
     for (const place of [
@@ -44,10 +44,6 @@ test('at 80×24 all tabs fit, and the help shows every working key of a place, i
       '@',
     ]) {
       await ui.press(place);
-      assert.match(
-        ui.text.split('\n')[1]!,
-        new RegExp(views.map(({ name, tab = name, narrowTab = tab }, key) => `${key} ${narrowTab}`).join('.*')),
-      );
       const actions = actionsHere(ui.screen).filter(
         (action) => typeof action.key === 'string' && !ui.screen.refusalOf(action),
       );

@@ -45,6 +45,8 @@ export interface Page {
   layout(area: Area): readonly Placed[];
   /** The actions that work in all panes of the page. */
   actions?(): readonly Action[];
+  /** The keys that start the footer whenever they work, in this order. */
+  readonly footerKeys?: readonly Meaning[];
   /** Whether the page below stays visible. The keys for tabs, `:`, `?` and `q` do not work in a dialog. */
   readonly isDialog?: boolean;
   /** Whether letters and Tab do nothing until the page has been drawn. Pasted text then cannot choose an answer. */

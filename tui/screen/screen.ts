@@ -13,8 +13,6 @@ export interface View {
   readonly name: string;
   /** A shorter name for the tab. */
   readonly tab?: string;
-  /** The tab's name on a narrow screen, if it must be shorter still. */
-  readonly narrowTab?: string;
   /** The number that the tab shows after its name. */
   count?(totals: Stats['node']): number | undefined;
   /** Runs before each frame, whichever view is open. */
@@ -35,7 +33,7 @@ export interface Terminal {
 }
 
 export interface ScreenOptions extends Broker {
-  /** The first view. The default is home, or queues if the broker is empty. */
+  /** The first view. The default is home. */
   readonly view?: string | undefined;
   readonly isReadOnly?: boolean | undefined;
   /** The connection that the screen opens with. If it is not saved yet, a login saves it. */
@@ -63,7 +61,7 @@ export class Screen {
   /** Whether panes may animate. They do so only in a terminal, and not for a screen reader. */
   hasMotion = false;
   connection: Connection;
-  /** The open tab. Undefined until the first answer decides between home and queues. */
+  /** The open tab. Without `options.view`, it is undefined until the node's first answer. */
   view: View | undefined;
   /** The page whose focused pane fills the screen. */
   zoomed: Page | undefined;

@@ -21,11 +21,17 @@ test('keys that are typed ahead act in order, and are dropped after an error', (
     assert.equal([ui.quitReason, (await client.queues.info('orders')).paused], ['quit', true]);
   }));
 
-test('the tabs keep their counts at 100 columns, and their names at 80', () =>
-  withScreen({ view: 'schedules', given: createShop }, async (ui) => {
+test('a narrow screen leaves out the counts of the tabs, and then those tabs that are far from the open one', () =>
+  withScreen({ given: createShop }, async (ui) => {
     const tabsAt = async (width: number) => (await ui.resize(width, 30)).split('\n')[1]!;
-    assert.match(await tabsAt(100), /^ 0 home +1 queues \(5\) +2 topics \(1\) +3 subs \(2\) +4 cluster .*\[9 \w+\]$/);
-    assert.is(await tabsAt(80), '0 home 1 queues 2 topics 3 subs 4 cluster 5 users 6 ctx 7 events 8 mqtt [9 cron]');
+    assert.match(await tabsAt(120), /^\[0 home\] 1 queues \(5\) {2}2 topics \(1\) {2}3 subs \(2\) .* 9 schedules$/);
+    assert.is(await tabsAt(80), '[0 home] 1 queues  2 topics  3 subs  4 cluster  5 users  6 contexts  7-9 more');
+    await ui.click('7-9');
+    assert.is(await tabsAt(80), ' 0-3 more  4 cluster  5 users  6 contexts [7 events] 8 mqtt  9 schedules');
+    for (let key = 0; key < 10; key++) {
+      await ui.press(String(key));
+      assert.match(await tabsAt(60), new RegExp(`\\[${key} \\w+\\]`));
+    }
   }));
 
 test('a slow answer is shown as such, and Esc stops waiting for it', () =>
@@ -83,7 +89,7 @@ test('the palette finds commands and names, says why a command cannot run, and r
     assert.match(await ui.press('<ctrl-u>refun<tab>'), '> sub refunds');
     assert.match(await ui.press('<enter>'), /\[3 subs \(2\)\].*▸ +refunds/s);
     assert.match(await ui.press('0:'), '▸ sub refunds');
-    assert.match(await ui.press('topic create<enter>news<enter>'), /\[2 topics \(2\)\].*▸ news/s);
+    assert.match(await ui.press('topic create<enter>news<enter>'), /\[0 home\].*▸ +news/s);
     assert.match(await ui.press(":feed 'sales/eu/#'<enter>"), /eed.*sales\/eu\/#/);
     assert.not.match(await ui.press('1<tab>+'), 'mail.notify');
     assert.match(await ui.press('+'), 'mail.notify');

@@ -78,7 +78,7 @@ export class Session {
     this.#clock.refresh();
     const { screen } = this;
     const isStarting = screen.view === undefined;
-    screen.view ??= firstView(screen);
+    if (isStarting && !screen.connection.totals().isLoading) screen.view = screen.views[0];
     if (isStarting && screen.connection.totals().error !== undefined) this.#fail('');
     this.#handleInput();
     if (this.#isOver) return;
@@ -231,13 +231,6 @@ export class Session {
       activity.tell('note', 'Your text is not sent. Press Ctrl-C again to quit.');
     }
   }
-}
-
-/** Chooses home, or queues for an empty broker, because that view shows the first steps. */
-function firstView({ connection, views }: Screen): View | undefined {
-  const { value, isLoading } = connection.totals();
-  const name = views.some((view) => value !== undefined && view.count?.(value)) ? 'home' : 'queues';
-  return isLoading ? undefined : (views.find((view) => view.name === name) ?? views[0]);
 }
 
 function editOf({ name, text }: KeyEvent): TextEdit | undefined {

@@ -27,6 +27,7 @@ test('a payload goes to a file, the pager, a command and the editor, and each ti
       await using chasqui = await connect({ context: 'local' });
       await chasqui.queues.create({ name: 'orders' });
       const { id } = await chasqui.queue('orders').send({ payload: { city: 'Cusco' } });
+      await terminal.type('1');
       await terminal.until(/\[ready 1\][\s\S]*Cusco/);
       await terminal.press('Tab', 'Enter');
       await terminal.until(/queue orders: ready, not delivered yet/);
@@ -72,6 +73,7 @@ test('a Ctrl-C for the pager that arrives late does not end the screen, but SIGI
       await using chasqui = await connect({ context: 'local' });
       await chasqui.queues.create({ name: 'orders' });
       await chasqui.queue('orders').send({ payload: { city: 'Cusco' } });
+      await terminal.type('1');
       await terminal.until(/\[ready 1\][\s\S]*Cusco/);
       await terminal.press('Tab', 'Enter');
       await terminal.until(/queue orders: ready, not delivered yet/);

@@ -16,7 +16,7 @@ const node = process.execPath;
 test('a message is sent, received and acked from the keyboard, and the terminal is restored', () =>
   withUp(narrow, async (rig) => {
     const { terminal, folder } = rig;
-    await terminal.type('corders\rphello\rrapbye\r');
+    await terminal.type('1corders\rphello\rrapbye\r');
     await terminal.until(/\[ready 1\][\s\S]*bye/);
     await terminal.type('@G');
     const [, requestId] = /Request (\S+)/.exec(await terminal.until(/Queue orders created\..*\n.*Request /))!;
@@ -34,7 +34,7 @@ test('home says why a queue is stuck, a click leads to it, and the named key hel
     await using client = await connect({ context: 'local' });
     await createShop(client);
     await terminal.type('0');
-    const paused = /mail\.notify +Paused, 9 waiting\. Z resumes/;
+    const paused = /mail\.notify +Paused, 9 waiting/;
     await terminal.until(/eu-dashboard +No consumers, 6 waiting/);
     const row = (await terminal.until(paused)).split('\n').findIndex((text) => paused.test(text)) + 1;
     await terminal.type(`\u001b[<0;9;${row}M\u001b[<0;9;${row}m`);
@@ -71,6 +71,7 @@ test('after a resize the screen is as if it were drawn anew', () =>
   withUp(narrow, async ({ terminal }) => {
     await using chasqui = await connect({ context: 'local' });
     for (const name of ['mail', 'orders', 'payments']) await chasqui.queues.create({ name });
+    await terminal.type('1');
     await terminal.until(/of 3[\s\S]*No message is ready/);
     // Each pattern ends in the last row of its size, so the frame is complete when it matches.
     for (const [size, sign] of [
@@ -159,6 +160,8 @@ test('control characters in a message do not reach the terminal', () =>
     await chasqui
       .queue('hostile')
       .send({ payload, contentType: 'text/plain', key: '\u001b[8m', headers: { 'x-a': '\u001bc' } });
+    await terminal.until(/Live feed.*·\[\?1049l/s);
+    await terminal.type('1');
     await terminal.until(/▸ ! +hostile[\s\S]*␛\[8m[\s\S]*·\[\?1049l/);
     await terminal.press('Tab', 'Enter');
     await terminal.until(/x-a: ␛c/);

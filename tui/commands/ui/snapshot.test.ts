@@ -41,7 +41,7 @@ test('--view says what the list shows: topics with who reads them, subscriptions
     assert.match(cluster.out, /Nodes[\s\S]*Your data [\s\S]*● live +■[\s\S]*Partition 0 \(catalog\)/);
     const home = await run('ui --snapshot --view home --size 120x40');
 
-    assert.match(home.out, /! +eu-dashboard +No consumers, 2 waiting[\s\S]*eu-dashboard +sub +2 /);
+    assert.match(home.out, /! +eu-dashboard +No consumers, 2 waiting[\s\S]*└ eu-dashboard +2 /);
     const users = await run('ui --snapshot --view users --size 80x24');
     assert.match(users.out, /Users [\s\S]*(★ admin|Only admins see)/);
     const none = await run('ui --snapshot --view topics --context bob --size 80x24');

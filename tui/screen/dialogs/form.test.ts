@@ -30,7 +30,7 @@ test('a form makes the secret of a new webhook, shows it once, and keeps it when
 
 test('a webhook to this machine is refused with the command that allows it', () =>
   withTarget((target) =>
-    withScreen({}, async (ui) => {
+    withScreen({ view: 'queues' }, async (ui) => {
       const text = await ui.press(`:webhook<enter>hooks<tab>${target.url}<enter>`);
       assert.match(text.replace(/[\s│]+/g, ' '), '`chasqui up --webhook-allow 127.0.0.1`');
       assert.not.match(text, 'whsec_');

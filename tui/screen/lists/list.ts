@@ -53,6 +53,8 @@ export type ListSpec<Row> = Source<Row> & {
   readonly isRanking?: boolean;
   /** The text of a line above a row, where the list lacks rows. */
   gapAbove?(row: Row): string | undefined;
+  /** Whether a row takes an unused cursor when it is the first of a ranking. */
+  isUrgent?(row: Row): boolean;
   /** Called before the user moves the cursor. */
   onMove?(by: number): void;
   /** The number of rows, if more exist than the source has loaded. */
@@ -277,14 +279,16 @@ export class List<Row> implements Pane {
 
   /** Takes the source's rows. A ranking also notes a jump of the cursor, and keeps an unused one on the first page. */
   #takeAnswer(answer: ListWindow<Row> | readonly Row[], isUnasked = false): void {
-    const { id, isRanking } = this.#spec;
+    const { id, isRanking, isUrgent } = this.#spec;
     const expected = isUnasked && this.#target === undefined ? this.#window.items[this.#index] : undefined;
     this.#take('items' in answer ? answer : this.#arrange(answer));
     if (!isRanking) return;
     const row = this.#window.items[this.#index];
     const hasJumped = expected !== undefined && row !== undefined && id(row) !== id(expected);
     if (hasJumped || this.#jumpedAt === Infinity) this.#jumpedAt = performance.now();
-    if (this.#isHeld || this.#window.start + this.#index < this.#height) return;
+    const [first] = this.#window.items;
+    const allowedRows = first !== undefined && isUrgent?.(first) ? 1 : this.#height;
+    if (this.#isHeld || this.#window.start + this.#index < allowedRows) return;
     this.#jumpedAt = Infinity;
     this.#reload('first');
   }

@@ -77,23 +77,10 @@ export class GroupBrowser {
     const group = this.#group;
     const { noun, name } = group;
     const selected = this.#parent.selected;
-    const dead = selected?.counts.dead ?? 0;
-    const ifNoneDead = dead === 0 && `${name} has no dead letters.`;
     const actions: Action[] = [
       this.#retry(this.pane.marked),
       ...(this.pane.hasFocus ? [] : this.#leases.actions(group, this.#leases.of(group).slice(0, 1))),
-      verbAction(screen, {
-        verb: 'queue send',
-        ...(noun === 'sub' && {
-          name: 'send',
-          refusal: 'A subscription gets its messages from topics. Publish there.',
-        }),
-        key: 'send',
-        label: 'send',
-        inFooter: true,
-        values: { queue: name },
-        form: { title: `Send to ${name}` },
-      }),
+      sendAction(screen, group),
       {
         key: 'receive',
         label: 'receive',
@@ -103,19 +90,7 @@ export class GroupBrowser {
         refusal: selected?.paused && `${name} is paused, ${formatCount(selected.counts.ready)} waiting. Z resumes.`,
         run: (signal) => this.#receive(signal),
       },
-      {
-        key: 'deadLetters',
-        label: 'dead letters',
-        name: 'dead letters (dlq)',
-        inFooter: dead > 0,
-        run: () => openDeadLetters(screen, noun, name),
-      },
-      verbAction(screen, {
-        ...redriveMany(group, counted(dead, 'dead letter')),
-        key: 'redriveAll',
-        refusal: ifNoneDead,
-      }),
-      feedAction(screen, selected && 'filter' in selected ? { filter: selected.filter } : { queue: name }),
+      ...watchActions(screen, noun, selected),
       ...this.#tabs().actions.map((action) => ({ ...action, inFooter: action.inFooter && this.pane.hasFocus })),
     ];
     const refusal = `No ${noun === 'sub' ? 'subscription' : noun} is selected.`;
@@ -230,6 +205,46 @@ export class GroupBrowser {
     this.pane.select(id);
     return true;
   }
+}
+
+export function sendAction(screen: Screen, { noun, name }: Group): Action {
+  return verbAction(screen, {
+    verb: 'queue send',
+    ...(noun === 'sub' && {
+      name: 'send',
+      refusal: 'A subscription gets its messages from topics. Publish there.',
+    }),
+    key: 'send',
+    label: 'send',
+    inFooter: true,
+    values: { queue: name },
+    form: { title: `Send to ${name}` },
+  });
+}
+
+/** The actions that lead to a group's dead letters and to its feed. */
+export function watchActions(
+  screen: Screen,
+  noun: Group['noun'],
+  selected: Queue | Subscription | undefined,
+): Action[] {
+  const name = selected?.name ?? '';
+  const dead = selected?.counts.dead ?? 0;
+  return [
+    {
+      key: 'deadLetters',
+      label: 'dead letters',
+      name: 'dead letters (dlq)',
+      inFooter: dead > 0,
+      run: () => openDeadLetters(screen, noun, name),
+    },
+    verbAction(screen, {
+      ...redriveMany({ noun, name }, counted(dead, 'dead letter')),
+      key: 'redriveAll',
+      refusal: dead === 0 && `${name} has no dead letters.`,
+    }),
+    feedAction(screen, selected && 'filter' in selected ? { filter: selected.filter } : { queue: name }),
+  ];
 }
 
 function emptyTexts(group: Queue | Subscription | undefined, tab: Tab, counts: Counts): string[] {

@@ -26,6 +26,8 @@ interface MessageListSpec extends Omit<Extract<ListSpec<Message>, { rows: unknow
   /** The columns between the id and the key. */
   columns(): readonly Column<Message>[];
   readonly actions: MessageActions;
+  /** Whether the list is one pane of many. It then has no id, key or size, and a preview only if it is tall. */
+  readonly isCompact?: boolean;
   /** The text in the lower border, while the rows are a stream that no loader fetches. */
   streamNote?(): string | undefined;
 }
@@ -47,10 +49,7 @@ export class MessageList extends List<Message> {
       gapAbove: ({ skipped = 0 }) => (skipped === 0 ? undefined : skippedText(skipped)),
       rows: (query) => spec.rows(this.#rowsBeforeJump === undefined ? query : { ...query, wanted: Infinity }),
       columns: (visible) => [
-        { title: 'id', text: ({ id }) => id },
-        ...spec.columns(),
-        ...optionalColumns,
-        { title: 'size', align: 'right', drop: 4, text: ({ bytes }) => bytesText(bytes.length), token: () => 'muted' },
+        ...(spec.isCompact ? spec.columns() : [idColumn, ...spec.columns(), ...optionalColumns, sizeColumn]),
         // In a narrow list, the payload gives way to the last error.
         ...payloads.of(visible, `${spec.scope?.()} ${this.search}`, spec.columns().some(isError) ? 3 : undefined),
       ],
@@ -93,7 +92,7 @@ export class MessageList extends List<Message> {
     }
     const screen = this.#screen;
     const hasSide = screen.pages.some((page) => screen.layout(page).some(([pane]) => pane === this.#sidePane));
-    const message = hasSide || height < 4 ? undefined : this.selected;
+    const message = hasSide || height < (this.#spec.isCompact ? 20 : 4) ? undefined : this.selected;
     const rowsMax = Math.min(height - 2, Math.ceil(0.68 * height), Math.max(13, height - 11));
     const listHeight = message ? Math.min(Math.max(this.rows.length + 1, 6), rowsMax) : height;
     const box = super.draw({ width, height: listHeight }, isFocused);
@@ -179,6 +178,15 @@ function withoutStacks(lines: readonly Line[]): Line[] {
 export const skippedText = (count: number): string => `${Number.isNaN(count) ? 'some' : formatCount(count)} skipped`;
 
 const isError = ({ text }: Column<Message>): boolean => text === errorOf;
+
+const idColumn: Column<Message> = { title: 'id', text: ({ id }) => id };
+const sizeColumn: Column<Message> = {
+  title: 'size',
+  align: 'right',
+  drop: 4,
+  text: ({ bytes }) => bytesText(bytes.length),
+  token: () => 'muted',
+};
 
 /** The columns that appear only if a listed message has a value for them. */
 const optionalColumns: readonly Column<Message>[] = [

@@ -13,6 +13,11 @@ type Tab = 'newest' | 'oldest' | 'retained' | `from ${string}`;
 
 const noMessages = { value: [] };
 
+export function publishAction(screen: Screen, topic: string): Action {
+  const form = { title: `Publish to ${topic}`, values: { address: topic }, focus: 'payload' };
+  return verbAction(screen, { verb: 'topic publish', key: 'send', label: 'publish', inFooter: true, form });
+}
+
 /** The history of the selected topic, from either end or from an offset, and its retained messages. */
 export class TopicBrowser {
   readonly pane: MessageList;
@@ -46,9 +51,8 @@ export class TopicBrowser {
   /** The actions that also work while the list of topics has the focus. */
   actions(): Action[] {
     const name = this.#name;
-    const form = { title: `Publish to ${name}`, values: { address: name }, focus: 'payload' };
     return [
-      verbAction(this.#screen, { verb: 'topic publish', key: 'send', label: 'publish', inFooter: true, form }),
+      publishAction(this.#screen, name),
       feedAction(this.#screen, { filter: `${name}/#` }),
       { label: 'read from an offset', name: 'topic read', run: () => this.#askStart() },
       ...this.#tabs().actions.map((action) => ({ ...action, inFooter: action.inFooter && this.pane.hasFocus })),

@@ -52,6 +52,6 @@ test('each view and dialog looks like its recorded frames, and fits from 60 to 3
   }));
 
 test('an empty broker opens on the first steps', () =>
-  withScreen({ isSteady: true }, (ui) => ui.expectFrames('no-queues', ['80x24'])));
+  withScreen({ isSteady: true }, (ui) => ui.expectFrames('first-frame', ['80x24', '120x40'])));
 
 test.run();

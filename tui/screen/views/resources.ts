@@ -78,7 +78,11 @@ export const createAction = (screen: Screen, noun: Noun, values = {}): Action =>
     verb: `${noun} create`,
     label: 'create',
     form: { values },
-    onDone: (_, typed) => showResource(screen, noun, (typed[noun] ?? typed.name)?.trim()),
+    onDone: (_, typed) => {
+      const name = (typed[noun] ?? typed.name)?.trim();
+      if (screen.view?.name === 'home') screen.pages[0]!.select!(`${noun} ${name}`);
+      else showResource(screen, noun, name);
+    },
   });
 
 /** The names that fit the text in `:`, after an optional noun. The exact name is among them if it exists. */

@@ -8,7 +8,7 @@ import type { Screen, View } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
 import { type Facts, factLines } from '../../terminal/facts.ts';
 import { span } from '../../terminal/line.ts';
-import { overviewPane } from '../home/home.ts';
+import { overviewPane } from '../home/overview.ts';
 import { longName, nodeFacts, partitionFacts } from './facts.ts';
 import { type ClusterNode, isStandalone, type Partition, possibleLeaders } from './health.ts';
 import { NodeMap } from './node-map.ts';

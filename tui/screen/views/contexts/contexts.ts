@@ -11,11 +11,10 @@ import { List } from '../../lists/list.ts';
 import { type Action, type Page, withSpare } from '../../page.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
-import { overviewPane } from '../home/home.ts';
+import { overviewPane } from '../home/overview.ts';
 
 export const contextsView: View = {
   name: 'contexts',
-  narrowTab: 'ctx',
   open: (screen) => {
     const list = contextList(screen);
     return {

@@ -8,7 +8,7 @@ import { splitRows } from '../../terminal/box.ts';
 import { paragraph, span } from '../../terminal/line.ts';
 import { clamp, formatAge, formatTime, zoneSuffix } from '../../terminal/numbers.ts';
 import type { Token } from '../../terminal/theme.ts';
-import { overviewPane } from '../home/home.ts';
+import { overviewPane } from '../home/overview.ts';
 
 type Event = ClusterEvents['events'][number];
 

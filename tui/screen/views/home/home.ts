@@ -1,210 +1,213 @@
-import { causes } from '../../../../proto/verdict.ts';
+// Home: trouble on top, and below it the queues, the topics and a feed of both.
 import { waitingIn } from '../../../commands/group/group-kind.ts';
-import { bytesText } from '../../../commands/print/units.ts';
-import { nameColumn } from '../../lists/columns.ts';
-import { List, type WindowQuery } from '../../lists/list.ts';
-import { openDeadLetters } from '../../messages/dead-letters.ts';
-import { type Action, type Page, type Pane, place } from '../../page.ts';
-import type { CallOptions } from '../../polls.ts';
+import { type Column, countText } from '../../lists/columns.ts';
+import { List } from '../../lists/list.ts';
+import { feedAction } from '../../messages/feed.ts';
+import { isLeaderless } from '../../messages/message.ts';
+import { publishAction } from '../../messages/topic-browser.ts';
+import type { Action, Page, Pane, Placed } from '../../page.ts';
 import type { Screen, View } from '../../screen.ts';
-import { splitRows } from '../../terminal/box.ts';
-import { chartLines, sparkLine } from '../../terminal/charts.ts';
-import { joinFacts, span } from '../../terminal/line.ts';
-import { clamp, counted, formatRate } from '../../terminal/numbers.ts';
-import type { Token } from '../../terminal/theme.ts';
-import { clusterProblems } from '../cluster/problems.ts';
-import { readHistory, spanTabs } from '../queues/history.ts';
-import { type Group, groupActions, groupColumns, nounOf, searchHint } from '../queues/queues.ts';
-import { lookOf, reasonText, troublesIn } from '../queues/verdict.ts';
-import { fetchWindow, showResource } from '../resources.ts';
+import { type Area, splitColumns, splitRows } from '../../terminal/box.ts';
+import { span } from '../../terminal/line.ts';
+import { clamp } from '../../terminal/numbers.ts';
+import { flowPane } from '../flow/flow.ts';
+import { deleteActions, type Group, groupActions, groupColumns, nounOf, searchHint } from '../queues/queues.ts';
+import { troublesIn } from '../queues/verdict.ts';
+import { createAction, fetchWindow, showResource } from '../resources.ts';
+import { topicActions } from '../topics/topics.ts';
+import { LatestFeed, type Subject } from './latest.ts';
+import { overviewPane, welcomePane } from './overview.ts';
+import { type TreeRow, topicTree } from './topic-tree.ts';
+import { TroubleList } from './trouble.ts';
 
-export const homeView: View = { name: 'home', open: homePage };
+export const homeView: View = { name: 'home', open: (screen) => new Home(screen) };
 
-/** A row of "Needs attention". */
-interface Problem {
-  readonly id: string;
-  readonly sign: string;
-  readonly token: Token;
-  readonly about: string;
-  readonly text: string;
-  actions(): readonly Action[];
-}
+/** The width from which the feed stands beside the lists, and the chart beside the trouble. */
+const wideMin = 110;
+/** The height from which a wide home has the map. */
+const mapHeightMin = 32;
 
-/** The most queues and subscriptions in each of the two lists. */
-const groupsMax = 50;
-const idOf = (group: Group): string => `${nounOf(group)} ${group.name}`;
+const splitWide = (area: Area) => splitColumns(area, Math.min(Math.round(0.46 * area.width), 84));
 
-function homePage(screen: Screen): Page {
-  const attention = attentionList(screen);
-  const top = new List<Group>(screen, {
-    title: 'Top queues and subscriptions',
-    noun: 'queue or subscription',
-    order: 'backlog',
-    isRanking: true,
-    id: idOf,
-    window: async (query, call) => {
-      const items = await fetchTop(screen, query, call);
-      return { items, start: 0, total: items.length };
-    },
-    searchHint,
-    columns: groupColumns(screen, false).toSpliced(2, 0, {
-      title: 'kind',
-      drop: 6,
-      text: nounOf,
-      token: () => 'muted',
-    }),
-    empty: () => ['No queues or subscriptions yet.', '1  queues: create the first one', 'T  start demo traffic'],
-    copy: ({ name }) => [name, name],
-    actions: (group) => (group === undefined ? [] : actionsOn(screen, group)),
-  });
-  const overview = overviewPane(screen);
-  // Without problems the pane takes no focus, so the cursor starts in the other list.
-  const allWell: Pane = { draw: (size) => attention.draw(size, false) };
-  // The pane keeps the focus when its last problem goes, or the next key would hit a queue of the other list.
-  let hadProblems = false;
-  return {
-    onShow: () => {
-      hadProblems = false;
-    },
-    layout: (area) => {
-      const { length } = attention.rows;
-      // The chart takes the rows that the lists do not need.
-      const spare = area.height - (length + 3) - Math.max(6, top.rows.length + 3);
-      const chartRows = clamp(spare, Math.floor(area.height * 0.35), Math.floor(area.height * 0.8));
-      const [upper, rest] = splitRows(area, area.height < 20 ? 3 : chartRows);
-      hadProblems ||= length > 0 && !attention.isLoading();
-      const isWell = !hadProblems && attention.search === '' && !attention.isLoading();
-      const lists = splitRows(rest, clamp(length + 3, 3, Math.ceil(rest.height / 2)));
-      return place([overview, isWell ? allWell : attention, top], [upper, ...lists]);
-    },
-  };
-}
-
-/** The totals and the chart of the whole broker. */
-export function overviewPane(screen: Screen): Pane {
-  const { connection } = screen;
-  return {
-    draw: ({ width, height }) => {
-      const title = [span('Broker', 'title')];
-      const totals = connection.totals().value;
-      if (totals === undefined) return { title, lines: [] };
-      const stored = connection.cluster().value?.storage.bytes;
-      const facts = [
-        ...(totals.missingPartitions
-          ? [`Not counted: ${counted(totals.missingPartitions, 'partition')} without a leader`]
-          : []),
-        `${counted(totals.messages, 'message')} waiting`,
-        counted(totals.dead, 'dead letter'),
-        `redelivered ${formatRate(totals.redeliveredPerSecond)}/s`,
-        ...(stored === undefined ? [] : [`store ${bytesText(stored)}`]),
-        ...(totals.programs === undefined ? [] : [counted(totals.programs, 'program')]),
-      ].map((fact) => [span(fact)]);
-      const chart = readHistory(screen, totals.traffic);
-      return {
-        title: [...title, span('  '), ...joinFacts(facts, width - 10)],
-        lines: height < 5 ? [[span(' '), ...sparkLine(chart, width - 2)]] : chartLines(chart, { width, height }),
-        foot: spanTabs(screen),
-      };
-    },
-  };
-}
-
-function attentionList(screen: Screen): List<Problem> {
-  const list: List<Problem> = new List<Problem>(screen, {
-    title: () => [
-      span('Needs attention', 'title'),
-      span(list.rows.length < groupsMax ? '' : '  only the worst; 1 and 3 list all', 'muted'),
-    ],
-    noun: 'problem',
-    isRanking: true,
-    id: ({ id }) => id,
-    rows: () => {
-      const groups = screen.read('attention', (call) => fetchTop(screen, { search: '', sort: 'trouble' }, call));
-      const problems = [
-        ...problemsOfCluster(screen),
-        ...(groups.value ?? []).flatMap((group) => problemsOfGroup(screen, group)),
-      ];
-      return { ...groups, value: groups.value === undefined && groups.isLoading ? undefined : problems };
-    },
-    searchText: ({ about, text }) => `${about} ${text}`,
-    columns: [
-      { title: '', text: ({ sign }) => sign, token: ({ token }) => token },
-      nameColumn(({ about }) => about, { minWidth: 16 }),
-      { title: 'problem', cut: 'end', minWidth: 34, text: ({ text }) => text },
-    ],
-    empty: () => ['✔ Nothing needs attention.'],
-    copy: ({ about }) => [about, about],
-    actions: (problem) => problem?.actions() ?? [],
-  });
-  return list;
-}
-
-function problemsOfCluster(screen: Screen): Problem[] {
-  const cluster = screen.connection.cluster().value;
-  return (cluster === undefined ? [] : clusterProblems(cluster)).map(({ about, text, isSevere, select }) => ({
-    id: `${about} ${text}`,
-    sign: isSevere ? '✖' : '!',
-    token: isSevere ? 'danger' : 'warn',
-    about,
-    text,
-    actions: () => [{ key: 'open', label: 'go there', inFooter: true, run: () => screen.show('cluster', select) }],
-  }));
-}
-
-/** The worst cause. Dead letters get their own row, because fixing another cause does not repair them. */
-const problemsOfGroup = (screen: Screen, group: Group): Problem[] =>
-  troublesIn(group.why)
-    .filter(({ cause }, index) => index === 0 || cause === 'dead_letters')
-    .map((reason, index) => ({
-      ...lookOf(reason),
-      id: `${idOf(group)} ${index}`,
-      about: group.name,
-      text: reasonText(reason),
-      actions: () => actionsOn(screen, group),
-    }));
-
-function actionsOn(screen: Screen, group: Group): Action[] {
-  const { name, counts } = group;
-  const noun = nounOf(group);
+/** The columns of the view of queues, with one count for all messages that wait. */
+function queueColumns(screen: Screen): Column<Group>[] {
+  const all = groupColumns(screen, false);
+  const named = (title: string) => all.find((column) => column.title === title)!;
+  const text = (queue: Group) => (isLeaderless(queue) ? '?' : countText(waitingIn(queue)));
   return [
-    { key: 'open', label: 'go there', inFooter: true, run: () => showResource(screen, noun, name) },
-    {
-      key: 'deadLetters',
-      label: 'dead letters',
-      inFooter: counts.dead > 0,
-      run: () => openDeadLetters(screen, noun, name),
-    },
-    ...groupActions(screen, noun, group),
+    ...['', 'name'].map(named),
+    { ...named('ready'), title: 'waiting', minWidth: 7, sort: 'depth', text },
+    ...['in/s', 'out/s', 'dead', 'last 60 s', 'oldest'].map((title, index) => ({ ...named(title), drop: index })),
   ];
 }
 
-/** Fetches the first queues and the first subscriptions of an order, and merges them. */
-async function fetchTop(
-  screen: Screen,
-  { search, sort = 'depth' }: Pick<WindowQuery, 'search' | 'sort'>,
-  call: CallOptions,
-): Promise<Group[]> {
-  const query = { search, sort, at: 'first', limit: groupsMax } as const;
-  const [queues, subs] = await Promise.all([
-    fetchWindow(screen, 'queue', query, call),
-    fetchWindow(screen, 'sub', query, call),
-  ]);
-  const byName = [...queues.items, ...subs.items].sort((a, b) => (a.name < b.name ? -1 : 1));
-  const compare = (a: Group, b: Group) => sortValue(b, sort) - sortValue(a, sort) || waitingIn(b) - waitingIn(a);
-  return (sort === 'name' ? byName : byName.sort(compare)).slice(0, groupsMax);
-}
+class Home implements Page {
+  readonly footerKeys = [
+    'ack',
+    'retry',
+    'resume',
+    'create',
+    'send',
+    'subscribe',
+    'nextPane',
+    'flow',
+    'receive',
+  ] as const;
+  readonly #screen: Screen;
+  readonly #queues: List<Group>;
+  readonly #topics: List<TreeRow>;
+  readonly #trouble: TroubleList;
+  readonly #feed: LatestFeed;
+  readonly #map: Pane;
+  readonly #chart: Pane;
+  /** The pane that stands for the trouble while there is none. It takes no focus. */
+  readonly #allWell: Pane;
+  /** The list whose selection the feed's keys act on: the last one with the focus. */
+  #chosen: Pane;
+  /** Whether the selection narrows the feed. It does once the user has moved a cursor. */
+  #isNarrowed = false;
+  /** Whether the trouble has the focus. It keeps it without problems, or the next key would hit a queue. */
+  #holdsTrouble = false;
 
-function sortValue({ counts, rates, consumers, bytes, why, oldestAt }: Group, sort: string): number {
-  const trouble = -causes.indexOf(why[0]!.cause);
-  const oldest = oldestAt === undefined ? Number.MIN_SAFE_INTEGER : -Date.parse(oldestAt);
-  const values: Record<string, number> = {
-    ...counts,
-    consumers,
-    bytes,
-    trouble,
-    oldest,
-    in: rates.inPerSecond,
-    out: rates.outPerSecond,
-  };
-  return values[sort] ?? 0;
+  constructor(screen: Screen) {
+    const narrow = (): void => {
+      this.#isNarrowed = true;
+    };
+    this.#screen = screen;
+    this.#queues = new List<Group>(screen, {
+      title: 'Queues',
+      noun: 'queue',
+      isRanking: true,
+      // The keys that the worst trouble names must act on its queue.
+      isUrgent: ({ why }) => troublesIn(why).length > 0,
+      id: ({ name }) => name,
+      window: (query, call) => fetchWindow(screen, 'queue', query, call),
+      searchHint,
+      columns: queueColumns(screen),
+      empty: () => ['No queues yet. Each message goes to one consumer.', 'c  create a queue'],
+      onMove: narrow,
+      actions: (queue) => (queue ? this.#rowActions(queue) : []),
+    });
+    this.#topics = topicTree(screen, (row) => this.#treeActions(row), narrow);
+    this.#trouble = new TroubleList(
+      screen,
+      (group) => [this.#goThere(group), ...groupActions(screen, nounOf(group), group)],
+      narrow,
+    );
+    this.#feed = new LatestFeed(screen, () => (this.#isNarrowed ? this.#subject : undefined));
+    this.#map = flowPane(screen);
+    this.#chart = overviewPane(screen);
+    this.#allWell = { draw: (size) => this.#trouble.draw(size, false) };
+    this.#chosen = this.#queues;
+  }
+
+  layout(area: Area): Placed[] {
+    const isWide = area.width >= wideMin;
+    const topRows = area.height < 18 ? 4 : clamp(Math.round(area.height / 4), 6, 12);
+    const [top, rest] = splitRows(area, topRows);
+    const mapRows = isWide && area.height >= mapHeightMin ? Math.round(0.4 * rest.height) : 0;
+    const [map, lower] = splitRows(rest, mapRows);
+    const placed = [...this.#placeLists(lower, isWide), ...this.#placeTop(top, isWide)];
+    return mapRows > 0 ? [...placed, [this.#map, map]] : placed;
+  }
+
+  actions(): Action[] {
+    const screen = this.#screen;
+    const focused = screen.focused(this);
+    this.#holdsTrouble = focused === this.#trouble;
+    if (focused === this.#queues || focused === this.#topics || focused === this.#trouble) this.#chosen = focused;
+    const showAll = (): void => {
+      this.#isNarrowed = false;
+    };
+    const isOnTopics = this.#chosen === this.#topics;
+    const actions: (Action | false)[] = [
+      { ...createAction(screen, isOnTopics ? 'topic' : 'queue'), key: 'create' },
+      this.#isNarrowed && { key: 'back', label: 'show all', inFooter: true, isInstant: true, run: showAll },
+    ];
+    // The keys of the selected queue or topic also work in its feed. Those that delete it do not.
+    const inFeed = focused === this.#feed.pane ? this.#chosen.actions!() : [];
+    const isForFeed = ({ key }: Action) =>
+      key === 'send' || key === 'receive' || key === 'subscribe' || key === 'retry';
+    return [...actions.filter((action) => action !== false), ...inFeed.filter(isForFeed)];
+  }
+
+  /** Selects something that the user has just created, such as `queue orders`. */
+  select(nounAndName: string): void {
+    const [noun, name = ''] = nounAndName.split(' ');
+    if (noun === 'sub') return;
+    const list = noun === 'queue' ? this.#queues : this.#topics;
+    list.select(name);
+    this.#screen.focus(list);
+  }
+
+  onShow(): void {
+    this.#holdsTrouble = false;
+    this.#isNarrowed = false;
+  }
+
+  #placeLists(area: Area, isWide: boolean): Placed[] {
+    const [lists, feed] = isWide ? splitWide(area) : splitRows(area, Math.min(Math.floor(area.height / 2), 14));
+    const [queues, topics] = isWide
+      ? splitRows(lists, Math.floor(lists.height / 2))
+      : splitColumns(lists, Math.floor(area.width / 2));
+    return [
+      [this.#queues, queues],
+      [this.#topics, topics],
+      [this.#feed.pane, feed],
+    ];
+  }
+
+  /** Places the trouble and the chart. A narrow home shows the chart only while nothing needs attention. */
+  #placeTop(area: Area, isWide: boolean): Placed[] {
+    const trouble = this.#trouble;
+    const totals = this.#screen.connection.totals().value;
+    const isCalm = trouble.rows.length === 0 && trouble.search === '' && !this.#holdsTrouble;
+    const isEmpty = totals !== undefined && !totals.queues && !totals.topics && !totals.subscriptions;
+    const calm = isEmpty ? welcomePane : this.#allWell;
+    if (isWide) {
+      const [left, right] = splitWide(area);
+      return [
+        [isCalm ? calm : trouble, left],
+        [this.#chart, right],
+      ];
+    }
+    const isKnown = !isEmpty && trouble.isCurrent;
+    const chart = isKnown ? overviewPane(this.#screen, [span('✔ Nothing needs attention', 'ok')]) : calm;
+    return [[isCalm ? chart : trouble, area]];
+  }
+
+  /** The selected queue, subscription or topic of the chosen list. */
+  get #subject(): Subject | undefined {
+    const row = this.#chosen === this.#topics ? this.#topics.selected : undefined;
+    if (row !== undefined && row.sub === undefined) return { noun: 'topic', name: row.topic.name };
+    const group = this.#chosen === this.#queues ? this.#queues.selected : (row?.sub ?? this.#troubled);
+    return group && { noun: nounOf(group), name: group.name };
+  }
+
+  get #troubled(): Group | undefined {
+    const of = this.#chosen === this.#trouble ? this.#trouble.selected?.of : undefined;
+    return typeof of === 'string' ? undefined : of;
+  }
+
+  #goThere(group: Group): Action {
+    return { key: 'open', label: 'go there', run: () => showResource(this.#screen, nounOf(group), group.name) };
+  }
+
+  #rowActions(group: Group): Action[] {
+    const screen = this.#screen;
+    const noun = nounOf(group);
+    return [this.#goThere(group), ...groupActions(screen, noun, group), ...deleteActions(screen, noun, group, true)];
+  }
+
+  #treeActions(row: TreeRow | undefined): Action[] {
+    const screen = this.#screen;
+    if (row === undefined) return topicActions(screen, undefined, true);
+    const { name } = row.topic;
+    const ofTopic = topicActions(screen, name, row.sub === undefined);
+    const own: Action[] = [
+      { key: 'open', label: 'go there', run: () => showResource(screen, 'topic', name) },
+      feedAction(screen, { filter: `${name}/#` }),
+    ];
+    return [publishAction(screen, name), ...(row.sub ? this.#rowActions(row.sub) : own), ...ofTopic];
+  }
 }

@@ -16,7 +16,7 @@ import {
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { askToConsume } from '../../messages/consume.ts';
-import { GroupBrowser } from '../../messages/group-browser.ts';
+import { GroupBrowser, sendAction, watchActions } from '../../messages/group-browser.ts';
 import { leasesOf } from '../../messages/leases.ts';
 import { delayedIn, isLeaderless } from '../../messages/message.ts';
 import type { Action, Page } from '../../page.ts';
@@ -163,6 +163,15 @@ export function groupActions(screen: Screen, noun: GroupNoun, group: Group | und
   const named = { noun, name: group?.name ?? '' };
   return [
     ...leases.actions(named, leases.of(named).slice(0, 1)),
+    verbAction(screen, {
+      verb: `${noun} retry`,
+      key: 'retry',
+      label: 'retry now',
+      inFooter: true,
+      values: { name: named.name, id: '', search: '' },
+      refusal: !group?.retrying && `No message of ${named.name} waits for a retry.`,
+    }),
+    sendAction(screen, named),
     {
       key: 'receive',
       label: 'receive',
@@ -171,6 +180,7 @@ export function groupActions(screen: Screen, noun: GroupNoun, group: Group | und
       refusal: group === undefined && `No ${words[noun]} is selected.`,
       run: async (signal) => (await leases.receive(named, signal, true)) !== undefined,
     },
+    ...watchActions(screen, noun, group),
     ...manageActions(screen, noun, group),
   ];
 }
@@ -219,7 +229,7 @@ function manageActions(screen: Screen, noun: GroupNoun, group: Group | undefined
 }
 
 /** Deleting and purging. `d` deletes the group only in its list, and never as a fallback for `d` on a message. */
-function deleteActions(screen: Screen, noun: GroupNoun, group: Group | undefined, hasKey: boolean): Action[] {
+export function deleteActions(screen: Screen, noun: GroupNoun, group: Group | undefined, hasKey: boolean): Action[] {
   const name = group?.name ?? '';
   const refusal = group === undefined && `No ${words[noun]} is selected.`;
   const purge = (scope: string, count: number, what: string): VerbUse[] =>

@@ -12,7 +12,6 @@ import { historyPane } from '../queues/history.ts';
 
 export const schedulesView: View = {
   name: 'schedules',
-  narrowTab: 'cron',
   open(screen) {
     const timeText = (instant: string) => formatRelative(instant, screen.connection.now());
     return detailsPage(screen, {

@@ -74,7 +74,7 @@ function topicPage(screen: Screen): Page {
   });
 }
 
-function topicActions(screen: Screen, name: string | undefined, isInList: boolean): Action[] {
+export function topicActions(screen: Screen, name: string | undefined, isInList: boolean): Action[] {
   const refusal = name === undefined && 'No topic is selected.';
   const values = { topic: name ?? '' };
   const purge: VerbUse = { verb: 'topic purge', label: 'only purge its messages', values };

@@ -1,0 +1,103 @@
+import type { FeedMessageJson } from '../../../client/client.ts';
+import { type Message, messageMatcher, toMessage } from '../../messages/message.ts';
+import { MessageList } from '../../messages/message-list.ts';
+import { sendCopyAction } from '../../messages/repair.ts';
+import type { CallOptions, Reading } from '../../polls.ts';
+import type { Screen } from '../../screen.ts';
+import { span } from '../../terminal/line.ts';
+import { formatTime } from '../../terminal/numbers.ts';
+import { truncateName } from '../../terminal/text.ts';
+import { type Noun, words } from '../resources.ts';
+
+/** A queue, subscription or topic to which the feed is narrowed. */
+export interface Subject {
+  readonly noun: Noun;
+  readonly name: string;
+}
+
+const rowsMax = 50;
+/** The payload bytes up to which the node never shortens a list. */
+const uncutBytes = 256 * 1024;
+/** The interval at which the whole list is fetched, so that messages of deleted queues go. */
+const wholeEveryMs = 5_000;
+/** The time by which two polls overlap. A message can be committed after a newer one of another partition. */
+const overlapMs = 2_000;
+
+const sourceOf = (message: Message): string => message.address ?? (message as Pick<FeedMessageJson, 'queue'>).queue!;
+const keyOf = (subject: Subject | undefined): string => (subject ? `${words[subject.noun]} ${subject.name}` : '');
+
+/** The feed of home: the latest messages of all queues and topics, or of one, newest first. Moving the cursor pauses it. */
+export class LatestFeed {
+  readonly pane: MessageList;
+  readonly #screen: Screen;
+  readonly #subject: () => Subject | undefined;
+  /** The rows of the last poll, its subject and its time. */
+  #known = { key: '', at: 0, rows: [] as readonly Message[] };
+  /** The rows that stay while the user reads them. */
+  #paused: readonly Message[] | undefined;
+
+  constructor(screen: Screen, subject: () => Subject | undefined) {
+    this.#screen = screen;
+    this.#subject = subject;
+    this.pane = new MessageList(screen, {
+      title: (width) => [
+        span('Live feed', 'title'),
+        span(' ── ', 'muted'),
+        subject() ? span(truncateName(keyOf(subject()), width - 14), 'accent') : span('all queues and topics', 'muted'),
+      ],
+      noun: 'message',
+      isCompact: true,
+      scope: () => keyOf(subject()),
+      rows: ({ search }) => this.#read(search),
+      follows: () => (this.#paused ? undefined : 'first'),
+      onMove: (by) => {
+        this.#paused = by === -Infinity ? undefined : (this.#paused ?? this.#known.rows);
+      },
+      streamNote: () => (this.#paused ? 'paused, g follows again' : subject() ? 'Esc shows all' : 'newest first'),
+      columns: () => [
+        { title: 'time', text: ({ publishedAt }) => formatTime(Date.parse(publishedAt)), token: () => 'muted' },
+        { title: 'sent to', cut: 'middle', minWidth: 20, text: sourceOf, token: () => 'accent' },
+      ],
+      empty: () => [
+        'Messages appear here as they arrive. Watching does not take them.',
+        'p  send one to the selected queue or topic',
+      ],
+      actions: (messages) => [sendCopyAction(screen, messages, messages[0] && sourceOf(messages[0]))],
+    });
+  }
+
+  #read(search: string): Reading<readonly Message[]> {
+    const screen = this.#screen;
+    const subject = this.#subject();
+    if (!this.pane.hasFocus) this.#paused = undefined;
+    const everyMs = screen.connection.totals().value?.inPerSecond ? 500 : 1_000;
+    const options = { everyMs, delayMs: subject ? 60 : 0 };
+    const reading = screen.read(`latest ${keyOf(subject)}`, (call) => this.#fetch(subject, call), options);
+    const rows = this.#paused ?? reading.value;
+    try {
+      const matches = messageMatcher(search, screen.connection.now());
+      return { ...reading, value: search === '' ? rows : rows?.filter(matches) };
+    } catch (error) {
+      return { value: undefined, error };
+    }
+  }
+
+  /** Fetches the messages since the last poll, and adds the older ones that are known. */
+  async #fetch(subject: Subject | undefined, call: CallOptions): Promise<readonly Message[]> {
+    const { client, connection } = this.#screen;
+    const key = keyOf(subject);
+    const known = this.#known;
+    const at = connection.now();
+    const isWhole = known.key !== key || Math.floor(at / wholeEveryMs) !== Math.floor(known.at / wholeEveryMs);
+    const since = isWhole ? 0 : known.at - overlapMs;
+    const of = subject && { [words[subject.noun]]: subject.name };
+    const query = { ...of, since: new Date(since).toISOString(), limit: rowsMax };
+    const fresh = (await client.latestMessages(query, call)).messages.map(toMessage);
+    call.signal.throwIfAborted();
+    // After a list that the node may have cut short, the known rows would follow a gap.
+    const isCut = fresh.reduce((sum, { bytes }) => sum + bytes.length, 0) >= uncutBytes;
+    const older = isCut ? [] : known.rows.filter(({ publishedAt }) => Date.parse(publishedAt) < since);
+    this.#known = { key, at, rows: [...fresh, ...older].slice(0, rowsMax) };
+    return this.#known.rows;
+  }
+}

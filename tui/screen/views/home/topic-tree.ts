@@ -1,0 +1,65 @@
+import type { Topic } from '../../../client/client.ts';
+import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { countText, nameColumn, rateColumn } from '../../lists/columns.ts';
+import { List } from '../../lists/list.ts';
+import type { Action } from '../../page.ts';
+import type { Screen } from '../../screen.ts';
+import type { Group } from '../queues/queues.ts';
+import { lookOf, troublesIn } from '../queues/verdict.ts';
+import { fetchWindow, resourceColumns } from '../resources.ts';
+
+/** A topic, or one of the subscriptions below it. */
+export interface TreeRow {
+  readonly topic: Topic;
+  readonly sub?: Group;
+}
+
+/** The most subscriptions that a broker may have for them to stand below their topics. */
+const subscriptionsMax = 100;
+
+const idOf = ({ topic, sub }: TreeRow): string => (sub ? `${topic.name}/${sub.name}` : topic.name);
+const troubleOf = ({ sub }: TreeRow) => sub && troublesIn(sub.why).map(lookOf)[0];
+
+/** The topics by name, each followed by the subscriptions whose filter names it. */
+export function topicTree(screen: Screen, actions: (row?: TreeRow) => readonly Action[], onMove: () => void) {
+  const token = (row: TreeRow) => troubleOf(row)?.token;
+  return new List<TreeRow>(screen, {
+    title: 'Topics',
+    noun: 'topic',
+    id: idOf,
+    window: async ({ at, ...query }, call) => {
+      const all = { search: '', sort: 'name', at: 'first', limit: subscriptionsMax } as const;
+      const place = typeof at === 'string' ? at : { around: at.around.split('/', 1)[0]! };
+      const areFew = (screen.connection.totals().value?.subscriptions ?? 0) <= subscriptionsMax;
+      const [topics, subs] = await Promise.all([
+        fetchWindow(screen, 'topic', { ...query, at: place }, call),
+        areFew ? fetchWindow(screen, 'sub', all, call) : { items: [] },
+      ]);
+      const byTopic = Map.groupBy(subs.items, ({ filter }) => filter.split('/', 1)[0]);
+      const below = (topic: Topic) => (byTopic.get(topic.name) ?? []).map((sub) => ({ topic, sub }));
+      const items = topics.items.flatMap((topic) => [{ topic }, ...below(topic)]);
+      return { items, start: topics.start, total: topics.total + items.length - topics.items.length };
+    },
+    columns: [
+      { title: '', minWidth: 1, text: (row) => troubleOf(row)?.sign ?? '', token },
+      nameColumn(({ topic, sub }) => (sub ? `└ ${sub.name}` : topic.name), { sort: 'name', token }),
+      {
+        title: 'waiting',
+        align: 'right',
+        minWidth: 7,
+        text: ({ sub }) => (sub ? countText(waitingIn(sub)) : ' '),
+        token,
+      },
+      rateColumn('in/s', ({ topic, sub }) => (sub?.rates ?? topic).inPerSecond, { sort: 'in', drop: 2, token }),
+      {
+        ...resourceColumns.lastMinute,
+        text: ({ topic, sub }) => resourceColumns.lastMinute.text(sub ?? topic),
+        token: () => 'chart-in',
+      },
+    ],
+    empty: () => ['No topics yet. Each subscription gets every message.', 'Tab  then c creates one'],
+    copy: ({ topic, sub }) => [(sub ?? topic).name, (sub ?? topic).name],
+    onMove,
+    actions,
+  });
+}

@@ -160,7 +160,7 @@ test('control characters in a message do not reach the terminal', () =>
     await chasqui
       .queue('hostile')
       .send({ payload, contentType: 'text/plain', key: '\u001b[8m', headers: { 'x-a': '\u001bc' } });
-    await terminal.until(/Live feed.*·\[\?1049l/s);
+    await terminal.until(/Live feed.*hostile +1b 5b 3f/s);
     await terminal.type('1');
     await terminal.until(/▸ ! +hostile[\s\S]*␛\[8m[\s\S]*·\[\?1049l/);
     await terminal.press('Tab', 'Enter');

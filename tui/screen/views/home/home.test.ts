@@ -84,7 +84,7 @@ test('the panes stay in their places when trouble comes and goes', () =>
   }));
 
 test('the cursor reaches every problem, and a key acts on its queue', () =>
-  withScreen({ given: createShop, isSteady: true }, async (ui, client) => {
+  withScreen({ given: createShop }, async (ui, client) => {
     await ui.resize(60, 16);
     assert.match(await ui.press('<shift-tab>G'), /▸ ! +eu-dashboard +No consumers/);
     assert.match(await ui.press('gjj'), /▸ ! +mail\.notify +Paused/);

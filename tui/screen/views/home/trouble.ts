@@ -73,15 +73,20 @@ export class TroubleList extends List<Problem> {
     return value !== undefined && error === undefined;
   }
 
+  get #cursor(): number {
+    const { id } = this.selected ?? {};
+    return this.rows.findIndex((row) => row.id === id);
+  }
+
   override draw(size: Size, isFocused: boolean): Box {
     const box = super.draw(size, isFocused);
     const { rows } = this;
     if (rows.length === 0) return box;
-    const cursor = isFocused ? rows.indexOf(this.selected!) : 0;
+    const cursor = isFocused ? this.#cursor : 0;
     const nameWidth = Math.min(Math.floor(size.width / 3), Math.max(...rows.map(({ about }) => textWidth(about))));
     const blocks = rows.slice(0, cursor + size.height).map((problem, index) => {
       const lines = problemLines(problem, size.width, nameWidth, isFocused && index === cursor);
-      return lines.map((line) => clickable(line, () => this.move(index - this.rows.indexOf(this.selected!))));
+      return lines.map((line) => clickable(line, () => this.move(index - this.#cursor)));
     });
     const fits = (from: number, to: number) => blocks.slice(from, to).flat().length <= size.height;
     let first = 0;

@@ -10,7 +10,7 @@ import { type TmuxTerminal, withTmuxTerminal } from './tmux-terminal.ts';
 
 export const main = join(import.meta.dirname, '../main.js');
 export const frameMs = 500;
-const size = { columns: 120, rows: 36 };
+const size = { columns: 120, rows: 40 };
 const patienceMs = 180_000;
 
 /** Runs the demo on a new local cluster, and returns real frames with a caption each. The waits between scenes are cut. */
@@ -56,18 +56,20 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   // The demo's first incident passes unseen, while the charts fill.
   await until('the first incident', async () => (await retrying()) > 0);
   await until('its end', async () => (await retrying()) === 0);
-  await goTo('demo.thumbnails');
-  await pause(3_000);
-  await film(3, 'Watch messages pass through a queue');
-  await goTo('demo.payments');
+  await film(3, 'Queues, topics and their messages, live');
+  await terminal.type('F');
+  await terminal.until(/queues and topics +subscriptions/);
+  await film(2.5, 'F shows how messages flow');
   await until('the second incident', async () => (await retrying()) >= 25);
   await terminal.until(/database is down/);
-  await film(4, 'A queue fails, and says why');
+  await film(2.5, 'An edge turns red, and says why');
+  await goTo('demo.payments');
+  await film(2, 'Each failed message waits for its retry');
   const { acked } = (await payments()).counts;
   await until('the repair', async () => (await payments()).counts.acked > acked + 5);
   await film(1, 'The database is back. R retries all messages now');
   await terminal.type('R');
-  await film(2.5, 'The database is back. R retries all messages now');
+  await film(2, 'The database is back. R retries all messages now');
   await until('a good verdict', async () => (await chasqui.queues.why('demo.payments'))[0]!.cause === 'keeping_up');
   await pause(3_000);
   await film(1.5, 'The queue has recovered');
@@ -77,11 +79,11 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await film(1.5, 'Kill one of three nodes');
   await terminal.press('Enter');
   await until('the death of n2', async () => (await chasqui.cluster()).nodes.some(({ live }) => !live));
-  await film(3, 'The other two take over');
+  await film(2.5, 'The other two take over');
   await pause(8_000);
   await show('home');
   await terminal.until(/Needs attention/);
-  await film(3.5, 'Messages go on flowing');
+  await film(2, 'Messages go on flowing');
   return frames;
 }
 

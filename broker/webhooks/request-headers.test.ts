@@ -27,6 +27,17 @@ test('the mark of a message makes its webhook id unique, and a message without o
   );
 });
 
+test("a message's valid trace becomes the trace of its request", () => {
+  const parent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
+  const sent = (own: Record<string, string>) => {
+    const all = headersOf({ headers: Object.entries(own).map(([name, value]) => ({ name, value })) });
+    return [all.traceparent, all.tracestate, all.baggage];
+  };
+  assert.equal(sent({ traceparent: parent, tracestate: 'a=1', baggage: 'b=2' }), [parent, 'a=1', 'b=2']);
+  assert.equal(sent({ traceparent: parent, tracestate: 'a=1\r\nx: y', baggage: 'ñ' }), [parent, undefined, undefined]);
+  assert.equal(sent({ traceparent: 'none', tracestate: 'a=1' }), [undefined, undefined, undefined]);
+});
+
 test('the signature fits only its own body and id', () => {
   const headers = headersOf({});
   const verify = (body: Buffer | string, changes = {}) =>

@@ -1,3 +1,4 @@
+import { traceHeadersOf } from '../../proto/trace-headers.ts';
 import { limits } from '../../proto/limits.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Delivery } from '../router/messages/message-types.ts';
@@ -13,7 +14,9 @@ export function requestHeaders(
   const webhookId = `msg_${cluster.slice(0, 8)}_${group}_${id}${mark ? `_${mark.toString(16)}` : ''}`;
   const encoded = new URLSearchParams(headers.map(({ name, value }): [string, string] => [name, value])).toString();
   const fits = encoded.length <= limits.webhookHeaderBytesMax;
+  const trace = traceHeadersOf((wanted) => headers.find(({ name }) => name === wanted)?.value);
   return {
+    ...Object.fromEntries(trace.map(({ name, value }) => [name, value])),
     ...Object.fromEntries(options.webhook?.headers?.map(({ name, value }) => [name, value]) ?? []),
     'content-type': /^[ -~]+$/.test(contentType) ? contentType : 'application/octet-stream',
     'user-agent': 'chasqui',

@@ -70,7 +70,9 @@ function standaloneTypes(module: string): string {
     .replace(/^import (?:type )?\{(.*)\} from 'typebox';$/gm, importSchemaTypes)
     .replaceAll('import("typebox")', `import(${schemaTypes})`)
     .replace(/^import (?:type )?\{(.*)\} from '(?:undici|node:).*';$/gm, declareUnknown)
-    .replace(/\bBuffer\b/g, 'Uint8Array');
+    .replace(/\bBuffer\b/g, 'Uint8Array')
+    // A class with hidden members fits only itself. Without them, the client of `chasqui/testing` fits too.
+    .replace(/^ *(?:#private|(?:private|protected) (?!constructor).*);\n/gm, '');
   const libraries = '/// <reference lib="es2022" />\n/// <reference lib="esnext.disposable" />\n';
   return entryModules.includes(module) ? libraries + text : text;
 }

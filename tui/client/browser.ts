@@ -1,7 +1,8 @@
 // The entry of the package for browsers, edge runtimes and Bun. It needs `fetch`, and nothing of Node.js.
+import { knownOptions } from './known-options.ts';
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
-import { type ClientOptions, createClient, fromOptions } from './create-client.ts';
+import { type ClientOptions, connectUsage, createClient, fromOptions } from './create-client.ts';
 import { Reject } from './receive/worker.ts';
 import { type Fetch, FetchPool } from './transport/fetch-pool.ts';
 
@@ -28,6 +29,7 @@ const pagePollMs = 2_000;
  * @throws (rejects with) ChasquiError `invalid_request` when an option is wrong.
  */
 export async function connect(options: ConnectOptions): Promise<Chasqui> {
+  knownOptions(options, { ...connectUsage, takes: { ...connectUsage.takes, fetch: true } });
   if (options?.nodes === undefined)
     throw new ChasquiError('invalid_request', { detail: 'Give `nodes`: the address of a node or of its proxy.' });
   const { nodes, learnNodes = false, fetch = globalThis.fetch } = options;

@@ -113,11 +113,11 @@ export function isProblem(body: unknown): body is Problem {
 }
 
 /** Converts the error of one item in a batch response to the SDK's error type. */
-export function errorOfItem(error: ItemError, about?: string): ChasquiError {
+export function errorOfItem(error: ItemError, about?: string, requestId?: string): ChasquiError {
   const { retryAfterMs } = error;
   const later = () => (retryAfterMs === undefined ? 'invalid_request' : 'outcome_unknown');
   const { code, detail } = withKnownCode(error.code, error.detail, later);
-  return new ChasquiError(code, { detail, about, retryAfterMs });
+  return new ChasquiError(code, { detail, about, requestId, retryAfterMs });
 }
 
 /**

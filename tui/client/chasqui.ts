@@ -1,10 +1,11 @@
+import { knownOptions } from './known-options.ts';
 import type * as api from '../../proto/http/cluster.ts';
 import type { FeedTicket, LatestMessages, LatestQuery } from '../../proto/http/feeds.ts';
 import type { History, HistoryQuery } from '../../proto/http/history.ts';
 import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
 import { Definitions } from './definitions/definitions.ts';
-import { type FeedMessage, type FeedOf, type FeedOptions, followFeed, type OpenFeed } from './receive/feed.ts';
+import { type FeedMessage, type FeedOf, type FeedOptions, feedUsage, followFeed, type OpenFeed } from './receive/feed.ts';
 import { Job } from './receive/job.ts';
 import { type HandleOptions, PayloadCheck } from './receive/payload-schema.ts';
 import { Settlers } from './receive/settler.ts';
@@ -133,7 +134,7 @@ export class Chasqui implements AsyncDisposable {
   /** Returns an untyped handle. This form fits a callback, as in `names.map(chasqui.queue, chasqui)`. */
   queue(name: string): QueueClient;
   queue(name: string, options?: HandleOptions): QueueClient {
-    return new QueueClient(name, this.#queueParts, PayloadCheck.of(options));
+    return new QueueClient(name, this.#queueParts, PayloadCheck.of('queue', options));
   }
 
   /** Returns a handle for a topic. Makes no request. */
@@ -141,7 +142,7 @@ export class Chasqui implements AsyncDisposable {
   /** Returns an untyped handle. This form fits a callback, as in `names.map(chasqui.topic, chasqui)`. */
   topic(name: string): TopicClient;
   topic(name: string, options?: HandleOptions): TopicClient {
-    return new TopicClient(name, this.#topicParts, PayloadCheck.of(options));
+    return new TopicClient(name, this.#topicParts, PayloadCheck.of('topic', options));
   }
 
   /** Returns a handle for a subscription. Makes no request. */
@@ -152,7 +153,7 @@ export class Chasqui implements AsyncDisposable {
   /** Returns an untyped handle. This form fits a callback, as in `names.map(chasqui.subscription, chasqui)`. */
   subscription(name: string): SubscriptionClient;
   subscription(name: string, options?: HandleOptions): SubscriptionClient {
-    return new SubscriptionClient(name, this.#subscriptionParts, PayloadCheck.of(options));
+    return new SubscriptionClient(name, this.#subscriptionParts, PayloadCheck.of('subscription', options));
   }
 
   /**
@@ -283,7 +284,8 @@ export class Chasqui implements AsyncDisposable {
     await this.#transport.close();
   }
 
-  readonly #feed: OpenFeed = (of, options) => {
+  readonly #feed: OpenFeed = (of, given) => {
+    const options = knownOptions(given, feedUsage);
     const { backoff, timeoutMs } = this.#receiving;
     const signal = eitherSignal(options.signal, this.#closing.signal);
     return followFeed(this.#calls, of, { ...options, backoff, timeoutMs, signal });

@@ -1,8 +1,9 @@
+import { knownOptions, type Usage } from './known-options.ts';
 import type { Tokens } from '../../proto/http/users.ts';
 import type { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { type Context, ContextStore, joinAuthorities, readAuthority } from './contexts/context-store.ts';
-import { type ClientOptions, createClient, type Endpoint, fromOptions, toList } from './create-client.ts';
+import { type ClientOptions, connectUsage, createClient, type Endpoint, fromOptions, toList } from './create-client.ts';
 import { fixedToken, type HeldTokens, RefreshedToken } from './transport/token-source.ts';
 import { undiciPools } from './transport/undici-pool.ts';
 
@@ -22,6 +23,11 @@ interface Origin extends Endpoint {
   readonly ca?: string | undefined;
 }
 
+const usage: Usage<ConnectOptions> = {
+  ...connectUsage,
+  takes: { ...connectUsage.takes, ca: true, context: true, transport: true },
+};
+
 /** A saved access token is reused only if it is valid for at least this long. */
 const freshMs = 30_000;
 
@@ -33,6 +39,7 @@ const freshMs = 30_000;
  * wrong.
  */
 export async function connect(options: ConnectOptions = {}): Promise<Chasqui> {
+  options = knownOptions(options, usage);
   const transport = options.transport ?? 'auto';
   if (transport !== 'auto' && transport !== 'rest')
     throw new ChasquiError('invalid_request', { detail: "The option `transport` is 'auto' or 'rest'." });

@@ -1,3 +1,4 @@
+import { type Usage } from './known-options.ts';
 import { userPaths } from '../../proto/http/paths.ts';
 import type { Tokens } from '../../proto/http/users.ts';
 import { Chasqui } from './chasqui.ts';
@@ -52,6 +53,27 @@ export interface ClientOptions {
    */
   readonly onOutage?: ((outage: Outage) => void) | undefined;
 }
+
+/** The usage of `connect` in every runtime. An address under another name would lead to another broker. */
+export const connectUsage: Usage<ClientOptions> = {
+  call: 'connect(…)',
+  takes: {
+    nodes: true,
+    token: true,
+    refreshToken: true,
+    onTokens: true,
+    learnNodes: true,
+    timeoutMs: true,
+    unsentBytesMax: true,
+    backoff: true,
+    onRetry: true,
+    onOutage: true,
+  },
+  instead: (name) => (isAddress(name) ? "connect({ nodes: 'http://HOST:PORT', token })" : undefined),
+  isHarmful: (name, options) => (options.nodes ?? Reflect.get(options, 'context')) === undefined && isAddress(name),
+};
+const isAddress = (name: string): boolean =>
+  /^$|ur[li]|host|^port|node|address|server|endpoint|broker|connection|context/i.test(name);
 
 const timeoutMsDefault = 30_000;
 const unsentBytesMaxDefault = 64 * 1024 * 1024;

@@ -68,7 +68,17 @@ test('concurrent requests each keep their trace through a shared send, the handl
           ['process jobs', SpanKind.CONSUMER, SpanStatusCode.UNSET, 2],
         ],
       );
+      assert.equal(
+        tries.map(({ attributes }) => [attributes['messaging.operation.name'], attributes['error.type']]),
+        [
+          ['process', 'Error'],
+          ['process', undefined],
+        ],
+      );
     }
+    const { attributes } = spans.find(({ name }) => name === 'process mail')!;
+    assert.is(attributes['messaging.destination.name'], 'done');
+    assert.is(attributes['messaging.destination.subscription.name'], 'mail');
   }));
 
 test('each message of a batch gets a span in its own trace, and the span of the handler links to them', () =>

@@ -1,4 +1,6 @@
 // OpenTelemetry without a dependency: its API keeps the program's tracer, context manager and propagator in a global.
+import { firstLevel } from '../../proto/mqtt-names.ts';
+import { failureText } from './receive/failure-text.ts';
 import type { ReceivedMessage } from './receive/received-message.ts';
 
 interface Context {
@@ -9,6 +11,7 @@ interface Context {
 interface Span {
   spanContext(): { readonly traceId: string };
   setStatus(status: { code: number; message: string }): unknown;
+  setAttribute(name: string, value: string): unknown;
   end(): void;
 }
 
@@ -27,6 +30,11 @@ const apiKey = Symbol.for('opentelemetry.js.api.1');
 const spanKey = Symbol.for('OpenTelemetry Context Key SPAN');
 const consumerKind = 4;
 const errorStatus = 2;
+const sharedAttributes = {
+  'messaging.system': 'chasqui',
+  'messaging.operation.type': 'process',
+  'messaging.operation.name': 'process',
+};
 const access = { get: Reflect.get, set: Reflect.set, keys: Object.keys };
 const registered = () => (globalThis as { [apiKey]?: Api })[apiKey];
 
@@ -51,7 +59,7 @@ export function traceHeaders(): TraceHeaders | undefined {
 export interface JobTrace {
   /** Calls the handler with the job's span active. */
   run(handler: () => unknown): unknown;
-  fail(place: number, reason: string): void;
+  fail(place: number, error: unknown): void;
   end(): void;
 }
 
@@ -64,6 +72,15 @@ export function traceJob(messages: readonly ReceivedMessage[]): JobTrace | undef
   return api && quietly(() => startSpans(api, messages));
 }
 
+/** The attributes that name the queue of messages, or their subscription and their topic, if they share one. */
+function destinationOf(messages: readonly ReceivedMessage[]): object {
+  const { group, address } = messages[0]!;
+  if (address === undefined) return { 'messaging.destination.name': group };
+  const [topic, other] = new Set(messages.map((message) => firstLevel(message.address!)));
+  const subscription = { 'messaging.destination.subscription.name': group };
+  return other === undefined ? { ...subscription, 'messaging.destination.name': topic } : subscription;
+}
+
 function startSpans({ trace, context, propagation }: Api, messages: readonly ReceivedMessage[]): JobTrace | undefined {
   if (trace === undefined || context === undefined) return undefined;
   // The span that was active when the worker started is no parent of its jobs.
@@ -71,24 +88,28 @@ function startSpans({ trace, context, propagation }: Api, messages: readonly Rec
   const { group } = messages[0]!;
   const tracer = trace.getTracer('chasqui');
   const start = (parent: Context, own: object, links: object[] = []) => {
-    const shared = { 'messaging.system': 'chasqui', 'messaging.operation.type': 'process' };
-    const attributes = { ...shared, 'messaging.destination.name': group, ...own };
+    const attributes = { ...sharedAttributes, ...own };
     const span = tracer.startSpan(`process ${group}`, { kind: consumerKind, attributes, links }, parent);
     return { span, active: parent.setValue(spanKey, span) };
   };
-  const started = messages.map(({ id, attempt, headers }) => {
-    const attributes = { 'messaging.message.id': id, 'messaging.chasqui.attempt': attempt };
+  const started = messages.map((message) => {
+    const { id, attempt, headers } = message;
+    const attributes = { ...destinationOf([message]), 'messaging.message.id': id, 'messaging.chasqui.attempt': attempt };
     return start(propagation?.extract(root, headers, access) ?? root, attributes);
   });
   if (messages.length > 1) {
     const links = started.map(({ span }) => ({ context: span.spanContext() }));
     const isOneTrace = new Set(links.map((link) => link.context.traceId)).size === 1;
-    const count = { 'messaging.batch.message_count': links.length };
+    const count = { ...destinationOf(messages), 'messaging.batch.message_count': links.length };
     started.push(start(isOneTrace ? started[0]!.active : root, count, links));
   }
   return {
     run: (handler) => context.with(started.at(-1)!.active, handler),
-    fail: (place, message) => started[place]!.span.setStatus({ code: errorStatus, message }),
+    fail(place, error) {
+      const { span } = started[place]!;
+      span.setStatus({ code: errorStatus, message: failureText(error) });
+      span.setAttribute('error.type', quietly(() => (error instanceof Error ? error.name : undefined)) ?? '_OTHER');
+    },
     end() {
       for (const { span } of started) quietly(() => span.end());
     },

@@ -35,11 +35,11 @@ test('a JSON payload is stored as its text, null and false too', () => {
 
 test('messages inherit a valid trace of their request unless they have their own', () => {
   const [trace, own] = ['a', 'b'].map((digit) => `00-${digit.repeat(32)}-${digit.repeat(16)}-01`);
-  const headersOf = (headers: IncomingMessage['headers'], traceparent: string | undefined) =>
+  const headersOf = (headers: IncomingMessage['headers'], traceparent: string | undefined, others = {}) =>
     toOutgoing([incoming({ payload: 1, ...(headers && { headers }) })], {
       target: { queue: 'orders' },
       now,
-      traceparent,
+      trace: { traceparent, ...others },
     })[0]?.headers;
   assert.equal(headersOf(undefined, trace), [{ name: 'traceparent', value: trace }]);
   assert.equal(headersOf({ shop: 'lima' }, trace), [
@@ -47,6 +47,15 @@ test('messages inherit a valid trace of their request unless they have their own
     { name: 'traceparent', value: trace },
   ]);
   assert.equal(headersOf({ traceparent: own! }, trace), [{ name: 'traceparent', value: own }]);
+  const others = { tracestate: 'a=1', baggage: 'user=ana' };
+  assert.equal(headersOf({ baggage: 'own=1' }, trace, others), [
+    { name: 'baggage', value: 'own=1' },
+    { name: 'traceparent', value: trace },
+    { name: 'tracestate', value: 'a=1' },
+  ]);
+  assert.equal(headersOf(undefined, trace, others)?.at(-1), { name: 'baggage', value: 'user=ana' });
+  assert.is(headersOf(undefined, trace, { baggage: 'x'.repeat(1_025) })?.length, 1);
+  assert.is(headersOf({ traceparent: own! }, trace, others)?.length, 1);
   for (const none of [undefined, '', 'x', `00-${'0'.repeat(32)}-${'a'.repeat(16)}-01`, `${trace}\n`]) {
     assert.equal(headersOf(undefined, none), [], none);
   }

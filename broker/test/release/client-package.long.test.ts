@@ -112,6 +112,23 @@ const ownTsc = resolve('node_modules/typescript/bin/tsc');
 
 test('the types resolve without @types/node', () => assertTypesResolve(project, ownTsc, ['nodenext', 'bundler'], ''));
 
+test("the test broker's client, its handles and its messages fit a program that imports chasqui-client", async () => {
+  const program = `
+    import type { BatchHandler, Chasqui, Handler, QueueClient, ReceivedMessage } from 'chasqui-client';
+    import type { TestBroker } from '${resolve('dist/tui/testing/testing.js')}';
+    export async function run({ client, untilEmpty }: TestBroker, own: Chasqui, one: Handler, many: BatchHandler) {
+      client satisfies Chasqui;
+      const queue = client.queue<{ n: number }>('q') satisfies QueueClient<{ n: number }>;
+      (await queue.receiveBatch()) satisfies ReceivedMessage<{ n: number }>[];
+      await client.queue('q').work(one);
+      await client.queue('q').workBatch(many);
+      await untilEmpty(own.queue('q'));
+    }`;
+  for (const file of ['tested.mts', 'tested.cts']) writeFileSync(join(project, file), program);
+  const options = ['--ignoreConfig', '--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext'];
+  await run([process.execPath, ownTsc, ...options, 'tested.mts', 'tested.cts'], { cwd: project });
+});
+
 test('each type of the REST API is the same as the one that TypeBox derives', async () => {
   const packed = join(project, 'node_modules/chasqui-client/esm');
   const checks = globSync('proto/**/*.d.ts', { cwd: packed }).flatMap((file) => {

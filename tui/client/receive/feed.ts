@@ -1,3 +1,4 @@
+import { type Usage } from '../known-options.ts';
 import type { FeedMessage as FeedMessageJson, FeedPage } from '../../../proto/http/feeds.ts';
 import { feedPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -23,6 +24,11 @@ export interface FeedOptions {
    */
   readonly onDropped?: ((count: number | undefined) => void) | undefined;
 }
+
+export const feedUsage: Usage<FeedOptions> = {
+  call: 'feed(…)',
+  takes: { signal: true, waitMs: true, retryForMs: true, pauseMs: true, onOpen: true, onDropped: true },
+};
 
 /** A message seen in a live feed, as it was accepted. It may have been consumed since. */
 export class FeedMessage<Payload = unknown> extends PublishedMessage<Payload> {

@@ -1,3 +1,4 @@
+import { knownOptions } from '../known-options.ts';
 import { isAnyArrayBuffer } from '../../../proto/bytes.ts';
 import { isJsonContent } from '../../../proto/json-text.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
@@ -46,10 +47,12 @@ export class PayloadCheck {
   #latest: Promise<unknown> | undefined;
 
   /** Returns the check for a handle, or undefined if it has no schema. @throws ChasquiError `invalid_request` */
-  static of(options: HandleOptions<unknown, unknown> | undefined): PayloadCheck | undefined {
+  static of(kind: string, options: HandleOptions<unknown, unknown> | undefined): PayloadCheck | undefined {
     // Catches `queue(name, schema)`, which would otherwise check nothing.
     if (Object(options)['~standard'] !== undefined)
       throw wrongField('/schema', 'goes into the options: write { schema }');
+    // As a callback of `map`, the method gets an index here.
+    if (typeof options !== 'number') knownOptions(options, { call: `${kind}(name, …)`, takes: { schema: true } });
     return options?.schema === undefined ? undefined : new PayloadCheck(options.schema);
   }
 

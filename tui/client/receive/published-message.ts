@@ -1,3 +1,4 @@
+import { knownOptions } from '../known-options.ts';
 import { decodeUtf8, joinBytes } from '../../../proto/bytes.ts';
 import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.ts';
 import { jobNameOf } from '../../../proto/job-name.ts';
@@ -67,7 +68,8 @@ export class PublishedMessage<Payload = unknown> {
    * If the handle has a schema, returns the schema's output instead.
    * @throws SyntaxError when it is not JSON.
    */
-  json<T extends Payload = Payload>({ bigint = false }: { readonly bigint?: boolean } = {}): T {
+  json<T extends Payload = Payload>(options?: { readonly bigint?: boolean }): T {
+    const bigint = options && knownOptions(options, { call: 'json(…)', takes: { bigint: true } }).bigint;
     if (this.#checked !== undefined) return this.#checked.value as T;
     if (bigint) return parseWithBigints(this.text()) as T;
     const { payload } = this.#json;

@@ -302,7 +302,7 @@ test('reasons are cut to what a node takes, and wrong numbers are refused before
   queue.push(1);
   await withClient(queue.script, async ({ client }) => {
     const [message] = await client.queue('jobs').receiveBatch();
-    assert.is((await rejection(message!.nack({ delayMs: -1 }))).code, 'invalid_request');
+    assert.is((await rejection(message!.nack({ delayMs: Number.NaN }))).code, 'invalid_request');
     assert.is((await rejection(message!.extend(10))).issues[0]!.path, '/leaseMs');
     assert.is((await rejection(client.queue('jobs').receive({ max: 0 }).next())).code, 'invalid_request');
     await message!.reject(`x${'ä'.repeat(1000)}`);

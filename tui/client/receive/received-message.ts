@@ -1,3 +1,5 @@
+import { wholeDelay } from '../send/outgoing-message.ts';
+import { knownOptions, type Usage } from '../known-options.ts';
 import type { Delivery, Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { type AckOptions, encodeResult } from '../resources/results.ts';
@@ -12,6 +14,9 @@ export interface NackOptions {
   readonly error?: string | undefined;
   readonly temporary?: boolean | undefined;
 }
+
+const ackUsage: Usage<AckOptions> = { call: 'ack(…)', takes: { result: true, contentType: true, late: true } };
+const nackUsage: Usage<NackOptions> = { call: 'nack(…)', takes: { delayMs: true, error: true, temporary: true } };
 
 /** A message that is leased to this program until it is settled or `leaseUntil` has passed. */
 export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload> {
@@ -103,6 +108,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
    * unsettled. Every way to settle rejects with ChasquiError `stale_lease` if the lease has ended.
    */
   ack(options?: AckOptions): Promise<void> {
+    if (options !== undefined) knownOptions(options, ackUsage);
     if (options?.result !== undefined) return this.#ackWithResult(options);
     // The cast hides the result. Hiding it with another promise would cost as much as the ack itself.
     return this.#end(
@@ -116,10 +122,11 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
    * is stored with it. Use `temporary` if the message is not at fault: no attempt is counted, and the pause grows with
    * each such failure in a row.
    */
-  async nack(options: NackOptions = {}): Promise<void> {
+  async nack(given: NackOptions = {}): Promise<void> {
+    const options = knownOptions(given, nackUsage);
     const error = options.error === undefined ? {} : { error: cut(options.error) };
     const delayMs =
-      options.delayMs === undefined ? {} : { delayMs: checked('delayMs', options.delayMs, 0, limits.delayMsMax) };
+      options.delayMs === undefined ? {} : { delayMs: checked('delayMs', wholeDelay(options.delayMs), 0, limits.delayMsMax) };
     const temporary = options.temporary ? { temporary: true } : {};
     this.#outcome = await this.#end({ kind: 'nack', lease: this.lease, ...delayMs, ...error, ...temporary });
   }

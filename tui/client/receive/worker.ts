@@ -295,7 +295,7 @@ export class Worker implements WorkerControls {
       // A Reject counts even when it is late: a retry would repeat what must not be repeated.
       const isLate = job.overdue !== undefined && !message.settled && !(end.error instanceof Reject);
       const own = failed[place] ?? (isLate ? { error: job.overdue } : this.#unlessCutShort(message, end, job));
-      if ('error' in own) trace?.fail(place, failureText(own.error));
+      if ('error' in own) trace?.fail(place, own.error);
       return this.#conclude(message, own, job);
     });
     trace?.end();

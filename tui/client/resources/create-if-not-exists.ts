@@ -1,3 +1,4 @@
+import { callOptions, knownOptions } from '../known-options.ts';
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { fieldsOf, type Item, type Kind, unsetValue } from '../definitions/sections.ts';
@@ -10,6 +11,15 @@ export interface CreateOptions extends CallOptions {
    * options, secrets and `paused` are not compared. A webhook or schedule of your previous token is taken over.
    */
   readonly ifNotExists?: boolean;
+}
+
+/** Returns the known options of a call that creates a resource. `call` shows it, with `…` among the resource's fields. */
+export function createOptions(options: CreateOptions, kind: Kind, call: string): CreateOptions {
+  return knownOptions(options, {
+    call: call.replace(', … })', ' }, …)'),
+    takes: { ifNotExists: true, ...callOptions },
+    instead: (name) => (Object.hasOwn(fieldsOf[kind], name) ? call.replace('…', name) : undefined),
+  });
 }
 
 interface Creation<View> {

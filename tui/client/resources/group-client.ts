@@ -1,3 +1,4 @@
+import { knownOptions, type Usage } from '../known-options.ts';
 import type {
   BrowsedMessage,
   BrowsePage,
@@ -56,6 +57,11 @@ export interface LoopOptions extends ReceiveOptions {
   readonly max?: number | undefined;
 }
 
+const loopUsage: Usage<LoopOptions> = {
+  call: 'receive(…)',
+  takes: { signal: true, max: true, leaseMs: true, waitMs: true, consumer: true, retryForMs: true },
+};
+
 export interface BatchOptions extends CallOptions {
   /** Most messages to return. Default 1. */
   readonly max?: number | undefined;
@@ -94,7 +100,8 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
    * ends. Leaving the loop releases unsettled and prefetched messages without counting an attempt.
    * @throws ChasquiError on a permanent error: `queue_not_found`, `subscription_not_found`, `invalid_token`, …
    */
-  receive(options: LoopOptions = {}): ReceiveLoop<Payload> {
+  receive(given: LoopOptions = {}): ReceiveLoop<Payload> {
+    const options = knownOptions(given, loopUsage);
     const { leaving, closing } = this.#receiving;
     const signal = eitherSignal(options.signal, closing);
     const leave = () => ReceiveLoop.drain(loop);
@@ -118,10 +125,10 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
    * @throws (rejects with) ChasquiError
    */
   async receiveBatch(options: BatchOptions = {}): Promise<ReceivedMessage<Payload>[]> {
-    const { signal, timeoutMs, ...fields } = options;
+    const { signal, timeoutMs, requestId, ...fields } = options;
     const request = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
     const settler = this.#settlers.of(this.name);
-    const deliveries = await this.#groups.messages.receive(this.name, request, { signal, timeoutMs });
+    const deliveries = await this.#groups.messages.receive(this.name, request, { signal, timeoutMs, requestId });
     const messages = deliveries.map(
       (one) => new ReceivedMessage(this.name, one, (settlement) => settler.settle(settlement), settler.progress),
     );

@@ -1,3 +1,4 @@
+import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type {
   BrowsedMessage,
   BrowsePage,
@@ -35,6 +36,13 @@ export type RetryOptions = RetryRequest & CallOptions & { readonly search?: stri
  * expire anyway.
  */
 export const releaseTimeoutMs = 2_000;
+
+const searchUsage: Usage<SearchOptions> = { call: 'search(text, …)', takes: { state: true, onLooked: true, ...callOptions } };
+const retryUsage: Usage<RetryOptions> = {
+  call: 'retry(…)',
+  takes: { ids: true, search: true, delayed: true, ...callOptions },
+  isHarmful: (_name, { ids, search }) => !ids && search === undefined,
+};
 
 /** REST calls on the messages of queues or subscriptions. */
 export class GroupMessages {
@@ -120,8 +128,9 @@ export class GroupMessages {
   async *search(
     group: string,
     text: string,
-    { state, onLooked, ...call }: SearchOptions = {},
+    options: SearchOptions = {},
   ): AsyncGenerator<BrowsedMessage, void, undefined> {
+    const { state, onLooked, ...call } = knownOptions(options, searchUsage);
     const query = { ...(text === '' ? {} : { search: text }), ...(state === undefined ? {} : { state }) };
     let looked = 0;
     let cursor: string | undefined;
@@ -148,7 +157,8 @@ export class GroupMessages {
   }
 
   /** Makes retrying messages ready now: those in `ids`, those that `search` finds, or all. */
-  async retry(group: string, { ids, search, delayed, ...options }: RetryOptions = {}) {
+  async retry(group: string, given: RetryOptions = {}) {
+    const { ids, search, delayed, ...options } = knownOptions(given, retryUsage);
     if (ids && search !== undefined) throw wrongField('/search', 'cannot be combined with ids');
     const total = { retried: 0 };
     const call = { ...options, method: 'POST', path: this.#paths.retry(group), repeatable: false } as const;

@@ -1,3 +1,4 @@
+import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type {
   MessageStatus,
   MessageStatusQuery,
@@ -24,8 +25,11 @@ export interface SendOptions extends CallOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
+const sendUsage: Usage<SendOptions> = { call: 'messages.send(messages, …)', takes: { idempotencyKey: true, ...callOptions } };
+const statusUsage: Usage<CallOptions & MessageStatusQuery> = { call: 'status(id, …)', takes: { history: true, ...callOptions } };
+
 /** Results of a send. `repeated` is true after a lost response: the results may then describe an earlier try. */
-export type SendAnswer = SendResults & { readonly repeated: boolean };
+export type SendAnswer = SendResults & { readonly repeated: boolean; readonly requestId: string | undefined };
 
 /**
  * Low-level REST calls that send messages, look them up and consume them from queues. Most programs use
@@ -47,7 +51,7 @@ export class Messages extends GroupMessages {
    * @throws ChasquiError when the batch as a whole was refused.
    */
   async send(messages: readonly OutgoingJson[], options: SendOptions = {}): Promise<(Receipt | Refused)[]> {
-    const { idempotencyKey, ...rest } = options;
+    const { idempotencyKey, ...rest } = knownOptions(options, sendUsage);
     const headers = idempotencyKey === undefined ? {} : { 'idempotency-key': idempotencyKey };
     const repeatable = idempotencyKey !== undefined;
     const body = encodeJson({ messages });
@@ -67,7 +71,8 @@ export class Messages extends GroupMessages {
     const answer = await this.#calls.call(call);
     if (!hasResults(answer.body))
       throw new ChasquiError('outcome_unknown', { detail: 'The answer did not come from a Chasqui node.' });
-    return { results: answer.body.results, repeated: answer.repeated };
+    const { results, requestId = answer.requestId } = answer.body as SendResults & Partial<Pick<Problem, 'requestId'>>;
+    return { results, repeated: answer.repeated, requestId };
   }
 
   /**
@@ -75,7 +80,7 @@ export class Messages extends GroupMessages {
    * @throws ChasquiError `message_not_found`, `message_gone`, `invalid_message_id`.
    */
   status(id: string, options: CallOptions & MessageStatusQuery = {}): Promise<MessageStatus> {
-    const { history, ...rest } = options;
+    const { history, ...rest } = knownOptions(options, statusUsage);
     const ask = (name: string): Promise<MessageStatus> =>
       this.#calls.ask({ ...rest, method: 'GET', path: messagePaths.one(name), query: { history }, repeatable: true });
     return ask(id).catch((error) => {

@@ -1,8 +1,9 @@
+import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/feed.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
-import type { OutgoingMessage } from '../send/outgoing-message.ts';
+import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
 import { type EndedReceipt, expiringAfter, replyOf, type SendAndWaitOptions, withEnds } from '../send/requests.ts';
 import { type Sender, sendAll } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -10,6 +11,12 @@ import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Messages } from './messages.ts';
 import type { NamedQueue } from './named-queue.ts';
 import type { Queues } from './queues.ts';
+
+const sendUsage: Usage<Partial<SendAndWaitOptions>> = {
+  call: 'send(message, …)',
+  takes: { wait: true, onProgress: true, ...callOptions },
+  instead: (name) => (isMessageField(name) ? `send({ payload, ${name} })` : undefined),
+};
 
 /** Dependencies shared by all queue handles of one client. */
 export interface QueueDependencies extends GroupDependencies<Queue> {
@@ -47,7 +54,8 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   ): Promise<EndedReceipt<Result>[]>;
   send(message: OutgoingMessage<Input>, options?: CallOptions): Promise<Receipt>;
   send(messages: readonly OutgoingMessage<Input>[], options?: CallOptions): Promise<Receipt[]>;
-  send(one: OutgoingMessage | readonly OutgoingMessage[], options?: CallOptions): Promise<Receipt | Receipt[]> {
+  send(one: OutgoingMessage | readonly OutgoingMessage[], given?: CallOptions): Promise<Receipt | Receipt[]> {
+    const options = given && knownOptions(given, sendUsage);
     const { sender, messages } = this.#parts;
     const send = (message: OutgoingMessage) => sender.send(this.name, message, options);
     const sending = sendAll(sender, one, this.#check?.before(send) ?? send);

@@ -3,7 +3,7 @@ import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../pr
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { type CreateOptions, createIfNotExists } from './create-if-not-exists.ts';
+import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
 
 /** REST calls that manage queues. */
@@ -16,7 +16,8 @@ export class Queues extends Groups<Queue> {
    * Creates a queue and returns it.
    * @throws ChasquiError `queue_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
    */
-  create(queue: CreateQueue, { ifNotExists = false, ...options }: CreateOptions = {}): Promise<Queue> {
+  create(queue: CreateQueue, given: CreateOptions = {}): Promise<Queue> {
+    const { ifNotExists = false, ...options } = createOptions(given, 'queue', 'queues.create({ name, … })');
     const body = encodeJson(queue);
     const create = () =>
       this.calls.ask<Queue>({ ...options, method: 'POST', path: this.paths.all, body, repeatable: ifNotExists });

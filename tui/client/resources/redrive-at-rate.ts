@@ -1,3 +1,4 @@
+import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
@@ -164,6 +165,12 @@ export interface RedriveOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+const usage: Usage<RedriveOptions> = {
+  call: 'redriveAtRate(…)',
+  takes: { ids: true, search: true, perSecond: true, signal: true },
+  isHarmful: (name, { ids, search }) => !ids && search === undefined && !Object.hasOwn(callOptions, name),
+};
+
 /** The progress of a redrive. */
 export interface RedriveStep {
   readonly redriven: number;
@@ -180,8 +187,9 @@ interface Counted {
 export async function* redriveLetters(
   groups: Groups<Counted>,
   name: string,
-  { ids, search, perSecond = Number.POSITIVE_INFINITY, signal }: RedriveOptions,
+  options: RedriveOptions,
 ): AsyncGenerator<RedriveStep, void, undefined> {
+  const { ids, search, perSecond = Number.POSITIVE_INFINITY, signal } = knownOptions(options, usage);
   const { messages } = groups;
   const total = ids?.length ?? (await groups.info(name, { signal })).counts.dead;
   const query = { state: 'dead', ...(search === undefined ? {} : { search }) } as const;

@@ -7,7 +7,7 @@ import { encodeMessage, type OutgoingMessage } from '../send/outgoing-message.ts
 import { payloadField } from '../send/send-body.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { type CreateOptions, createIfNotExists } from './create-if-not-exists.ts';
+import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
 
 /** The definition of a schedule. Give `cron` or `everyMs`. docs/schedules.md explains the fields. */
 export interface NewSchedule extends Omit<CreateSchedule, 'name' | 'message'> {
@@ -21,7 +21,8 @@ export class Schedules extends RestCalls {
    * Creates a schedule and returns it.
    * @throws ChasquiError `schedule_exists`, `queue_not_found`, `invalid_cron`, `invalid_timezone`, `invalid_options`
    */
-  async create(name: string, schedule: NewSchedule, { ifNotExists, ...options }: CreateOptions = {}) {
+  async create(name: string, schedule: NewSchedule, given: CreateOptions = {}) {
+    const { ifNotExists, ...options } = createOptions(given, 'schedule', 'schedules.create(name, { queue, message, … })');
     const call = { ...options, path: schedulePaths.all, body: await encodeSchedule({ ...schedule, name }) };
     const create = () => this.calls.ask<Schedule>({ ...call, method: 'POST', repeatable: Boolean(ifNotExists) });
     if (!ifNotExists) return create();

@@ -12,7 +12,7 @@ import { storedFilter } from '../definitions/sections.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { type CreateOptions, createIfNotExists, ignoring } from './create-if-not-exists.ts';
+import { type CreateOptions, createIfNotExists, createOptions, ignoring } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
 
 /** REST calls that manage subscriptions. */
@@ -27,7 +27,8 @@ export class Subscriptions extends Groups<Subscription> {
    * @throws ChasquiError `invalid_filter`, `invalid_start`, `topic_not_found`, `subscription_exists` when it has
    * another filter or start, `forbidden` when it is someone else's.
    */
-  put(name: string, request: PutSubscription, { ifNotExists, ...options }: CreateOptions = {}): Promise<Subscription> {
+  put(name: string, request: PutSubscription, given: CreateOptions = {}): Promise<Subscription> {
+    const { ifNotExists, ...options } = createOptions(given, 'subscription', 'subscriptions.put(name, { filter, … })');
     const call = { ...options, path: this.paths.one(name), body: encodeJson(request), repeatable: true };
     if (!ifNotExists) return this.calls.ask({ ...call, method: 'PUT' });
     const [find, update] = [() => this.info(name, options), (patch: object) => this.update(name, patch, options)];

@@ -1,10 +1,11 @@
+import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { PurgeResult } from '../../../proto/http/queues.ts';
 import type { Topic, TopicMessage as TopicMessageJson, TopicOptionsPatch } from '../../../proto/http/topics.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/feed.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { PublishedMessage } from '../receive/published-message.ts';
-import type { OutgoingMessage } from '../send/outgoing-message.ts';
+import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
 import { type Sender, sendAll } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import type { Topics } from './topics.ts';
@@ -24,6 +25,13 @@ export interface ReadOptions extends CallOptions {
   /** Search terms that each message must match, such as `declined key:order-42`. */
   readonly search?: string | undefined;
 }
+
+const publishUsage: Usage<CallOptions> = {
+  call: 'publish(path, message, …)',
+  takes: callOptions,
+  instead: (name) => (isMessageField(name) ? `publish(path, { payload, ${name} })` : undefined),
+};
+const readUsage: Usage<ReadOptions> = { call: 'read(…)', takes: { from: true, filter: true, search: true, ...callOptions } };
 
 /** A handle for one topic. It holds no resources, so you can create as many as you like. */
 export class TopicClient<Payload = unknown> {
@@ -54,8 +62,9 @@ export class TopicClient<Payload = unknown> {
   publish(
     path: string,
     one: OutgoingMessage | readonly OutgoingMessage[],
-    options?: CallOptions,
+    given?: CallOptions,
   ): Promise<Receipt | Receipt[]> {
+    const options = given && knownOptions(given, publishUsage);
     const target = { topic: this.name, path };
     const publish = (message: OutgoingMessage) => this.#sender.publish(target, message, options);
     return sendAll(this.#sender, one, this.#check?.before(publish) ?? publish);
@@ -67,7 +76,7 @@ export class TopicClient<Payload = unknown> {
    * @throws ChasquiError `topic_not_found`, `invalid_filter`, `invalid_search`, …
    */
   async *read(options: ReadOptions = {}): AsyncGenerator<TopicMessage<Payload>, void, undefined> {
-    const { from, filter, search, ...call } = options;
+    const { from, filter, search, ...call } = knownOptions(options, readUsage);
     const query = {
       ...(from === undefined ? {} : { from: from instanceof Date ? from.toISOString() : String(from) }),
       ...(filter === undefined ? {} : { filter }),

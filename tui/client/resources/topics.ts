@@ -17,7 +17,7 @@ import type {
 import { encodeJson } from '../send/encode-json.ts';
 import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { type CreateOptions, createIfNotExists } from './create-if-not-exists.ts';
+import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
 
 /** REST calls that manage and read topics. */
 export class Topics extends RestCalls {
@@ -25,7 +25,8 @@ export class Topics extends RestCalls {
    * Creates a topic and returns it.
    * @throws ChasquiError `topic_exists` (see `ifNotExists`), `invalid_name`, `limit_reached`.
    */
-  create(topic: CreateTopic, { ifNotExists = false, ...options }: CreateOptions = {}): Promise<Topic> {
+  create(topic: CreateTopic, given: CreateOptions = {}): Promise<Topic> {
+    const { ifNotExists = false, ...options } = createOptions(given, 'topic', 'topics.create({ name, … })');
     const body = encodeJson(topic);
     const create = () =>
       this.calls.ask<Topic>({ ...options, method: 'POST', path: topicPaths.all, body, repeatable: ifNotExists });

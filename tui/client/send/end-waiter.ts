@@ -1,3 +1,4 @@
+import { knownOptions, type Usage } from '../known-options.ts';
 import { randomId } from '../../../proto/bytes.ts';
 import { messagePaths } from '../../../proto/http/paths.ts';
 import type { EndsRequest, MessageEnd, MessageEnds } from '../../../proto/http/results.ts';
@@ -5,7 +6,8 @@ import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, closedError, errorOfItem } from '../chasqui-error.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
-import { after, soon } from '../transport/timers.ts';
+import { after, onAbort, soon } from '../transport/timers.ts';
+import type { CallOptions } from '../transport/transport.ts';
 
 export interface WaitOptions {
   /** Cancels the wait. It then rejects with the signal's reason. The message is not affected. */
@@ -20,6 +22,8 @@ export interface WaitOptions {
 export interface DigestWait extends WaitOptions {
   readonly digest?: string | undefined;
 }
+
+const waitUsage: Usage<WaitOptions> = { call: 'ended(id, …)', takes: { signal: true, timeoutMs: true, onProgress: true } };
 
 /** A poll without callers stops after this time. Stopping at once would close a connection that the next wait needs. */
 const idleMs = 200;
@@ -51,7 +55,9 @@ export class EndWaiter {
 
   /** Resolves when the message has ended. Its result is always in `resultBase64`. */
   wait(id: string, options: DigestWait = {}): Promise<MessageEnd> {
-    const { signal, timeoutMs = Number.POSITIVE_INFINITY, digest, onProgress } = options;
+    // A shared poll cannot carry the `requestId` that other calls take.
+    const { digest, requestId: _, ...own } = options as DigestWait & CallOptions;
+    const { signal, timeoutMs = Number.POSITIVE_INFINITY, onProgress } = knownOptions(own, waitUsage);
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       if (this.#options.signal.aborted) throw closedError();
@@ -60,14 +66,13 @@ export class EndWaiter {
         <T>(settle: (value: T) => void) =>
         (value: T) => {
           stopTimer?.();
-          signal?.removeEventListener('abort', abort);
+          stopListening?.();
           poll.remove(id, caller);
           settle(value);
         };
       const caller = { digest, onProgress, resolve: withCleanup(resolve), reject: withCleanup(reject) };
-      const abort = () => caller.reject(signal!.reason);
       const stopTimer = Number.isFinite(timeoutMs) ? after(timeoutMs, () => caller.reject(timedOut(id))) : undefined;
-      signal?.addEventListener('abort', abort, { once: true });
+      const stopListening = signal && onAbort(signal, () => caller.reject(signal.reason));
       poll.add(id, caller);
     });
   }

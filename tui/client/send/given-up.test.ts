@@ -1,3 +1,4 @@
+import { getEventListeners } from 'node:events';
 import { runInNewContext } from 'node:vm';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -71,6 +72,44 @@ test('in the results of a refused list, an aborted message is an error too', asy
       const { results } = await rejection(client.queue('orders').send(list, { signal: AbortSignal.abort('SIGTERM') }));
       const [invalid, aborted] = results as ChasquiError[];
       assert.equal([invalid!.code, aborted!.code, aborted!.cause], ['invalid_request', 'outcome_unknown', 'SIGTERM']);
+    },
+  );
+});
+
+test("a send's own timeout may be longer than the client's, and does not prolong other sends", async () => {
+  const log = new ScriptedLog();
+  await withClient(
+    (asked) => log.accept(asked),
+    async ({ client, node }) => {
+      const queue = client.queue('orders');
+      for (const round of ['new', 'known']) {
+        await node.stop();
+        const before = rejection(queue.send({ payload: 'before' }));
+        const patient = queue.send({ payload: round }, { timeoutMs: 3_600_000 });
+        await before;
+        await rejection(queue.send({ payload: 'behind' }));
+        await node.restart();
+        await patient;
+      }
+      assert.equal(
+        log.accepted.map(({ payload }) => payload),
+        ['new', 'known'],
+      );
+    },
+    { timeoutMs: 100, onOutage() {} },
+  );
+});
+
+test('a list listens to its signal once, and no longer than it is being sent', async () => {
+  const log = new ScriptedLog();
+  await withClient(
+    (asked) => log.accept(asked),
+    async ({ client }) => {
+      const { signal } = new AbortController();
+      const sent = client.queue('orders').send(Array(50).fill({ payload: 1 }), { signal });
+      assert.is(getEventListeners(signal, 'abort').length, 1);
+      await sent;
+      assert.is(getEventListeners(signal, 'abort').length, 0);
     },
   );
 });

@@ -129,8 +129,14 @@ type Encoder = (value: unknown, name: string) => string;
 
 const encoders: Readonly<Record<string, Encoder>> = {
   ...mapOptions({ ...messageOptions, ...queueMessageOptions, ...topicMessageOptions }, encoderOf),
+  delayMs: (value, name) => integer(wholeDelay(value as number), name, 0, limits.delayMsMax),
   deliverAt: encodeInstant,
 };
+
+export const isMessageField = (name: string): boolean => Object.hasOwn(encoders, name);
+
+/** Rounds a delay such as `due - Date.now()` up to whole milliseconds. A time that has passed means now. */
+export const wholeDelay = (ms: number): number => (Number.isFinite(ms) ? Math.max(0, Math.ceil(ms)) : ms);
 
 function encoderOf(spec: OptionSpec): Encoder {
   if (spec.type === 'headers') return encodeHeaders;

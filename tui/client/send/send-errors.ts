@@ -68,3 +68,7 @@ export function unknownOutcome(cause: unknown): ChasquiError {
 export function waitedTooLong(): ChasquiError {
   return new ChasquiError('timed_out', { detail: 'The message waited too long and was not sent.' });
 }
+
+export function notConfirmed({ sent }: { readonly sent: boolean }, timeoutMs: number): ChasquiError {
+  return new ChasquiError(sent ? 'outcome_unknown' : 'timed_out', { detail: `Not confirmed within ${timeoutMs} ms.` });
+}

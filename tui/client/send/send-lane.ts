@@ -10,7 +10,7 @@ import type { Messages, SendAnswer } from '../resources/messages.ts';
 import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { mayHaveHappened } from '../transport/retry-rules.ts';
-import { sleep, soon, unlessAborted } from '../transport/timers.ts';
+import { after, sleep, soon, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { expandRuns, jsonBody, packedBody } from './send-body.ts';
 import {
@@ -18,6 +18,7 @@ import {
   isPlaceLost,
   isUnknown,
   judge,
+  notConfirmed,
   refusesPacked,
   spoilsBatch,
   unknownOutcome,
@@ -63,6 +64,7 @@ const openMax = 2;
 const sharedBatchMin = { messages: 64, bytes: 128 * 1024 };
 /** No request is opened beside one that is larger than this. */
 const sharedBytesMax = 1024 * 1024;
+const sweepMs = 250;
 const packedHeaders = { 'content-type': packedBatchType };
 
 const withdrawn = new Error('The request was withdrawn.');
@@ -93,6 +95,9 @@ export class SendLane {
   #renumberings = 0;
   readonly #idleWaiters: (() => void)[] = [];
   #isWaking = false;
+  /** The unconfirmed messages whose timeout is longer than the client's. */
+  readonly #patient = new Set<Unsent>();
+  #cancelSweep: (() => void) | undefined;
   #producerId = randomId();
   #partitionCount: number | undefined;
   /** Whether the nodes take packed batches, and several open requests. */
@@ -122,6 +127,21 @@ export class SendLane {
     const mustGoWithout = !item.sent && request?.producerId !== '';
     if (mustGoWithout || request?.items.every(({ done }) => done)) request?.aborter.abort(withdrawn);
   }
+
+  /** Lets other messages time out while a request goes on for this one, whose timeout is longer than the client's. */
+  watchDeadlines(item: Unsent): void {
+    this.#patient.add(item);
+    this.#cancelSweep ??= after(sweepMs, this.#sweep);
+  }
+
+  readonly #sweep = (): void => {
+    this.#cancelSweep = after(sweepMs, this.#sweep);
+    const now = performance.now();
+    for (const item of [...this.#open.flatMap(({ items }) => items), ...this.#returned, ...this.#waiting]) {
+      const isOverdue = !item.done && item.until <= now && !this.#patient.has(item);
+      if (isOverdue) this.giveUp(item, notConfirmed(item, this.#options.timeoutMs));
+    }
+  };
 
   /** Opens requests at the end of this turn of the event loop, so that the program can add more messages before. */
   #wake(): void {
@@ -272,21 +292,21 @@ export class SendLane {
       const result = answer.results[at]!;
       if ('error' in result) {
         item.isUncertain ||= answer.repeated;
-        delayMs = Math.max(delayMs, this.#refused(request, item, result));
+        delayMs = Math.max(delayMs, this.#refused(request, item, result, answer.requestId));
       } else this.#resolve(request, item, result);
     }
     return delayMs;
   }
 
   /** Rejects a refused message, or keeps it in `items` or `returned`. Returns the pause that the node wants. */
-  #refused(request: OpenRequest, item: Unsent, result: Refused): number {
+  #refused(request: OpenRequest, item: Unsent, result: Refused, requestId: string | undefined): number {
     const { name, isTopic } = item.route;
-    const error = errorOfItem(result.error, `${isTopic ? 'topic' : 'queue'} ${name}`);
+    const error = errorOfItem(result.error, `${isTopic ? 'topic' : 'queue'} ${name}`, requestId);
     item.isUncertain ||= mayHaveHappened(error);
     item.sent = item.isUncertain;
     if (isNumberLost(error)) this.#resetProducer(request);
     if (isPlaceLost(item, error)) forgetPlace(item.route);
-    const verdict = judge(item, error, item.since + this.#options.timeoutMs - performance.now());
+    const verdict = judge(item, error, item.until - performance.now());
     if (verdict instanceof ChasquiError) {
       this.#reject(item, verdict);
       return 0;
@@ -298,9 +318,9 @@ export class SendLane {
 
   /** Returns the messages that still need sending. Drops cancelled ones, and fails the sends that have timed out. */
   #stillWanted(batch: readonly Unsent[]): Unsent[] {
-    const oldest = performance.now() - this.#options.timeoutMs;
+    const now = performance.now();
     return batch.filter((item) => {
-      if (!item.done && item.since <= oldest) this.#reject(item, waitedTooLong());
+      if (!item.done && item.until <= now) this.#reject(item, waitedTooLong());
       return !item.done;
     });
   }
@@ -312,7 +332,8 @@ export class SendLane {
     if (batch.length === 0 || this.#returned.length > 0) return;
     try {
       if (this.#partitionCount === undefined) {
-        const { partitionCount, featureLevel = 1 } = await unlessAborted(this.#options.cluster({ signal }), signal);
+        const asked = this.#options.cluster({ signal, timeoutMs: Math.max(this.#options.timeoutMs, this.#msLeft(batch)) });
+        const { partitionCount, featureLevel = 1 } = await unlessAborted(asked, signal);
         this.#partitionCount = partitionCount;
         this.#isPacked = featureLevel >= openRequestsFeatureLevel;
       }
@@ -354,9 +375,9 @@ export class SendLane {
     });
   }
 
-  /** Time until the newest message of the batch times out. */
+  /** Time until the last message of the batch times out. */
   #msLeft(batch: readonly Unsent[]): number {
-    return Math.max(1, batch.at(-1)!.since + this.#options.timeoutMs - performance.now());
+    return Math.max(1, batch.reduce((last, { until }) => Math.max(last, until), 0) - performance.now());
   }
 
   /** Makes the REST call for a request. Returns one result per message. */
@@ -381,7 +402,7 @@ export class SendLane {
       : jsonBody(producerId, items);
     const answer = await unlessAborted(this.#messages.sendText(body, call), signal);
     const results = expandRuns(answer.results, items.length);
-    if (results.length === items.length) return { results, repeated: answer.repeated };
+    if (results.length === items.length) return { ...answer, results };
     throw new ChasquiError('outcome_unknown', { detail: 'The answer does not have one result per message.' });
   }
 
@@ -409,9 +430,9 @@ export class SendLane {
 
   /** Rejects the waiting messages that timed out behind a failed request. They were never sent. */
   #rejectOverdue(cause: unknown): void {
-    const oldest = performance.now() - this.#options.timeoutMs;
+    const now = performance.now();
     const error = isUnknown(cause) ? new ChasquiError('unreachable', { detail: cause.message, cause }) : cause;
-    for (const item of this.#waiting) if (item.since <= oldest) this.#reject(item, error);
+    for (const item of this.#waiting) if (item.until <= now) this.#reject(item, error);
     this.#waiting = this.#waiting.filter(({ done }) => !done);
   }
 
@@ -439,6 +460,9 @@ export class SendLane {
   #done(item: Unsent): void {
     item.done = true;
     this.#options.onDone(item);
+    if (this.#cancelSweep === undefined || !this.#patient.delete(item) || this.#patient.size > 0) return;
+    this.#cancelSweep();
+    this.#cancelSweep = undefined;
   }
 }
 

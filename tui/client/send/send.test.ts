@@ -301,7 +301,7 @@ test('a field that is wrong is refused before anything is sent', async () => {
         [{ payload: undefined }, '/payload'],
         [{ payload: 1, urgency: 5 }, '/urgency'],
         [{ payload: 1, toString: 5 }, '/toString'],
-        [{ payload: 1, delayMs: 1.5 }, '/delayMs'],
+        [{ payload: 1, delayMs: Number.NaN }, '/delayMs'],
         [{ payload: 1, ttlMs: 0 }, '/ttlMs'],
         [{ payload: 1, dedupId: 'x'.repeat(129) }, '/dedupId'],
         [{ payload: 1, deliverAt: 'soon' }, '/deliverAt'],

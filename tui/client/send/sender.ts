@@ -5,9 +5,10 @@ import { ChasquiError, closedError } from '../chasqui-error.ts';
 import type { Messages } from '../resources/messages.ts';
 import { traceHeaders } from '../tracing.ts';
 import { markRequest } from '../transport/mark-request.ts';
-import { after } from '../transport/timers.ts';
+import { after, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type EncodedMessage, encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';
+import { notConfirmed } from './send-errors.ts';
 import { SendLane, type SendLaneOptions } from './send-lane.ts';
 import type { Route, Unsent } from './unsent.ts';
 
@@ -121,7 +122,8 @@ export class Sender {
       payload,
       size,
       bytes,
-      since: performance.now(),
+      // A shorter timeout has a timer of its own.
+      until: performance.now() + Math.max(this.#options.timeoutMs, options?.timeoutMs ?? 0),
       requestId: options?.requestId,
       isAwaited: options !== undefined && 'wait' in options,
       resolve: decision.resolve,
@@ -145,18 +147,16 @@ export class Sender {
   async #watch(item: Unsent, promise: Promise<Receipt>, { signal, timeoutMs }: CallOptions): Promise<Receipt> {
     const lane = this.#lane!;
     const abort = () => lane.giveUp(item, signal!.reason);
-    const timeOut = () => {
-      const code = item.sent ? 'outcome_unknown' : 'timed_out';
-      lane.giveUp(item, new ChasquiError(code, { detail: `Not confirmed within ${timeoutMs} ms.` }));
-    };
+    const timeOut = () => lane.giveUp(item, notConfirmed(item, timeoutMs!));
+    if (timeoutMs! > this.#options.timeoutMs) lane.watchDeadlines(item);
     const cancel = timeoutMs === undefined ? undefined : after(timeoutMs, timeOut);
-    signal?.addEventListener('abort', abort, { once: true });
+    const stopListening = signal && onAbort(signal, abort);
     if (signal?.aborted) abort();
     try {
       return await promise;
     } finally {
       cancel?.();
-      signal?.removeEventListener('abort', abort);
+      stopListening?.();
     }
   }
 
@@ -211,6 +211,7 @@ async function sendList(
   throw new ChasquiError(first.code, {
     detail: `${refused.length} of ${messages.length} messages were not accepted; the first: ${first.message}`,
     retryAfterMs: first.retryAfterMs,
+    requestId: first.requestId,
     issues: first.issues,
     results: outcomes.map(receiptOrError),
     cause: first,

@@ -22,8 +22,8 @@ export interface Unsent extends EncodedMessage {
   readonly key: string;
   /** The size of the payload and the other fields. */
   readonly bytes: number;
-  /** When the program called send for this message, in `performance.now()` ms. */
-  readonly since: number;
+  /** When the lane stops trying to send this message, in `performance.now()` ms. */
+  readonly until: number;
   readonly requestId: string | undefined;
   /** Whether the sender will wait for the message's end, and so needs its digest. */
   readonly isAwaited: boolean;

@@ -5,9 +5,9 @@ import { buffer } from 'node:stream/consumers';
 
 /**
  * Runs `body` with a proxy that loses the first answer to each write, after the node has done the work. `lost` lists
- * these writes by method, path and body.
+ * these calls by method, path and body. With `reads`, it loses the first answer to each read too.
  */
-export async function withLostAnswers(node: string, body: (url: string, lost: Set<string>) => Promise<void>) {
+export async function withLostAnswers(node: string, body: (url: string, lost: Set<string>) => Promise<void>, { reads = false } = {}) {
   const lost = new Set<string>();
   const proxy = createServer(async (request, response) => {
     const { method, headers, url } = request;
@@ -15,7 +15,7 @@ export async function withLostAnswers(node: string, body: (url: string, lost: Se
     const [answer] = await once(httpRequest(node + url, { method, headers }).end(content), 'response');
     const answered = await buffer(answer);
     const write = `${method} ${url} ${content}`;
-    if (method === 'GET' || lost.has(write))
+    if ((method === 'GET' && !reads) || lost.has(write))
       return void response.writeHead(answer.statusCode, answer.headers).end(answered);
     lost.add(write);
     response.destroy();

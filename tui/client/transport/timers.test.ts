@@ -1,4 +1,7 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { test } from 'uvu';
+import * as assert from 'uvu/assert';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
@@ -24,6 +27,16 @@ test('a call that may take 30 days waits for its answer', async () => {
       await single;
     },
   );
+});
+
+test('a combined signal keeps its sources through a garbage collection', async () => {
+  const program = `const { eitherSignal, nextTurn } = await import('${import.meta.resolve('./timers.js')}');
+    const source = new WeakRef(new AbortController().signal);
+    globalThis.either = eitherSignal(source.deref(), new AbortController().signal);
+    await nextTurn();
+    gc();
+    console.log(source.deref() ? 'kept' : 'collected');`;
+  assert.is((await promisify(execFile)(process.execPath, ['--expose-gc', '--eval', program])).stdout, 'kept\n');
 });
 
 test.run();

@@ -51,7 +51,32 @@ export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Prom
   });
 }
 
+const actionsOf = new WeakMap<AbortSignal, Set<() => void>>();
+
+function runActions(this: AbortSignal): void {
+  for (const action of actionsOf.get(this)!) action();
+}
+
+/**
+ * Calls `action` when the signal aborts. Returns a function that cancels it. All actions share one listener, because a
+ * signal searches its listeners each time that one is added.
+ */
+export function onAbort(signal: AbortSignal, action: () => void): () => void {
+  const actions = actionsOf.get(signal) ?? new Set();
+  if (actions.size === 0) signal.addEventListener('abort', runActions);
+  actionsOf.set(signal, actions.add(action));
+  return () => {
+    if (actions.delete(action) && actions.size === 0) signal.removeEventListener('abort', runActions);
+  };
+}
+
+/** The sources of each combined signal. Node 20 would collect an `AbortSignal.timeout` that nothing else holds. */
+const sourcesOf = new WeakMap<AbortSignal, AbortSignal[]>();
+
 /** Returns a signal that aborts when either signal does. */
 export function eitherSignal(one: AbortSignal | undefined, other: AbortSignal): AbortSignal {
-  return one === undefined ? other : AbortSignal.any([other, one]);
+  if (one === undefined) return other;
+  const either = AbortSignal.any([other, one]);
+  sourcesOf.set(either, [other, one]);
+  return either;
 }

@@ -1,3 +1,5 @@
+import { callOptions } from '../known-options.ts';
+import { checkCall } from './check-call.ts';
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
@@ -48,6 +50,22 @@ export interface Call extends CallOptions {
   readonly isAnswer?: ((body: unknown) => boolean) | undefined;
 }
 
+const callFields: Record<keyof Call, true> = {
+  ...callOptions,
+  method: true,
+  path: true,
+  query: true,
+  body: true,
+  headers: true,
+  repeatable: true,
+  waitMs: true,
+  leases: true,
+  place: true,
+  onSent: true,
+  resultField: true,
+  isAnswer: true,
+};
+
 export interface Answer {
   readonly status: number;
   /** The parsed JSON. Undefined for an empty body, and for a long-poll that a proxy cut off (status 504). */
@@ -60,6 +78,8 @@ export interface Answer {
   readonly node: string;
   /** The response's `Date` header. */
   readonly sentAt: string | undefined;
+  /** The response's `X-Request-Id` header. */
+  readonly requestId: string | undefined;
 }
 
 /** A failed try, passed to `onRetry` before the next one. */
@@ -153,6 +173,7 @@ export class Transport {
    * @throws ChasquiError, or the reason of `signal`.
    */
   async call(call: Call, authorization?: string): Promise<Answer> {
+    checkCall(call, callFields);
     const timeoutMs = call.timeoutMs ?? this.#options.timeoutMs + (call.waitMs ?? 0);
     const retry: RetryState = {
       deadline: performance.now() + timeoutMs,
@@ -169,8 +190,8 @@ export class Transport {
       const node = this.#nodes.next(retry.tried, this.#leaders.urlOf(call.place));
       const outcome = await this.#try(node, call, headers, retry.deadline);
       if (!('error' in outcome)) {
-        const { status, body, bytes, sentAt } = outcome;
-        return { status, body, bytes, sentAt, repeated, node: node.url };
+        const { status, body, bytes, sentAt, requestId } = outcome;
+        return { status, body, bytes, sentAt, requestId, repeated, node: node.url };
       }
       call.signal?.throwIfAborted();
       const { error, rule } = outcome;
@@ -220,7 +241,7 @@ export class Transport {
     call: Call,
     headers: HttpRequest['headers'],
     deadline: number,
-  ): Promise<Pick<Answer, 'status' | 'body' | 'bytes' | 'sentAt'> | Failure> {
+  ): Promise<Omit<Answer, 'repeated' | 'node'> | Failure> {
     const begun = performance.now();
     const left = deadline - begun;
     // A call that cannot be retried waits until its deadline.
@@ -258,13 +279,14 @@ export class Transport {
     const { status, body: bytes } = answer;
     const body = parse(decodeUtf8(bytes));
     const sentAt = answer.header('date');
+    const requestId = answer.header('x-request-id');
     const isResult = isSuccess(status, body, call);
     this.#hasMetNode ||= isResult || isProblem(body);
     if (isResult) {
       this.#answered(node);
-      return { status, body, bytes, sentAt };
+      return { status, body, bytes, sentAt, requestId };
     }
-    if (isCutPoll(answer, body, call, tookMs)) return { status, body: undefined, bytes, sentAt };
+    if (isCutPoll(answer, body, call, tookMs)) return { status, body: undefined, bytes, sentAt, requestId };
     const about = `${call.method} ${call.path}`;
     const { error, rule } = isProblem(body)
       ? refusalOf(status, body, about)

@@ -1,3 +1,4 @@
+import { type TraceName, traceHeadersOf } from '../../../../proto/trace-headers.ts';
 import type { FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
 import {
@@ -38,6 +39,8 @@ const SendHeaders = Type.Object({
         'W3C Trace Context. It is added to each message that has no traceparent header, and reaches the consumer',
     }),
   ),
+  tracestate: Type.Optional(Type.String({ description: 'Added with traceparent, if it has at most 1 KiB' })),
+  baggage: Type.Optional(Type.String({ description: 'Added with traceparent, if it has at most 1 KiB' })),
 });
 
 interface SendRequest {
@@ -113,7 +116,7 @@ async function send(edge: HttpEdge, request: SendRequest, reply: FastifyReply, t
   };
   checkSendIdentity(identity, body.messages);
   const incoming = body.messages as readonly IncomingMessage[];
-  const messages = toOutgoing(incoming, { target, now: clock.now(), traceparent: headers.traceparent });
+  const messages = toOutgoing(incoming, { target, now: clock.now(), trace: headers });
   const results = await router.send(request.identity, messages, identity);
   const isPacked = Array.isArray(incoming[0]!.payload);
   const json = isPacked ? toRuns(results) : results.map(toResultJson);
@@ -140,18 +143,16 @@ type BatchTarget = { readonly queue?: string; readonly topic?: string } | undefi
 interface BatchContext {
   readonly target: BatchTarget;
   readonly now: number;
-  /** The trace header of the request. It is added to messages that have none. */
-  readonly traceparent?: string | undefined;
+  /** The trace headers of the request. They are added to messages that have no trace. */
+  readonly trace?: Readonly<Partial<Record<TraceName, string | undefined>>>;
 }
 
-/** W3C Trace Context, version 0. A header of any other form is ignored. */
-const traceForm = /^00-(?!0{32})[\da-f]{32}-(?!0{16})[\da-f]{16}-[\da-f]{2}$/;
 const restFieldNames = { payload: 'payloadBase64', dueAt: 'deliverAt' };
 
 /** Converts and checks the messages of a request. Throws `InvalidFields` or `batch_too_large`. */
 export function toOutgoing(incoming: readonly IncomingMessage[], context: BatchContext): readonly OutgoingMessage[] {
-  const { target, now, traceparent = '' } = context;
-  const trace = traceForm.test(traceparent) ? { name: 'traceparent', value: traceparent } : undefined;
+  const { target, now } = context;
+  const trace = traceHeadersOf((name) => context.trace?.[name]);
   const batch = new MessageBatch(now, restFieldNames);
   for (const [index, json] of incoming.entries()) {
     if (batch.issues.length >= issuesMax) break;
@@ -160,7 +161,8 @@ export function toOutgoing(incoming: readonly IncomingMessage[], context: BatchC
     if (fault !== undefined) batch.issues.push({ path: `messages/${index}/${fault[0]}`, message: fault[1] });
     batch.add(index, message, json.payload !== undefined || fault !== undefined);
     // Added after the check: the trace does not count towards the sender's header limits.
-    if (trace !== undefined && json.headers?.traceparent === undefined) message.headers.push(trace);
+    if (trace.length > 0 && json.headers?.traceparent === undefined)
+      message.headers.push(...trace.filter(({ name }) => json.headers?.[name] === undefined));
     if (Array.isArray(json.payload)) batch.addSimilar(index, message, json.payload.slice(1));
   }
   return batch.finish();

@@ -1,8 +1,9 @@
 // The entry of the package for browsers, edge runtimes and Bun. It needs `fetch`, and nothing of Node.js.
-import { knownOptions } from './known-options.ts';
+
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { type ClientOptions, connectUsage, createClient, fromOptions } from './create-client.ts';
+import { knownOptions } from './known-options.ts';
 import { Reject } from './receive/worker.ts';
 import { type Fetch, FetchPool } from './transport/fetch-pool.ts';
 

@@ -1,11 +1,18 @@
-import { knownOptions } from './known-options.ts';
 import type * as api from '../../proto/http/cluster.ts';
 import type { FeedTicket, LatestMessages, LatestQuery } from '../../proto/http/feeds.ts';
 import type { History, HistoryQuery } from '../../proto/http/history.ts';
 import { clusterPaths, feedPaths, statsPaths } from '../../proto/http/paths.ts';
 import type { Stats, StatsQuery } from '../../proto/http/queues.ts';
 import { Definitions } from './definitions/definitions.ts';
-import { type FeedMessage, type FeedOf, type FeedOptions, feedUsage, followFeed, type OpenFeed } from './receive/feed.ts';
+import { knownOptions } from './known-options.ts';
+import {
+  type FeedMessage,
+  type FeedOf,
+  type FeedOptions,
+  feedUsage,
+  followFeed,
+  type OpenFeed,
+} from './receive/feed.ts';
 import { Job } from './receive/job.ts';
 import { type HandleOptions, PayloadCheck } from './receive/payload-schema.ts';
 import { Settlers } from './receive/settler.ts';

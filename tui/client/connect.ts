@@ -1,9 +1,9 @@
-import { knownOptions, type Usage } from './known-options.ts';
 import type { Tokens } from '../../proto/http/users.ts';
 import type { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
 import { type Context, ContextStore, joinAuthorities, readAuthority } from './contexts/context-store.ts';
 import { type ClientOptions, connectUsage, createClient, type Endpoint, fromOptions, toList } from './create-client.ts';
+import { knownOptions, type Usage } from './known-options.ts';
 import { fixedToken, type HeldTokens, RefreshedToken } from './transport/token-source.ts';
 import { undiciPools } from './transport/undici-pool.ts';
 

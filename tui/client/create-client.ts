@@ -1,8 +1,8 @@
-import { type Usage } from './known-options.ts';
 import { userPaths } from '../../proto/http/paths.ts';
 import type { Tokens } from '../../proto/http/users.ts';
 import { Chasqui } from './chasqui.ts';
 import { ChasquiError } from './chasqui-error.ts';
+import type { Usage } from './known-options.ts';
 import { AuthorizedCalls } from './transport/authorized-calls.ts';
 import type { Backoff } from './transport/backoff.ts';
 import { NodeDiscovery, type OnLearned } from './transport/node-discovery.ts';

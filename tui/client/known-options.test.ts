@@ -19,7 +19,10 @@ test('an option in the wrong place gets one warning that shows the right call, a
     const [first, second] = await queue.receiveBatch({ max: 2, requestId: 'known' });
     const calls: [() => unknown, string][] = [
       [() => queue.send([message, message], any({ delayMs: 5 })), 'Write send({ payload, delayMs }).'],
-      [() => queue.send(message, any(aborted)), 'ignores the AbortSignal in place of its options. Write send(message, {'],
+      [
+        () => queue.send(message, any(aborted)),
+        'ignores the AbortSignal in place of its options. Write send(message, {',
+      ],
       [() => topic.publish('', message, any({ key: 'k' })), 'Write publish(path, { payload, key }).'],
       [() => client.queues.create({ name: 'r' }, any({ maxAttempts: 1 })), 'queues.create({ name, maxAttempts }).'],
       [() => client.topics.create({ name: 'u' }, any({ ifNotExist: 1 })), 'topics.create({ name }, { ifNotExists, '],
@@ -34,7 +37,10 @@ test('an option in the wrong place gets one warning that shows the right call, a
       [() => second!.nack(any(new Error('bad'))), 'nack() ignores the Error in place of its options.'],
       [() => client.messages.ended(first!.id, any({ timeout: 1 })), 'Write ended(id, { signal, timeoutMs'],
       [() => client.messages.status(first!.id, any({ events: true })), 'Write status(id, { history, '],
-      [() => queue.info(any({ timeout: 1 })), 'GET /v1/queues/q ignores the option "timeout". Write { signal, timeoutMs'],
+      [
+        () => queue.info(any({ timeout: 1 })),
+        'GET /v1/queues/q ignores the option "timeout". Write { signal, timeoutMs',
+      ],
       [() => connect(any({ nodes: url, timeout: 1 })), 'Write connect({ nodes, token, '],
     ];
     for (const [call, advice] of calls) {

@@ -94,7 +94,11 @@ function startSpans({ trace, context, propagation }: Api, messages: readonly Rec
   };
   const started = messages.map((message) => {
     const { id, attempt, headers } = message;
-    const attributes = { ...destinationOf([message]), 'messaging.message.id': id, 'messaging.chasqui.attempt': attempt };
+    const attributes = {
+      ...destinationOf([message]),
+      'messaging.message.id': id,
+      'messaging.chasqui.attempt': attempt,
+    };
     return start(propagation?.extract(root, headers, access) ?? root, attributes);
   });
   if (messages.length > 1) {

@@ -1,7 +1,7 @@
-import { type Usage } from '../known-options.ts';
 import type { FeedMessage as FeedMessageJson, FeedPage } from '../../../proto/http/feeds.ts';
 import { feedPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
+import type { Usage } from '../known-options.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 import { sleep } from '../transport/timers.ts';

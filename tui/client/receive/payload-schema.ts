@@ -1,7 +1,7 @@
-import { knownOptions } from '../known-options.ts';
 import { isAnyArrayBuffer } from '../../../proto/bytes.ts';
 import { isJsonContent } from '../../../proto/json-text.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
+import { knownOptions } from '../known-options.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { OutgoingMessage } from '../send/outgoing-message.ts';
 import { PublishedMessage } from './published-message.ts';

@@ -1,8 +1,8 @@
-import { knownOptions } from '../known-options.ts';
 import { decodeUtf8, joinBytes } from '../../../proto/bytes.ts';
 import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.ts';
 import { jobNameOf } from '../../../proto/job-name.ts';
 import { parseWithBigints } from '../../../proto/json-format.ts';
+import { knownOptions } from '../known-options.ts';
 import { payloadBytes } from './payload-bytes.ts';
 
 /** The fields that every message from the broker has. */

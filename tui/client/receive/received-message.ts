@@ -1,9 +1,9 @@
-import { wholeDelay } from '../send/outgoing-message.ts';
-import { knownOptions, type Usage } from '../known-options.ts';
 import type { Delivery, Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
+import { knownOptions, type Usage } from '../known-options.ts';
 import { type AckOptions, encodeResult } from '../resources/results.ts';
 import { wrongField } from '../send/encode-json.ts';
+import { wholeDelay } from '../send/outgoing-message.ts';
 import { cut } from './failure-text.ts';
 import type { ProgressReporter } from './progress-reporter.ts';
 import { PublishedMessage } from './published-message.ts';
@@ -126,7 +126,9 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     const options = knownOptions(given, nackUsage);
     const error = options.error === undefined ? {} : { error: cut(options.error) };
     const delayMs =
-      options.delayMs === undefined ? {} : { delayMs: checked('delayMs', wholeDelay(options.delayMs), 0, limits.delayMsMax) };
+      options.delayMs === undefined
+        ? {}
+        : { delayMs: checked('delayMs', wholeDelay(options.delayMs), 0, limits.delayMsMax) };
     const temporary = options.temporary ? { temporary: true } : {};
     this.#outcome = await this.#end({ kind: 'nack', lease: this.lease, ...delayMs, ...error, ...temporary });
   }

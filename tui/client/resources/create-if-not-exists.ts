@@ -1,7 +1,7 @@
-import { callOptions, knownOptions } from '../known-options.ts';
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { fieldsOf, type Item, type Kind, unsetValue } from '../definitions/sections.ts';
+import { callOptions, knownOptions } from '../known-options.ts';
 import { isUnknown } from '../send/send-errors.ts';
 import type { CallOptions } from '../transport/transport.ts';
 

@@ -1,4 +1,3 @@
-import { knownOptions, type Usage } from '../known-options.ts';
 import type {
   BrowsedMessage,
   BrowsePage,
@@ -11,6 +10,7 @@ import type {
 import type { Consumer, PurgeRequest, PurgeResult, QueueOptionsPatch } from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Reason } from '../../../proto/verdict.ts';
+import { knownOptions, type Usage } from '../known-options.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
 import { LeaseKeeper } from '../receive/lease-keeper.ts';
 import { handlerOf, type NamedHandlers, notAFunction } from '../receive/named-jobs.ts';

@@ -1,4 +1,3 @@
-import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type {
   BrowsedMessage,
   BrowsePage,
@@ -17,6 +16,7 @@ import type {
 import { type GroupPaths, messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { Place } from '../transport/leaders.ts';
@@ -37,7 +37,10 @@ export type RetryOptions = RetryRequest & CallOptions & { readonly search?: stri
  */
 export const releaseTimeoutMs = 2_000;
 
-const searchUsage: Usage<SearchOptions> = { call: 'search(text, …)', takes: { state: true, onLooked: true, ...callOptions } };
+const searchUsage: Usage<SearchOptions> = {
+  call: 'search(text, …)',
+  takes: { state: true, onLooked: true, ...callOptions },
+};
 const retryUsage: Usage<RetryOptions> = {
   call: 'retry(…)',
   takes: { ids: true, search: true, delayed: true, ...callOptions },

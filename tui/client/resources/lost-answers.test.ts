@@ -100,8 +100,10 @@ function repeatableCalls(admin: Chasqui, direct: Chasqui, url: string): Record<s
     readQueue: () => Promise.all([queues.list(), jobs.info(), jobs.why(), jobs.browse(), jobs.consumers()]),
     readTopic: () => Promise.all([topics.list(), topics.read('sales'), topics.addresses(), subscriptions.list()]),
     readHistory: () => Promise.all([admin.history(), queues.history('jobs'), topics.history('sales'), admin.stats()]),
-    readAccess: () => Promise.all([users.list(), users.info('eve'), users.rights(), grants.list(), admin.tokens.list()]),
-    readCluster: () => Promise.all([admin.clusterEvents(), admin.clusterSettings(), admin.ready(), admin.clients.list()]),
+    readAccess: () =>
+      Promise.all([users.list(), users.info('eve'), users.rights(), grants.list(), admin.tokens.list()]),
+    readCluster: () =>
+      Promise.all([admin.clusterEvents(), admin.clusterSettings(), admin.ready(), admin.clients.list()]),
     readSchedules: () => Promise.all([schedules.list(), schedules.get('tick'), schedules.times({ cron: '@daily' })]),
   };
 }
@@ -134,24 +136,21 @@ test('every repeatable call succeeds when its first answer is lost, and takes ef
 
 test('a settlement whose answer is lost takes effect once, and an ack finds out that it did', () =>
   withNode({ store: 'memory:' }, ({ address, token }) =>
-    withLostAnswers(
-      address,
-      async (url) => {
-        await using client = await connect({ nodes: url, token, learnNodes: false, backoff: { baseMs: 1, maxMs: 1 } });
-        await client.queues.create({ name: 'q', leaseMs: 600_000 }, ifNotExists);
-        const queue = client.queue('q');
-        assert.is((await rejection(queue.receiveBatch({ max: 5 }))).code, 'outcome_unknown');
-        await queue.send(Array(5).fill({ payload: 1 }));
-        const [acked, answered, nacked, rejected, released] = await queue.receiveBatch({ max: 5 });
-        await acked!.ack();
-        await answered!.ack({ result: 7 });
-        const others = [nacked!.nack({ delayMs: 600_000 }), rejected!.reject(), released!.release()];
-        for (const outcome of await Promise.allSettled(others))
-          if (outcome.status === 'rejected') assert.is(outcome.reason.code, 'outcome_unknown');
-        const { counts } = await queue.info();
-        assert.equal([counts.acked, counts.scheduled, counts.dead, counts.ready], [2, 1, 1, 1]);
-      },
-    ),
+    withLostAnswers(address, async (url) => {
+      await using client = await connect({ nodes: url, token, learnNodes: false, backoff: { baseMs: 1, maxMs: 1 } });
+      await client.queues.create({ name: 'q', leaseMs: 600_000 }, ifNotExists);
+      const queue = client.queue('q');
+      assert.is((await rejection(queue.receiveBatch({ max: 5 }))).code, 'outcome_unknown');
+      await queue.send(Array(5).fill({ payload: 1 }));
+      const [acked, answered, nacked, rejected, released] = await queue.receiveBatch({ max: 5 });
+      await acked!.ack();
+      await answered!.ack({ result: 7 });
+      const others = [nacked!.nack({ delayMs: 600_000 }), rejected!.reject(), released!.release()];
+      for (const outcome of await Promise.allSettled(others))
+        if (outcome.status === 'rejected') assert.is(outcome.reason.code, 'outcome_unknown');
+      const { counts } = await queue.info();
+      assert.equal([counts.acked, counts.scheduled, counts.dead, counts.ready], [2, 1, 1, 1]);
+    }),
   ));
 
 test.run();

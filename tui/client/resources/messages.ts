@@ -1,4 +1,3 @@
-import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type {
   MessageStatus,
   MessageStatusQuery,
@@ -12,6 +11,7 @@ import type { MessageEnd } from '../../../proto/http/results.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { fromMessageUuid } from '../../../proto/message-uuid.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson, isErrorOrPattern } from '../send/encode-json.ts';
 import { EndWaiter, type WaitOptions } from '../send/end-waiter.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
@@ -25,8 +25,14 @@ export interface SendOptions extends CallOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
-const sendUsage: Usage<SendOptions> = { call: 'messages.send(messages, …)', takes: { idempotencyKey: true, ...callOptions } };
-const statusUsage: Usage<CallOptions & MessageStatusQuery> = { call: 'status(id, …)', takes: { history: true, ...callOptions } };
+const sendUsage: Usage<SendOptions> = {
+  call: 'messages.send(messages, …)',
+  takes: { idempotencyKey: true, ...callOptions },
+};
+const statusUsage: Usage<CallOptions & MessageStatusQuery> = {
+  call: 'status(id, …)',
+  takes: { history: true, payloadText: true, ...callOptions },
+};
 
 /** Results of a send. `repeated` is true after a lost response: the results may then describe an earlier try. */
 export type SendAnswer = SendResults & { readonly repeated: boolean; readonly requestId: string | undefined };
@@ -80,9 +86,10 @@ export class Messages extends GroupMessages {
    * @throws ChasquiError `message_not_found`, `message_gone`, `invalid_message_id`.
    */
   status(id: string, options: CallOptions & MessageStatusQuery = {}): Promise<MessageStatus> {
-    const { history, ...rest } = knownOptions(options, statusUsage);
+    const { history, payloadText, ...rest } = knownOptions(options, statusUsage);
+    const query = { history, payloadText };
     const ask = (name: string): Promise<MessageStatus> =>
-      this.#calls.ask({ ...rest, method: 'GET', path: messagePaths.one(name), query: { history }, repeatable: true });
+      this.#calls.ask({ ...rest, method: 'GET', path: messagePaths.one(name), query, repeatable: true });
     return ask(id).catch((error) => {
       // A node before 0.3.0 takes only the plain id.
       const plain = fromMessageUuid(id);

@@ -1,6 +1,6 @@
-import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
+import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/feed.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';

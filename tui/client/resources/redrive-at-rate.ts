@@ -1,6 +1,6 @@
-import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 import { sleep } from '../transport/timers.ts';
 import type { Groups } from './groups.ts';

@@ -22,7 +22,11 @@ export class Schedules extends RestCalls {
    * @throws ChasquiError `schedule_exists`, `queue_not_found`, `invalid_cron`, `invalid_timezone`, `invalid_options`
    */
   async create(name: string, schedule: NewSchedule, given: CreateOptions = {}) {
-    const { ifNotExists, ...options } = createOptions(given, 'schedule', 'schedules.create(name, { queue, message, … })');
+    const { ifNotExists, ...options } = createOptions(
+      given,
+      'schedule',
+      'schedules.create(name, { queue, message, … })',
+    );
     const call = { ...options, path: schedulePaths.all, body: await encodeSchedule({ ...schedule, name }) };
     const create = () => this.calls.ask<Schedule>({ ...call, method: 'POST', repeatable: Boolean(ifNotExists) });
     if (!ifNotExists) return create();

@@ -1,7 +1,7 @@
-import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { PurgeResult } from '../../../proto/http/queues.ts';
 import type { Topic, TopicMessage as TopicMessageJson, TopicOptionsPatch } from '../../../proto/http/topics.ts';
+import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/feed.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { PublishedMessage } from '../receive/published-message.ts';
@@ -31,7 +31,10 @@ const publishUsage: Usage<CallOptions> = {
   takes: callOptions,
   instead: (name) => (isMessageField(name) ? `publish(path, { payload, ${name} })` : undefined),
 };
-const readUsage: Usage<ReadOptions> = { call: 'read(…)', takes: { from: true, filter: true, search: true, ...callOptions } };
+const readUsage: Usage<ReadOptions> = {
+  call: 'read(…)',
+  takes: { from: true, filter: true, search: true, ...callOptions },
+};
 
 /** A handle for one topic. It holds no resources, so you can create as many as you like. */
 export class TopicClient<Payload = unknown> {

@@ -1,9 +1,9 @@
-import { knownOptions, type Usage } from '../known-options.ts';
 import { randomId } from '../../../proto/bytes.ts';
 import { messagePaths } from '../../../proto/http/paths.ts';
 import type { EndsRequest, MessageEnd, MessageEnds } from '../../../proto/http/results.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, closedError, errorOfItem } from '../chasqui-error.ts';
+import { knownOptions, type Usage } from '../known-options.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 import { after, onAbort, soon } from '../transport/timers.ts';
@@ -23,7 +23,10 @@ export interface DigestWait extends WaitOptions {
   readonly digest?: string | undefined;
 }
 
-const waitUsage: Usage<WaitOptions> = { call: 'ended(id, …)', takes: { signal: true, timeoutMs: true, onProgress: true } };
+const waitUsage: Usage<WaitOptions> = {
+  call: 'ended(id, …)',
+  takes: { signal: true, timeoutMs: true, onProgress: true },
+};
 
 /** A poll without callers stops after this time. Stopping at once would close a connection that the next wait needs. */
 const idleMs = 200;

@@ -332,7 +332,10 @@ export class SendLane {
     if (batch.length === 0 || this.#returned.length > 0) return;
     try {
       if (this.#partitionCount === undefined) {
-        const asked = this.#options.cluster({ signal, timeoutMs: Math.max(this.#options.timeoutMs, this.#msLeft(batch)) });
+        const asked = this.#options.cluster({
+          signal,
+          timeoutMs: Math.max(this.#options.timeoutMs, this.#msLeft(batch)),
+        });
         const { partitionCount, featureLevel = 1 } = await unlessAborted(asked, signal);
         this.#partitionCount = partitionCount;
         this.#isPacked = featureLevel >= openRequestsFeatureLevel;

@@ -7,7 +7,11 @@ import { buffer } from 'node:stream/consumers';
  * Runs `body` with a proxy that loses the first answer to each write, after the node has done the work. `lost` lists
  * these calls by method, path and body. With `reads`, it loses the first answer to each read too.
  */
-export async function withLostAnswers(node: string, body: (url: string, lost: Set<string>) => Promise<void>, { reads = false } = {}) {
+export async function withLostAnswers(
+  node: string,
+  body: (url: string, lost: Set<string>) => Promise<void>,
+  { reads = false } = {},
+) {
   const lost = new Set<string>();
   const proxy = createServer(async (request, response) => {
     const { method, headers, url } = request;

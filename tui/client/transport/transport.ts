@@ -1,9 +1,9 @@
-import { callOptions } from '../known-options.ts';
-import { checkCall } from './check-call.ts';
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
+import { callOptions } from '../known-options.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
+import { checkCall } from './check-call.ts';
 import { exchangePoll } from './exchange-poll.ts';
 import { foreignFailure } from './foreign-answer.ts';
 import { ExchangeError, exchange, type HttpAnswer, type HttpRequest, userAgent } from './http-exchange.ts';

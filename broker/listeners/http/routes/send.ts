@@ -1,4 +1,3 @@
-import { type TraceName, traceHeadersOf } from '../../../../proto/trace-headers.ts';
 import type { FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
 import {
@@ -13,6 +12,7 @@ import { isJsonContent } from '../../../../proto/json-text.ts';
 import { limits } from '../../../../proto/limits.ts';
 import { deliveryOptionsOf } from '../../../../proto/options.ts';
 import { packedBatchType, receiptRunsType } from '../../../../proto/packed-batch.ts';
+import { type TraceName, traceHeadersOf } from '../../../../proto/trace-headers.ts';
 import { parseTime } from '../../../../proto/typed-time.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { checkSendIdentity, contentTypeFault, issuesMax, MessageBatch } from '../../../router/input-checks.ts';

@@ -24,7 +24,7 @@ test('the keyboard finds what one sensor of 1,000 said last', () =>
     await terminal.until(/\[addresses 1,000\]/);
     await terminal.type('/sensor-742\r');
     await terminal.until(
-      /sensor-742\/climate +temperature 742\.3 · battery 97 .*temperature +742\.3 .* 742\.1–742\.3/s,
+      /sensor-742\/climate +temperature 742\.3 · battery 97 .*temperature +742\.3 .*┌ 742\.3 .*└ 742\.1 /s,
     );
     await report(chasqui, 4);
     await terminal.until(/temperature 742\.3 → 742\.4, battery 97 → 96/);

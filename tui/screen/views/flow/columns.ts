@@ -38,7 +38,7 @@ export function columnsOf(lanes: readonly Lane[], width: number, laneRows: numbe
   const room = width - fixed.senders - receivers;
   const namesRoom = room - edges * fixed.edge;
   const wanted = (names: readonly string[]) =>
-    Math.max(isBoxed ? Math.floor(width / 6) : 12, ...names.map(({ length }) => length + margin));
+    Math.max(12, Math.floor(width / (isBoxed ? 6 : 7)), ...names.map(({ length }) => length + margin));
   const second = subNames.length > 0 ? Math.min(wanted(subNames), Math.floor(namesRoom / 2)) : 0;
   const first = Math.min(wanted(lanes.map(({ topicName, name }) => topicName ?? name)), namesRoom - second);
   const edge = Math.min(22, Math.floor((room - first - second) / edges));

@@ -166,6 +166,9 @@ test('the map names MQTT devices and subscribers, and calls all other senders "s
     });
     await ui.press('<ctrl-r>');
     await ui.until(/\n. tick [^\n]*no workers.*\n. senders [^\n]*no subscriptions/s);
+    await client.subscriptions.put('audit', { filter: '#' });
+    await ui.press('<ctrl-r>');
+    assert.not.match(await ui.until(/all topics.*audit/), 'no subscriptions');
   }));
 
 test('dots move only while messages flow and the map is drawn, and never for a screen reader', async () => {

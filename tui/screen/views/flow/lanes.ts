@@ -24,7 +24,7 @@ export interface Lane {
 export interface Survey {
   readonly lanes: readonly Lane[];
   readonly totals: Readonly<Record<Noun, number>>;
-  /** Whether the lanes include every subscription that the user may see. */
+  /** Whether a topic without a lane of a subscription has no subscription that the user may see. */
   readonly hasAllSubscriptions: boolean;
 }
 
@@ -53,7 +53,7 @@ export async function survey(client: Chasqui, shown: readonly Lane[], call: Call
   return {
     lanes: [...groups, ...alone],
     totals: { queue: queues.total, topic: topics.total, sub: subs.total },
-    hasAllSubscriptions: subs.items.size >= subs.total,
+    hasAllSubscriptions: subs.items.size >= subs.total && groups.every(({ topicName }) => topicName !== everyTopic),
   };
 }
 

@@ -33,7 +33,8 @@ export function edgeLine({ rate, token, trouble }: Edge, width: number, phase: n
   const look = trouble && lookOf(trouble).token;
   const stroke = look === 'danger' ? '━' : flows(rate) || rate === undefined ? '─' : '╌';
   const gap = gapOf(rate);
-  const wire = (length: number) => span(stroke.repeat(length), look ?? 'border');
+  // The busiest edges have one colour throughout, because Ink is slow with many changes of colour.
+  const wire = (length: number) => span(stroke.repeat(length), look ?? (gap < 6 ? token : 'border'));
   const line: Span[] = [];
   let drawn = 0;
   for (let at = phase % gap; flows(rate) && at < width - 1; at += gap) {

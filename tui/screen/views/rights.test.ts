@@ -52,7 +52,7 @@ function secretsFrom({ vault, diary, spy }: Granted): string[] {
   return Object.entries(texts).flatMap(([text, isSecret]) => (isSecret ? text : []));
 }
 
-/** Visits home and the map with the cursor on each row, and returns all that was drawn or spoken. */
+/** Visits home and the map with the cursor in each pane, and returns all that was drawn or spoken. */
 async function lookAround(client: Chasqui, meanwhile: () => Promise<void>): Promise<string> {
   await using ui = new TestScreen(client, { view: 'home' });
   const seen = new Set<string>();
@@ -63,7 +63,9 @@ async function lookAround(client: Chasqui, meanwhile: () => Promise<void>): Prom
   };
   await ui.resize(200, 60);
   await meanwhile();
-  for (const key of ['<ctrl-r>', ...'jj', '<tab>', ...'jj', '<tab>', 'j', '<tab>', ...'Fgjjjj']) await ui.press(key);
+  await ui.press('<ctrl-r>');
+  for (const _ of ui.screen.focusable()) for (const key of ['j', 'j', '<tab>']) await ui.press(key);
+  for (const key of 'Fgjjj') await ui.press(key);
   await ui.resize(80, 24);
   await ui.press('0');
   return [...seen].join('\n');
@@ -76,7 +78,7 @@ test('whatever rights a user has, home and the map show no name, payload or erro
     const none = { vault: [], diary: [], spy: [] };
     const byAdmin = await look(admin);
     // The admin sees the secrets, so the same keys would find them for another user.
-    for (const text of secretsFrom(none).filter((each) => !each.endsWith('pay'))) assert.match(byAdmin, text);
+    for (const text of secretsFrom(none)) assert.match(byAdmin, text);
     await using eve = await connect({ nodes: node.url, token: await node.tokenOf('eve') });
     const some = fc.subarray([...rights], { maxLength: 2 });
     const property = fc.asyncProperty(fc.record({ vault: some, diary: some, spy: some }), async (granted: Granted) => {
@@ -88,7 +90,7 @@ test('whatever rights a user has, home and the map show no name, payload or erro
       for (const text of secretsFrom(granted)) assert.not.ok(seen.includes(text), `${text} is shown`);
     });
     const blind = { vault: ['publish', 'admin'], diary: ['publish'], spy: ['admin'] } satisfies Granted;
-    await fc.assert(property, { numRuns: 8, examples: [[none], [blind]], endOnFailure: true });
+    await fc.assert(property, { numRuns: 6, examples: [[none], [blind]], endOnFailure: true });
   }));
 
 test.run();

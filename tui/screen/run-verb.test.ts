@@ -99,4 +99,15 @@ test('a topic is created, subscribed to and deleted, and a subscription is moved
     await ui.until(/No topics yet/);
   }));
 
+test('a subscription whose owner may not read the topic does not prevent the question', () =>
+  withScreen({ view: 'topics' }, async (ui, admin, node) => {
+    await using ana = await connect({ nodes: node.url, token: await node.tokenOf('ana') });
+    await admin.topics.create({ name: 'pay', private: true });
+    await admin.grants.put('ana', 'pay', ['consume']);
+    await ana.subscriptions.put('hers', { filter: 'pay/#' });
+    assert.match(await ui.press('<ctrl-r>d'), 'The subscription hers reads pay.');
+    await admin.grants.remove('ana', 'pay');
+    assert.match(await ui.press('d'), /Delete topic pay.*▸ Keep/s);
+  }));
+
 test.run();

@@ -9,6 +9,7 @@ export async function refuseIfSubscribed({ client }: Screen, topic: string, sign
   // A subscription whose owner may not read the topic is deleted with it.
   const query = { username: reader.owner, action: 'browse', name: reader.filter } as const;
   const access = await client.grants.explain(query, { signal }).catch(() => undefined);
+  const wayOut = 'Delete it first: press 3, then d. :topic purge deletes only the messages.';
   if (access?.decisions.some(({ allowed }) => allowed))
-    throw new Error(`The subscription ${reader.name} reads ${topic}. Delete it first: press 3, then d.`);
+    throw new Error(`The subscription ${reader.name} reads ${topic}. ${wayOut}`);
 }

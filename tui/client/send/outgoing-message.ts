@@ -14,6 +14,7 @@ import { parseTime } from '../../../proto/typed-time.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { TraceHeaders } from '../tracing.ts';
 import { encodeJson, wrongField } from './encode-json.ts';
+import { wholeDelay } from './whole-delay.ts';
 
 /** A message to send. docs/options.md explains its options. */
 export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
@@ -134,9 +135,6 @@ const encoders: Readonly<Record<string, Encoder>> = {
 };
 
 export const isMessageField = (name: string): boolean => Object.hasOwn(encoders, name);
-
-/** Rounds a delay such as `due - Date.now()` up to whole milliseconds. A time that has passed means now. */
-export const wholeDelay = (ms: number): number => (Number.isFinite(ms) ? Math.max(0, Math.ceil(ms)) : ms);
 
 function encoderOf(spec: OptionSpec): Encoder {
   if (spec.type === 'headers') return encodeHeaders;

@@ -1,7 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
-import { drawnByInk, TestScreen, withScreen } from './test/with-screen.ts';
+import { plainText } from './terminal/components/picture-text.tsx';
+import { clickableText, TestScreen, withScreen } from './test/with-screen.ts';
 
 test('the top line names the user and the context, and does not repeat the user', () =>
   withScreen({}, async (ui, client) => {
@@ -54,11 +55,10 @@ test('Ink draws only ASCII where it must, and keeps the borders in place beside 
   withScreen({ view: 'queues' }, async (ui, client) => {
     await client.queues.create({ name: 'orders', description: 'año 世界 नमस्ते น้ำ 🚀' });
     await ui.until(/año/);
-    const rows = (await drawnByInk(ui.frame, { colors: 16, isAscii: true })).split('\n');
+    const rows = plainText(ui.frame.picture, { colors: 16, isAscii: true }).split('\n');
     assert.not.match(rows.join(''), /[^ -~]/);
     assert.equal(new Set(rows.slice(2, -2).map(({ length }) => length)), new Set([120]));
-    const drawn = await drawnByInk(ui.frame);
-    assert.is(drawn.replaceAll('\u200c', '').normalize('NFKC'), ui.text.normalize('NFKC'));
+    assert.is(ui.text.replaceAll('\u200c', '').normalize('NFKC'), clickableText(ui.frame).normalize('NFKC'));
   }));
 
 test.run();

@@ -24,7 +24,7 @@ export interface Picture {
 
 export interface Frame {
   readonly picture: Picture;
-  /** The picture as rows, for clicks and for snapshots, which do not load Ink. */
+  /** The picture as rows of spans, to find the span that a click hits. Ink draws everything that users see. */
   readonly rows: readonly Line[];
   /** The frame for a screen reader: the focused pane, the status and the keys. */
   spoken(): string;

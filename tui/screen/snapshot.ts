@@ -3,7 +3,8 @@ import type { Frame } from './frame.ts';
 import type { ScreenOptions, Terminal } from './screen.ts';
 import { Session } from './session.ts';
 import { isTooSmall, type Size, smallestSize } from './terminal/box.ts';
-import { lineText, paintLine } from './terminal/line.ts';
+import { plainText, styledText } from './terminal/components/picture-text.tsx';
+import { lookOf } from './terminal/look.ts';
 import { views } from './views/views.ts';
 
 const noTerminal: Terminal = { copy: () => {}, lend: async () => {}, quit: () => {} };
@@ -27,9 +28,10 @@ export async function takeSnapshot(
   try {
     session.screen.size = size;
     session.update();
-    return (await promise).rows
-      .map((line) => (hasColor ? paintLine(line, { colors: 256 }) : lineText(line)).trimEnd())
-      .join('\n');
+    const { picture } = await promise;
+    return hasColor
+      ? styledText(picture, { ...lookOf(process.env, 8), colors: 256, isAscii: false })
+      : plainText(picture);
   } finally {
     await session.stop();
   }

@@ -1,6 +1,5 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { stripVTControlCharacters } from 'node:util';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../../client/client.ts';
@@ -8,9 +7,9 @@ import { type NodeUnderTest, withNodeAndClient } from '../../client/test/with-no
 import type { Frame } from '../frame.ts';
 import type { Screen, ScreenOptions, View } from '../screen.ts';
 import { Session } from '../session.ts';
+import { plainText, styledText } from '../terminal/components/picture-text.tsx';
 import type { KeyEvent } from '../terminal/input.ts';
-import { lineText, lineWidth, paintLine } from '../terminal/line.ts';
-import type { Look } from '../terminal/look.ts';
+import { lineText, lineWidth } from '../terminal/line.ts';
 import { views } from '../views/views.ts';
 import { inTimeZone } from './in-time-zone.ts';
 
@@ -25,13 +24,8 @@ const framesFolder = join(import.meta.dirname, '../../../../tui/screen/test/fram
 /** Removes the row of tabs and their keys, so that a new view does not change the frames of all others. */
 const withoutTabs = (frame: string): string => frame.replace(/\n.*/, '').replace(/0-\d switch/, '');
 
-const textOf = ({ rows }: Frame): string => rows.map((line) => lineText(line).trimEnd()).join('\n');
-
-/** The text that the components draw. Ink is loaded only by the tests that need it, because that takes a second. */
-export async function drawnByInk({ picture }: Frame, look?: Look): Promise<string> {
-  const { inkText } = await import('../terminal/components/test/ink-text.tsx');
-  return stripVTControlCharacters(inkText(picture, look)).replace(/ +$/gm, '');
-}
+/** The text of the rows in which a click is looked up. */
+export const clickableText = ({ rows }: Frame): string => rows.map((line) => lineText(line).trimEnd()).join('\n');
 
 /** A screen of 120×40 without a terminal. */
 export class TestScreen implements AsyncDisposable {
@@ -40,6 +34,8 @@ export class TestScreen implements AsyncDisposable {
   readonly copied: string[] = [];
   quitReason: string | undefined;
   frame!: Frame;
+  /** The picture that Ink drew last, as JSON, and its text. Ink is slow, and most frames repeat the one before. */
+  #drawn = { content: '', text: '' };
 
   constructor(client: Chasqui, setup: Setup = {}) {
     const terminal = {
@@ -59,8 +55,12 @@ export class TestScreen implements AsyncDisposable {
     this.session.update();
   }
 
+  /** The text that Ink draws for the latest frame. */
   get text(): string {
-    return textOf(this.frame);
+    const { picture } = this.frame;
+    const content = JSON.stringify(picture);
+    if (content !== this.#drawn.content) this.#drawn = { content, text: plainText(picture) };
+    return this.#drawn.text;
   }
 
   /** Types keys at once, such as `corders<enter>` or `<ctrl-r>`. Returns the text once the screen has settled. */
@@ -80,14 +80,15 @@ export class TestScreen implements AsyncDisposable {
 
   /** Waits until the screen has settled and matches. */
   until(pattern: RegExp): Promise<string> {
-    const check = (): string => {
-      if ((this.session.isSettled || this.quitReason) && pattern.test(this.text)) {
-        this.session.update();
-        if (this.session.isSettled || this.quitReason) return this.text;
-      }
-      throw new Error(`\n${this.text}`);
+    const isSettled = () => this.session.isSettled || this.quitReason !== undefined;
+    const check = (): string | false => {
+      if (!isSettled() || !pattern.test(this.text)) return false;
+      this.session.update();
+      return isSettled() && this.text;
     };
-    return waitUntil(`the screen shows ${pattern}`, check, { everyMs: 5 });
+    return waitUntil(`the screen shows ${pattern}`, check, { everyMs: 5 }).catch((error: Error) => {
+      throw new Error(`${error.message.split(': still false')[0]}:\n${this.text}`, { cause: error });
+    });
   }
 
   resize(width: number, height: number): Promise<string> {
@@ -104,7 +105,8 @@ export class TestScreen implements AsyncDisposable {
     using _ = inTimeZone('UTC');
     for (const size of sizes) {
       const [width, height] = size.split('x').map(Number) as [number, number];
-      const text = `${await this.resize(width, height)}\n`.replace(/\d\d:\d\d:\d\d/g, '12:00:00');
+      const drawn = await this.resize(width, height);
+      const text = `${drawn}\n`.replace(/\d\d:\d\d:\d\d/g, '12:00:00');
       const { frame } = this;
       const file = join(framesFolder, `${name}-${size}.txt`);
       const { UPDATE_FRAMES, FRAME_PICTURES } = process.env;
@@ -112,14 +114,11 @@ export class TestScreen implements AsyncDisposable {
         frame.rows.every((line) => lineWidth(line) === width),
         `a row has the wrong width in\n${text}`,
       );
-      assert.snapshot(await drawnByInk(frame), textOf(frame), `Ink draws ${name}-${size} differently`);
+      assert.snapshot(clickableText(frame), drawn, `clicks miss their text in ${name}-${size}`);
       if (UPDATE_FRAMES) mkdirSync(framesFolder, { recursive: true });
       if (UPDATE_FRAMES) writeFileSync(file, text);
       if (FRAME_PICTURES)
-        writeFileSync(
-          join(FRAME_PICTURES, `${name}-${size}.ansi`),
-          frame.rows.map((line) => paintLine(line, { colors: 256 })).join('\n'),
-        );
+        writeFileSync(join(FRAME_PICTURES, `${name}-${size}.ansi`), styledText(frame.picture, { colors: 256 }));
       assert.snapshot(withoutTabs(text), withoutTabs(readFileSync(file, 'utf8')), `${name}-${size}`);
     }
     await this.resize(before.width, before.height);
@@ -136,8 +135,6 @@ export function withScreen(
   body: (ui: TestScreen, client: Chasqui, node: NodeUnderTest) => Promise<void>,
 ): Promise<void> {
   return withNodeAndClient(async (client, node) => {
-    // Loading Ink blocks the node too. On a busy machine, a poll of an open screen would time out.
-    if (setup.isSteady) await import('../terminal/components/test/ink-text.tsx');
     await setup.given?.(client);
     await using ui = new TestScreen(client, setup);
     await ui.until(/● live/);

@@ -47,8 +47,7 @@ export class LeaseKeeper {
    */
   adopt(again: ReceivedMessage): boolean {
     const { message, onLost } = this.#held.get(again.id) ?? {};
-    // After a restore, the id may belong to another message.
-    if (message === undefined || message.settled || +message.publishedAt !== +again.publishedAt) return false;
+    if (message === undefined || message.settled || !ReceivedMessage.areSame(message, again)) return false;
     ReceivedMessage.takeLease(message, again);
     this.#begin(message, onLost!);
     return true;

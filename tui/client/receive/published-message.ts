@@ -20,6 +20,11 @@ export class PublishedMessage<Payload = unknown> {
     message.#checked = { value };
   }
 
+  /** Whether two deliveries are of one message. The id alone does not tell, because it can repeat after a restore. */
+  static areSame(one: PublishedMessage, other: PublishedMessage): boolean {
+    return one.id === other.id && one.#json.publishedAt === other.#json.publishedAt;
+  }
+
   constructor(json: PublishedJson) {
     this.#json = json;
   }

@@ -45,7 +45,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   /** Acks a message for a worker. `onSent` is called when the ack leaves this process, before the node has stored it. */
   static ackForWorker(message: ReceivedMessage, onSent: () => void): Promise<unknown> {
-    return message.#end({ kind: 'ack', lease: message.lease, id: message.id, onSent });
+    return message.#end({ kind: 'ack', lease: message.lease, message, onSent });
   }
 
   /** Calls `action` once the node has confirmed an ack of this settled message. */
@@ -112,7 +112,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     if (options?.result !== undefined) return this.#ackWithResult(options);
     // The cast hides the result. Hiding it with another promise would cost as much as the ack itself.
     return this.#end(
-      { kind: 'ack', lease: this.lease, id: this.id },
+      { kind: 'ack', lease: this.lease, message: this },
       options?.late,
     ) as Promise<unknown> as Promise<void>;
   }
@@ -171,7 +171,10 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   async #ackWithResult(options: AckOptions): Promise<void> {
     if (this.address !== undefined) throw wrongField('/result', 'is for queues only');
-    await this.#end({ kind: 'ackWithResult', lease: this.lease, id: this.id, ...encodeResult(options) }, options.late);
+    await this.#end(
+      { kind: 'ackWithResult', lease: this.lease, message: this, ...encodeResult(options) },
+      options.late,
+    );
   }
 
   #end(settlement: Settlement, late?: boolean): Promise<Settled> {

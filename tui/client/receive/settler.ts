@@ -9,18 +9,19 @@ import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { isTemporaryRefusal, mayHaveHappened } from '../transport/retry-rules.ts';
 import { after, sleep } from '../transport/timers.ts';
 import { ProgressReporter } from './progress-reporter.ts';
+import { PublishedMessage } from './published-message.ts';
 
 /** A consumer's action on one leased message: ack, nack, reject, extend or release. */
 export type Settlement = { readonly late?: true } & (
   | {
       readonly kind: 'ack';
       readonly lease: string;
-      /** The message's id, to look up the outcome after a lost response. */
-      readonly id?: string;
+      /** The message, to look up the outcome after a lost response and to recognise its next delivery. */
+      readonly message: PublishedMessage;
       /** Called when the ack leaves this process. Such an ack does not wait for the answers to earlier ones. */
       readonly onSent?: () => void;
     }
-  | ({ readonly kind: 'ackWithResult'; readonly lease: string; readonly id: string } & EncodedResult)
+  | ({ readonly kind: 'ackWithResult'; readonly lease: string; readonly message: PublishedMessage } & EncodedResult)
   | { readonly kind: 'release'; readonly lease: string }
   | {
       readonly kind: 'nack';
@@ -44,6 +45,8 @@ interface Pending {
   failures: number;
   /** The refusal of an ack that is now tried as a late one. */
   stale?: ChasquiError;
+  /** The lease of a later delivery of the acked message. It is used if the ack's own lease has ended. */
+  nextLease?: string | undefined;
 }
 
 export interface SettlerOptions {
@@ -81,6 +84,8 @@ export class Settler {
   readonly #batcher: Batcher<Pending>;
   /** Acks and other settlements that wait for a retry, or for a lookup of their outcome after a lost response. */
   readonly #pausing = new Set<Promise<void>>();
+  /** A worker's acks that have no outcome yet, by the id of their message. */
+  readonly #acks = new Map<string, Pending>();
   /** Ends the open requests and pauses. */
   #aborter = new Aborter();
   #hurry: { readonly since: number; readonly ms: number; readonly cancel: () => void } | undefined;
@@ -100,9 +105,30 @@ export class Settler {
    */
   settle(settlement: Settlement): Promise<Settled> {
     const since = performance.now();
-    return new Promise((resolve, reject) =>
-      this.#batcher.add({ settlement, since, resolve, reject, repeated: false, failures: 0 }),
-    );
+    return new Promise((resolve, reject) => {
+      const pending = { settlement, since, resolve, reject, repeated: false, failures: 0 };
+      if ('message' in settlement && this.#options.workerLeaseMs) this.#acks.set(settlement.message.id, pending);
+      this.#batcher.add(pending);
+    });
+  }
+
+  /**
+   * Gives the lease of a new delivery to the open ack of the same message, so that a job that is done does not run
+   * again. Returns false if there is no such ack.
+   */
+  adopt(again: PublishedMessage & { readonly lease: string }): boolean {
+    const pending = this.#acks.get(again.id);
+    const message = pending && messageOf(pending);
+    if (message === undefined || !PublishedMessage.areSame(message, again)) return false;
+    pending!.nextLease = again.lease;
+    return true;
+  }
+
+  /** Forgets an ack that is not tried again, and gives back a lease that it has adopted but not used. */
+  #forget(pending: Pending): void {
+    const id = messageOf(pending)?.id;
+    if (id !== undefined && this.#acks.get(id) === pending) this.#acks.delete(id);
+    if (pending.nextLease !== undefined) this.settle({ kind: 'release', lease: pending.nextLease }).catch(() => {});
   }
 
   /** Gives the open settlements at most `ms` from now, and each later one `ms` too, so that a worker can stop. */
@@ -162,8 +188,7 @@ export class Settler {
       if (this.#again(pending, error)) return;
     }
     // A node that takes no late acks refuses the whole request.
-    if (pending.stale !== undefined) this.#refuse(pending, pending.stale);
-    else pending.reject(pending.repeated ? unknownOutcome(error) : error);
+    this.#refuse(pending, pending.stale ?? error);
   }
 
   /**
@@ -180,6 +205,7 @@ export class Settler {
 
   #decide(pending: Pending, result: Settled | SettleRefused | undefined): void {
     if (result !== undefined && !('error' in result)) {
+      this.#forget(pending);
       pending.resolve(result);
       return;
     }
@@ -188,30 +214,32 @@ export class Settler {
         ? new ChasquiError('outcome_unknown', { detail: 'The answer does not have one result per lease.' })
         : errorOfItem(result.error);
     pending.repeated ||= mayHaveHappened(error);
-    if (!this.#again(pending, error) && !this.#ackLate(pending, error)) this.#refuse(pending, error);
+    if (!this.#again(pending, error) && !this.#ackAnew(pending, error)) this.#refuse(pending, error);
   }
 
-  /** Repeats a worker's ack as a late one if its lease has ended. Returns whether it does. */
-  #ackLate(pending: Pending, error: ChasquiError): boolean {
-    const { settlement } = pending;
-    const isAck = settlement.kind === 'ack' || settlement.kind === 'ackWithResult';
-    if (this.#options.workerLeaseMs === undefined || error.code !== 'stale_lease' || !isAck || settlement.late)
-      return false;
+  /** Repeats a worker's ack whose lease has ended: with an adopted lease, or else as a late ack. Returns whether it does. */
+  #ackAnew(pending: Pending, error: ChasquiError): boolean {
+    const { settlement, nextLease } = pending;
+    if (!this.#options.workerLeaseMs || error.code !== 'stale_lease' || !('message' in settlement)) return false;
+    if (settlement.late && nextLease === undefined) return false;
     pending.stale = error;
-    pending.settlement = { ...settlement, late: true };
+    pending.nextLease = undefined;
+    pending.settlement = nextLease === undefined ? { ...settlement, late: true } : { ...settlement, lease: nextLease };
     this.#batcher.add(pending);
     return true;
   }
 
-  #refuse(pending: Pending, error: ChasquiError): void {
+  #refuse(pending: Pending, error: unknown): void {
+    this.#forget(pending);
     if (!pending.repeated) pending.reject(error);
-    else if (error.code === 'stale_lease') this.#track(this.#lookUp(pending, error));
+    else if (error instanceof ChasquiError && error.code === 'stale_lease') this.#track(this.#lookUp(pending, error));
     else pending.reject(unknownOutcome(error));
   }
 
   /** Handles a stale lease after a lost response: the message's status shows whether our ack succeeded. */
-  async #lookUp({ settlement, resolve, reject }: Pending, error: ChasquiError): Promise<void> {
-    const id = 'id' in settlement ? settlement.id : undefined;
+  async #lookUp(pending: Pending, error: ChasquiError): Promise<void> {
+    const { resolve, reject } = pending;
+    const id = messageOf(pending)?.id;
     const isAcked = id !== undefined && (await this.#messages.isAcked(this.#group, id, this.#call).catch(() => false));
     if (isAcked) resolve({ outcome: 'acked' });
     else reject(unknownOutcome(error));
@@ -241,6 +269,7 @@ export class Settler {
   }
 }
 
+const messageOf = ({ settlement }: Pending) => ('message' in settlement ? settlement.message : undefined);
 const onSentOf = ({ settlement }: Pending) => (settlement.kind === 'ack' ? settlement.onSent : undefined);
 
 function batchSize(waiting: readonly Pending[], open: number): number {
@@ -266,7 +295,8 @@ function requestOf(batch: readonly Pending[]): SettleRequest {
   return { ...request, ...(batch[0]?.settlement.late && { late: true }) };
 }
 
-const fieldsOf = ({ kind: _kind, id: _id, late: _late, ...fields }: Settlement & { readonly id?: string }) => fields;
+const fieldsOf = ({ kind: _kind, message: _message, late: _late, ...fields }: Settlement & { message?: unknown }) =>
+  fields;
 
 /** Builds the `outcome_unknown` error for an ack or other settlement whose response was lost. */
 function unknownOutcome(cause: unknown): ChasquiError {

@@ -22,6 +22,17 @@ function block(ms: number): void {
   performance.now = () => now() + ms;
 }
 
+/** A script in which each delivery has its own lease: `lease-x-1`, `lease-x-2`, … */
+function withNumberedLeases(queue: ScriptedQueue): Script {
+  let deliveries = 0;
+  return async (asked) => {
+    const answer = await queue.script(asked);
+    const { messages = [] } = answer.body as { messages?: { lease: string }[] };
+    for (const message of messages) message.lease += `-${++deliveries}`;
+    return answer;
+  };
+}
+
 test('the signal fires at the end of the lease, although the extension still waits for its answer', () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1);
@@ -131,6 +142,43 @@ for (const results of [false, true]) {
     }));
 }
 
+for (const concurrency of [1, 2]) {
+  test(`a job that blocks the process beyond its lease runs once (concurrency ${concurrency})`, () =>
+    withNodeAndClient(async (client) => {
+      await client.queues.create({ name: 'jobs', leaseMs: 1_000 });
+      const jobs = client.queue('jobs');
+      await jobs.send({ payload: 1 });
+      const heard: unknown[] = [];
+      const handler = () => {
+        heard.push('run');
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_200);
+      };
+      void jobs.work(handler, { concurrency, onDone: () => heard.push('done'), onError: (error) => heard.push(error) });
+      await waitUntil('it has ended', () => heard.length > 1);
+      assert.equal(heard, ['run', 'done']);
+    }));
+}
+
+test('a job that is delivered again while its ack is open is acked with the new lease, and does not run again', () => {
+  const queue = new ScriptedQueue('jobs');
+  queue.push(1);
+  queue.stale.add('lease-1-1');
+  const deliver = withNumberedLeases(queue);
+  const adopted = gate();
+  const script: Script = async (asked) => {
+    if (queue.received.length === 2 && !isSettle(asked)) adopted.open();
+    if (asked.body?.ack?.includes('lease-1-1') && !asked.body.late) queue.push(1);
+    if (isSettle(asked)) await adopted.opened;
+    return deliver(asked);
+  };
+  return withClient(script, async ({ client }) => {
+    let runs = 0;
+    void client.queue('jobs').work(() => runs++);
+    await waitUntil('it is acked', () => queue.leases('ack').length > 0);
+    assert.equal([runs, queue.leases('ack')], [1, ['lease-1-2']]);
+  });
+});
+
 test('a node without late acks leaves the error stale_lease', () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1);
@@ -226,14 +274,7 @@ test('a worker with a prefetch never asks for no message, however its clock jump
 test('a job that a crashed node delivers again runs once, and is acked with its new lease', () => {
   const queue = new ScriptedQueue('jobs');
   queue.push(1);
-  let deliveries = 0;
-  const script: Script = async (asked) => {
-    const answer = await queue.script(asked);
-    const { messages = [] } = answer.body as { messages?: { lease: string }[] };
-    for (const message of messages) message.lease += `-${++deliveries}`;
-    return answer;
-  };
-  return withClient(script, async ({ client }) => {
+  return withClient(withNumberedLeases(queue), async ({ client }) => {
     const end = gate();
     const started: ReceivedMessage[] = [];
     void client.queue('jobs').work((message) => started.push(message) && end.opened, { concurrency: 2 });

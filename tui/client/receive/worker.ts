@@ -209,7 +209,7 @@ export class Worker implements WorkerControls {
     return releaseAll(this.#waiting.splice(0));
   }
 
-  async #round({ prefetcher, keeper, prefetch }: WorkerParts): Promise<void> {
+  async #round({ prefetcher, keeper, settler, prefetch }: WorkerParts): Promise<void> {
     if (this.#isPaused && this.#waiting.length > 0) return this.#releaseWaiting();
     const { batch } = this.#options;
     const places = this.#oneByOne ? 1 - this.#running.size : (this.#concurrency - this.#running.size) * batch.size;
@@ -221,7 +221,8 @@ export class Worker implements WorkerControls {
       });
       return;
     }
-    const messages = (await prefetcher.fetch(free, size, this.#poll.signal)).filter((one) => !keeper.adopt(one));
+    const fetched = await prefetcher.fetch(free, size, this.#poll.signal);
+    const messages = fetched.filter((one) => !keeper.adopt(one) && !settler.adopt(one));
     this.#oneByOne = messages.some(({ alone }) => alone);
     if (this.#oneByOne && messages.length + this.#running.size + this.#waiting.length > 1)
       await releaseAll(messages.splice(0));

@@ -1,7 +1,7 @@
 import { soon } from '../transport/timers.ts';
 
 /** How long handlers may start one after another, before timers and sockets are served. */
-const sliceMs = 25;
+const sliceMs = 100;
 /** When the first handler of this round of the event loop started. All workers of the process share it. */
 let sliceStart: number | undefined;
 

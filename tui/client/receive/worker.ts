@@ -34,7 +34,7 @@ export type BatchHandler<Payload = unknown> = (
   context: {
     readonly signal: AbortSignal;
     /** Fails one message of the batch, as if a handler of that message had thrown `error`. */
-    readonly fail: (message: ReceivedMessage, error: unknown) => void;
+    fail(this: void, message: ReceivedMessage, error: unknown): void;
   },
 ) => unknown;
 

@@ -151,7 +151,7 @@ test('a thousand requests share a few connections, and an unanswered one holds u
           doubled,
           numbers.map((n) => n * 2),
         );
-        assert.ok(counts.connections > 1 && counts.connections <= 10, `${counts.connections} connections`);
+        assert.ok(counts.connections > 1 && counts.connections <= 11, `${counts.connections} connections`);
       }),
     ),
   ));

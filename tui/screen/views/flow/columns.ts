@@ -16,6 +16,10 @@ const widths = [
 
 export const widthsAt = (width: number) => widths.find(({ from }) => width >= from)!;
 
+/** The rows for the headings. They go if the map is low, or if their row would make all `count` lanes lower. */
+export const headingRowsFor = (count: number, height: number): number =>
+  height < 12 || height === 2 * count || height === 3 * count ? 0 : 1;
+
 /** The rows of each lane, if there are `count` lanes. A tall map that cannot show all keeps a row for the errors. */
 export function laneRowsFor(count: number, { width, height }: Size): number {
   if (count * 3 <= height && width >= 96) return count * 4 <= height ? 4 : 3;

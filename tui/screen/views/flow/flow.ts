@@ -4,7 +4,6 @@ import { errorText } from '../../connection.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';
 import { type Action, moveActions, type Pane, withSpare } from '../../page.ts';
 import type { Reading } from '../../polls.ts';
-import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 import type { Box, Size } from '../../terminal/box.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
@@ -13,7 +12,7 @@ import { historyPane } from '../queues/history.ts';
 import { groupActions, nounOf } from '../queues/queues.ts';
 import { lookOf, reasonText } from '../queues/verdict.ts';
 import { type Noun, showResource, words } from '../resources.ts';
-import { laneRowsFor, widthsAt } from './columns.ts';
+import { headingRowsFor, laneRowsFor, widthsAt } from './columns.ts';
 import { Drawing, type DrawnLane, type Stop } from './drawing.ts';
 import {
   byNeed,
@@ -98,7 +97,7 @@ class FlowMap implements Pane {
       this.#lanes = [];
       return { title, lines: emptyLines({ value, error }, width) };
     }
-    const rows = height - (height >= 12 ? 1 : 0);
+    const rows = height - headingRowsFor(value.lanes.length, height);
     const laneRows = laneRowsFor(value.lanes.length, { width, height: rows });
     this.#choose(value, Math.min(lanesMax, Math.floor(rows / laneRows)), isFocused);
     const drawing = new Drawing({
@@ -207,26 +206,7 @@ function goTo(screen: Screen, { noun, name, topicName, group, schedules }: Drawn
 
 function laneActions(screen: Screen, { group, name }: Lane): Action[] {
   const copy: Action = { key: 'copy', label: 'copy', run: () => screen.copy(name, name) };
-  if (group === undefined) return [copy];
-  const noun = nounOf(group);
-  return [
-    verbAction(screen, {
-      verb: `${noun} retry`,
-      key: 'retry',
-      label: 'retry now',
-      inFooter: true,
-      values: { name, id: '', search: '' },
-      refusal: !group.retrying && `No message of ${name} waits for a retry.`,
-    }),
-    {
-      key: 'deadLetters',
-      label: 'dead letters',
-      inFooter: group.counts.dead > 0,
-      run: () => openDeadLetters(screen, noun, name),
-    },
-    ...groupActions(screen, noun, group),
-    copy,
-  ];
+  return [...(group ? groupActions(screen, nounOf(group), group) : []), copy];
 }
 
 /** The troubles of a lane in whole sentences, for the rows that the map does not need. */

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { withNode } from '../../../broker/test/rig/with-node.ts';
 import { connect } from '../client.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
@@ -55,6 +56,18 @@ test('replace and dedupUntil are refused wherever they would have no effect', ()
     assert.match(await errorOf(plain.update({ dedupUntil: 'end' })), 'dedupUntil cannot be changed');
     const subscribing = client.subscription('all').put({ filter: 'news/#', dedupUntil: 'end' });
     assert.match(await errorOf(subscribing), 'dedupUntil is for queues only');
+  }));
+
+test('below feature level 6, unique ids and replace are refused, and a handler with progress runs as usual', () =>
+  withNode({ store: 'memory:', maxFeatureLevel: 5 }, async ({ address, token }) => {
+    await using client = await connect({ nodes: address, token });
+    assert.match(await errorOf(client.queues.create({ name: 'jobs', dedupUntil: 'end' })), /^upgrade_needed/);
+    await client.queues.create({ name: 'jobs' });
+    const jobs = client.queue('jobs');
+    assert.match(await errorOf(jobs.send(job(1))), /^upgrade_needed/);
+    assert.match(await errorOf(jobs.settle({ extend: [{ lease: 'none', progress: 1 }] })), /^upgrade_needed/);
+    void jobs.work((message) => message.progress(1));
+    assert.is((await jobs.send({ payload: 2 }, { wait: true })).state, 'acked');
   }));
 
 test.run();

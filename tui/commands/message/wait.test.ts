@@ -41,7 +41,7 @@ test('message wait and message status show the result of queue ack --result', ()
     assert.equal([payload, result], [1, { sum: 3 }]);
   }));
 
-test('message status shows the progress of a leased message, with unsafe characters escaped', () =>
+test('message status and a wait in a terminal show the progress of a leased message, with unsafe characters escaped', () =>
   withCommands(async ({ run }) => {
     await run('queue create jobs');
     await run('queue send jobs 1');
@@ -51,6 +51,10 @@ test('message status shows the progress of a leased message, with unsafe charact
       (await run(`message status ${id}`, { terminal: { stdout: true } })).out,
       'progress {"step":"a\\u009b"}',
     );
+    const { shell, ended } = startCommandLine(`message wait ${id}`, { terminal: { stderr: true } });
+    await waitUntil('the wait shows the progress', () => shell.err().includes(`${id}: progress {"step"`));
+    await run(`queue ack jobs ${lease}`);
+    assert.is((await ended).exitCode, 0);
   }));
 
 test('a wait says that it retries, and names no time limit that it does not have', async () => {

@@ -22,6 +22,16 @@ test('a message is sent, received, extended, released, nacked, rejected, redrive
     assert.is((await client.queues.info('orders')).counts.acked, 1);
   }));
 
+test('the view of a leased message shows its progress', () =>
+  withQueue(orders(1), async (ui, client) => {
+    const [message] = await client.queue('orders').receiveBatch();
+    await client.queue('orders').settle({ extend: [{ lease: message!.lease, progress: { done: 3 } }] });
+    await ui.press('<ctrl-r><tab><right>');
+    await ui.until(/\[leased 1\]/);
+    await ui.press('<enter>');
+    await ui.until(/progress[\s│]+\{"done":3\}/);
+  }));
+
 test('a list of named jobs shows their names', () =>
   withQueue([{ name: 'resize', payload: 1 }], async (ui) => {
     assert.match(await ui.press('r'), / name .* resize /is);

@@ -31,10 +31,10 @@ for (const transport of ['rest', 'auto'] as const) {
   test(`100 stops of busy workers behind a slow proxy leave no lease and no dead letter (${transport})`, () =>
     withNodeAndClient((admin, { url, adminToken }) =>
       withProxy(url, async (proxy) => {
-        proxy.delayMs = 5;
-        const queues = await filledQueues(admin, 25, 200);
+        proxy.delayMs = 15;
+        const queues = await filledQueues(admin, 50, 100);
         let done = 0;
-        for (let round = 0; round < 4; round++) {
+        for (let round = 0; round < 2; round++) {
           const client = await connect({
             nodes: proxy.address,
             learnNodes: false,
@@ -42,7 +42,7 @@ for (const transport of ['rest', 'auto'] as const) {
             transport,
           });
           const busy = gate();
-          const goal = done + 150 + round * 7;
+          const goal = done + 300 + round * 7;
           for (const { name } of queues) void client.queue(name).work(() => ++done === goal && busy.open());
           await busy.opened;
           await client.close();

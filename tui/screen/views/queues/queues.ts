@@ -131,12 +131,12 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
     resourceColumns.name,
     ...(hasFilter ? [filter] : []),
     { title: 'ready', align: 'right', minWidth: 6, sort: 'ready', text: ready },
-    countColumn('leased', ({ counts }) => counts.leased, { sort: 'leased', drop: 3 }),
+    countColumn('leased', ({ counts }) => counts.leased, { sort: 'leased', drop: 2 }),
     { title: 'retry', align: 'right', minWidth: 5, drop: 1, text: ({ retrying = 0 }) => countText(retrying) },
-    countColumn<Group>('sched', delayedIn, { sort: 'scheduled', drop: 4 }),
+    countColumn<Group>('sched', delayedIn, { sort: 'scheduled', drop: 2 }),
     countColumn('dead', ({ counts }) => counts.dead, { sort: 'dead', drop: 1 }),
-    rateColumn('in/s', ({ rates }) => rates.inPerSecond, { sort: 'in', drop: 2 }),
-    rateColumn('out/s', ({ rates }) => rates.outPerSecond, { sort: 'out', drop: 2 }),
+    rateColumn('in/s', ({ rates }) => rates.inPerSecond, { sort: 'in', drop: 3 }),
+    rateColumn('out/s', ({ rates }) => rates.outPerSecond, { sort: 'out', drop: 4 }),
     {
       title: 'oldest',
       sort: 'oldest',
@@ -157,7 +157,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
   }));
 }
 
-/** The actions on a group for a view without its list of messages, such as home. */
+/** The actions on a group for a view without its list of messages, such as home or the map. */
 export function groupActions(screen: Screen, noun: GroupNoun, group: Group | undefined): Action[] {
   const leases = screen.keep(leasesOf);
   const named = { noun, name: group?.name ?? '' };

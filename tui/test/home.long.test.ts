@@ -6,7 +6,7 @@ const test = testUnless(missingPackage('tmux'));
 
 test('on home a new user creates a queue and a topic, subscribes, sends, and sees both messages in the feed', () =>
   withUp(narrow, async ({ terminal }) => {
-    await terminal.until(/T {2}watch a shop run.*No queues yet.*No topics yet.*Messages appear here/s);
+    await terminal.until(/T {2}watch a demo shop run.*No queues yet.*No topics yet.*Messages appear here/s);
     await terminal.type('corders\rpfor the queue\r');
     await terminal.until(/Live feed.*orders +for the queue/s);
     await terminal.type('\tcshop\rSreadings\r');

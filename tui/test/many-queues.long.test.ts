@@ -17,7 +17,7 @@ test('one queue among 2,000 is found by its trouble, by paging, by a search and 
       Array.from({ length: count }, (_, index) => nameOf(index)),
     );
     for (let index = 0; index < 3; index += 1) await chasqui.queue(nameOf(707)).send({ payload: index });
-    await terminal.until(/queues \(2,000\)/);
+    await terminal.until(/ 1 of 2,000 /);
     await terminal.type('1G');
     await terminal.until(/▸ +q-001999[\s\S]*2,000 of 2,000/);
     // Fifty pages at once: other parts of the list are read on the way.

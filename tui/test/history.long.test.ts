@@ -91,8 +91,8 @@ test('a screen that opens after an incident and a restart of all nodes shows whe
     await withScreen(cluster, 'queues', async (terminal) => {
       await terminal.until(/╭ payments /);
       await terminal.type('H');
-      const text = await terminal.until(new RegExp(`3× .*database is down.*${began}.*▼.*\\[1h\\]`, 's'));
-      assert.match(text, /Keeps up/);
+      await terminal.until(new RegExp(`3× .*database is down.*${began}.*▼.*\\[1h\\]`, 's'));
+      await terminal.until(/Keeps up/);
     });
     const shell = spawnChasqui(['queue', 'history', 'payments', '--json', '--url', cluster.address('n1')], {
       env: envOf(cluster),

@@ -29,8 +29,8 @@ test('the user sees that a queue fails, reads the error, and retries two message
     try {
       await payments.send(orders(40));
       await terminal.until(/payments +Failing: database is down/);
-    await terminal.press('Enter');
-    await terminal.until(/Failing.*\[retrying 40\].*last error.*database is down.*R retry now/s);
+      await terminal.press('Enter');
+      await terminal.until(/Failing.*\[retrying 40\].*last error.*database is down.*R retry now/s);
       await terminal.type('\t\r');
       await terminal.until(/attempt 1 failed.*database.*"order": 1000/s);
       await terminal.press('Escape');

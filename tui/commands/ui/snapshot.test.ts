@@ -42,7 +42,7 @@ test('--view says what the list shows: topics with who reads them, subscriptions
     const home = await run('ui --snapshot --view home --size 120x40');
 
     assert.match(home.out, /! +eu-dashboard +No consumers, 2 waiting[\s\S]*└ eu-dashboard +2 /);
-    const users = await run('ui --snapshot --view users --size 80x24');
+    const users = await run('ui users --snapshot --size 80x24');
     assert.match(users.out, /Users [\s\S]*(★ admin|Only admins see)/);
     const none = await run('ui --snapshot --view topics --context bob --size 80x24');
     assert.match(none.out, /orders/, 'everyone may see topics');

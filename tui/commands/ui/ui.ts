@@ -3,7 +3,7 @@ import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { contextOf, type NamedContext } from '../connection/context-of.ts';
 import { openAnonymousClient } from '../connection/open-client.ts';
-import { choice, flag, type ValuesOf } from '../option.ts';
+import { choice, flag, optionalChoice, type ValuesOf } from '../option.ts';
 import { plain } from '../print/view.ts';
 import { nodeOptions } from '../serve/node-options.ts';
 import { hasScreen } from '../shell/shell.ts';
@@ -14,24 +14,28 @@ import { noMouse, openScreen, type Shown } from './open-screen.ts';
 import { sizeOption, snapshot } from './snapshot.ts';
 import { views } from './views.ts';
 
+const viewNames = [...views, 'flow'] as const;
+
 export const ui = defineCommand({
   name: 'ui',
   summary: 'Open the screen on the current context',
   details:
     'This is the default command. If no broker is running, it offers to start one. You can log in or register on the screen.',
-  arguments: {},
+  arguments: { view: optionalChoice(viewNames, 'The view to open, as with --view') },
   options: {
-    view: choice('name', [...views, 'flow'], 'The view to open; flow is the map'),
+    view: choice('name', viewNames, 'The view to open; flow is the map'),
     readOnly: flag('Look only: nothing can be changed, received or sent'),
     noMouse,
     snapshot: flag('Print the screen once, without a terminal, and end'),
     size: sizeOption,
     color: flag('Leave the colours in the snapshot'),
   },
-  examples: ['chasqui ui', 'chasqui ui --context test', 'chasqui ui --snapshot --size 80x24 > screen.txt'],
+  examples: ['chasqui ui', 'chasqui ui flow --context test', 'chasqui ui --snapshot --size 80x24 > screen.txt'],
   client: true,
   view: () => plain((frame: string) => `${frame}\n`),
-  async run({ options: { snapshot: once, ...shown }, context }) {
+  async run({ args, options: { snapshot: once, ...options }, context }) {
+    if (args.view && options.view && args.view !== options.view) throw usageError('Name only one view.');
+    const shown = { ...options, view: args.view ?? options.view };
     if (once) return await snapshot(shown, context);
     if (shown.size !== undefined || shown.color) throw usageError('--size and --color are for --snapshot.');
     if (!hasScreen(context.shell)) {

@@ -92,21 +92,6 @@ test('an unused cursor returns to the worst row, and a key meant for the old row
     assert.match(await ui.press('ra'), /▸ +q-000.* 13 of 13 /s, 'a cursor that was used stays on its queue');
   }));
 
-test('on home a new problem does not take the focus, and the cursor stays on a queue whose problem changes', () =>
-  withScreen({ given: (client) => client.queues.create({ name: 'calm' }) }, async (ui, client) => {
-    for (const name of ['one', 'two']) {
-      await client.queues.create({ name });
-      await client.queue(name).send({ payload: 1 });
-    }
-    await ui.press('<ctrl-r>y<tab>gzy');
-    assert.equal(ui.copied, ['calm', 'one']);
-    for (const name of ['one', 'two']) await client.queues.remove(name);
-    await ui.press('<ctrl-r>z');
-    assert.not.ok((await client.queues.info('calm')).paused, 'a key for a solved problem hits no other queue');
-    await ui.press('1');
-    assert.match(await ui.press('0y'), 'Copied calm.');
-  }));
-
 test('a queue that is named like a command can be reached by its name', () =>
   withScreen({ view: 'queues', given: createShop }, async (ui, client) => {
     await client.queues.create({ name: 'pause' });

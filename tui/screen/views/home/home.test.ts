@@ -92,4 +92,21 @@ test('the cursor reaches every problem, and a key acts on its queue', () =>
     assert.is((await client.queues.info('mail.notify')).paused, false);
   }));
 
+test('a new problem does not take the focus, and a key for a solved problem hits no other queue', () =>
+  withScreen({ given: (client) => client.queues.create({ name: 'calm' }) }, async (ui, client) => {
+    await ui.resize(80, 24);
+    await ui.press('y');
+    for (const name of ['one', 'two']) {
+      await client.queues.create({ name });
+      await client.queue(name).send({ payload: 1 });
+    }
+    await ui.press('<ctrl-r>y<shift-tab>gzy');
+    assert.equal(ui.copied, ['calm', 'calm', 'one']);
+    for (const name of ['one', 'two']) await client.queues.remove(name);
+    await ui.press('<ctrl-r>z');
+    assert.not.ok((await client.queues.info('calm')).paused);
+    await ui.press('1');
+    assert.match(await ui.press('0y'), 'Copied calm.');
+  }));
+
 test.run();

@@ -55,6 +55,7 @@ export class Connection {
         () => totals(client, trafficSecondsMax, { signal, timeoutMs: 4_000 }),
         logInAsOwner,
       );
+      if (node.inPerSecond + node.outPerSecond > 0) this.polls.wake();
       this.answeredAt = Date.now();
       this.#clockOffsetMs = Date.parse(at) - this.answeredAt;
       return node;

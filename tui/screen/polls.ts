@@ -32,10 +32,16 @@ interface Poll {
   isUsed: boolean;
   fetchedVersion?: string | undefined;
   request?: AbortController;
-  timer?: NodeJS.Timeout;
+  /** The timer of the next request. Undefined while one is running. */
+  timer?: NodeJS.Timeout | undefined;
 }
 
 const timeoutMs = 10_000;
+/** The time without a key or a message after which the screen rests, and the least interval of its polls then. */
+const restAfterMs = 5_000;
+const restingEveryMs = 2_000;
+/** The delay of the first requests after a rest. The frame for the key comes first. */
+const wakeMs = 100;
 
 /**
  * Keeps the data on the screen current. A pane reads its data while it is drawn. The first read of a key starts a poll,
@@ -45,6 +51,7 @@ export class Polls {
   readonly #polls = new Map<string, Poll>();
   readonly #onAnswer: (wasAwaited: boolean) => void;
   #isStopped = false;
+  #busyAt = Date.now();
 
   constructor(onAnswer: (wasAwaited: boolean) => void) {
     this.#onAnswer = onAnswer;
@@ -60,6 +67,21 @@ export class Polls {
     }
     Object.assign(poll, { fetch, options, isUsed: true });
     return poll.reading as Reading<T>;
+  }
+
+  /** Whether nothing has happened for a while, so that polls and frames come less often. */
+  get isResting(): boolean {
+    return Date.now() - this.#busyAt > restAfterMs;
+  }
+
+  /** Notes a key, a message or an error. */
+  wake(): void {
+    const sleepers = this.isResting ? [...this.#polls.values()].filter(({ timer }) => timer !== undefined) : [];
+    this.#busyAt = Date.now();
+    for (const poll of sleepers) {
+      clearTimeout(poll.timer);
+      this.#schedule(poll, wakeMs);
+    }
   }
 
   isLoading(keyPrefix = ''): boolean {
@@ -97,7 +119,8 @@ export class Polls {
   }
 
   async #run(poll: Poll): Promise<void> {
-    const { version, everyMs = 1_000 } = poll.options;
+    poll.timer = undefined;
+    const { version, everyMs: wantedMs = 1_000 } = poll.options;
     const { value, error, isLoading = false } = poll.reading;
     const isDue = version === undefined || version !== poll.fetchedVersion || isLoading || error !== undefined;
     if (isDue) {
@@ -108,9 +131,11 @@ export class Polls {
         (failure: unknown) => ({ value, error: failure }),
       );
       if (signal.aborted) return;
+      if ('error' in reading) this.wake();
       poll.reading = reading;
       poll.fetchedVersion = version;
     }
+    const everyMs = this.isResting ? Math.max(wantedMs, restingEveryMs) : wantedMs;
     // All polls run on the same beat, so their answers share one frame.
     this.#schedule(poll, everyMs - (Date.now() % everyMs) + 20);
     if (isDue) this.#onAnswer(isLoading);

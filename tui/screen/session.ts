@@ -22,7 +22,7 @@ export class Session {
   readonly screen: Screen;
   readonly splitKeys = new SplitKeys();
   readonly #onFrame: (frame: Frame) => void;
-  readonly #clock = setInterval(() => this.#redraw(), 1_000);
+  readonly #clock = setInterval(() => this.screen.connection.polls.isResting || this.#redraw(), 1_000);
   #frame: Frame | undefined;
   #drawnPage: Page | undefined;
   #drawnAt = 0;
@@ -54,6 +54,7 @@ export class Session {
   }
 
   input(inputs: readonly Input[]): void {
+    this.screen.connection.polls.wake();
     for (const input of inputs.flatMap<Input>((each) => ('name' in each ? this.splitKeys.join(each) : each))) {
       const name = 'name' in input ? input.name : '';
       if (name === 'ctrl-c') this.#interrupt();

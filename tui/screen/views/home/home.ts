@@ -62,7 +62,7 @@ class Home implements Page {
   readonly #chart: Pane;
   /** The pane that stands for the trouble while there is none. It takes no focus. */
   readonly #allWell: Pane;
-  /** The list whose selection the feed's keys act on: the last one with the focus. */
+  /** The last list with the focus. Its selection narrows the feed, and gets the keys that are pressed there. */
   #chosen: Pane;
   /** Whether the selection narrows the feed. It does once the user has moved a cursor. */
   #isNarrowed = false;
@@ -107,8 +107,9 @@ class Home implements Page {
     const [top, rest] = splitRows(area, topRows);
     const mapRows = isWide && area.height >= mapHeightMin ? Math.round(0.4 * rest.height) : 0;
     const [map, lower] = splitRows(rest, mapRows);
-    const placed = [...this.#placeLists(lower, isWide), ...this.#placeTop(top, isWide)];
-    return mapRows > 0 ? [...placed, [this.#map, map]] : placed;
+    const middle: Placed[] = mapRows > 0 ? [[this.#map, map]] : [];
+    // The trouble comes last, so that Shift-Tab reaches it at every size.
+    return [...this.#placeLists(lower, isWide), ...middle, ...this.#placeTop(top, isWide)];
   }
 
   actions(): Action[] {

@@ -238,7 +238,7 @@ function screenContext(client: Client, values: Values, options: RunOptions = {})
   };
 }
 
-/** Stub input and output for commands that the terminal UI runs, so that they neither print nor prompt. */
+/** The shell of commands that the screen runs. It neither prints nor prompts. */
 const silentShell = (): Shell => ({
   env: {},
   // A command reads stdin for the payload `-`. In a form, that payload is meant literally.

@@ -99,7 +99,8 @@ test('a retried replacement leaves a later send alone, whether its first try was
     const messages = [{ message: { stream: 1, dedupId: 'a' }, sequence, replace: 'own' as const }];
     return told(leader.ask({ type: 'publish', messages, producer: { id: 'p', oneShot: false, fingerprint: 0 } }))[0];
   };
-  const [first, later] = [send(0), send(2)];
+  const first = send(0);
+  const later = send(2);
   leader.failOver();
   assert.equal([send(0), send(1)], [`duplicate of ${first}`, 'sequence_stale']);
   assert.equal(offsetsOf(leader.receive(9)), [later]);

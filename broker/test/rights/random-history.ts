@@ -221,7 +221,8 @@ export class RandomHistory {
 
   /** Reads the charts. Their counts and marks may cover only things to which the reader has a right as a whole. */
   async chart(): Promise<void> {
-    const [player, thing] = [this.#player(), this.#thing()];
+    const player = this.#player();
+    const thing = this.#thing();
     const mayChart = (one: Thing | undefined) =>
       ['publish', 'watch', 'admin'].some(
         (right) => one && this.#model.has(player, right, one, `${one.name}/any/other`),
@@ -241,7 +242,8 @@ export class RandomHistory {
 
   /** Lists the latest messages of everything, or of one thing. */
   async latest(): Promise<void> {
-    const [player, thing] = [this.#player(), this.#thing()];
+    const player = this.#player();
+    const thing = this.#thing();
     const of = thing && this.#random.chance(0.5) ? { [thing.kind]: thing.name } : {};
     const { body } = await this.#call(player, 'GET', `/feed/latest?${new URLSearchParams({ ...of, limit: '100' })}`);
     this.#check('latest', player, idsOf(body), (message) => this.#model.mayGet(player, 'consume', message, ''));

@@ -79,7 +79,8 @@ test('an aborted batch and a closed loop give back the messages that were on the
 test('only the caller of a poll can end it', () =>
   withNodeAndClient(async (admin, { url, tokenOf }) => {
     await admin.queues.create({ name: 'jobs' });
-    const [ann, bob] = [await tokenOf('ann'), await tokenOf('bob')];
+    const ann = await tokenOf('ann');
+    const bob = await tokenOf('bob');
     const headersOf = (token: string) => ({ authorization: `Bearer ${token}` });
     const headers = { ...headersOf(ann), 'content-type': 'application/json', [pollHeader]: 'p1' };
     const poll = fetch(url + queuePaths.receive('jobs'), { method: 'POST', headers, body: '{"waitMs":60000}' });

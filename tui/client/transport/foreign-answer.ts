@@ -26,7 +26,7 @@ export function foreignFailure(answer: HttpAnswer, about: string, hasMetNode: bo
   if (refusalsOfRequest.includes(status)) return { error: new ChasquiError(code, options), rule: undefined };
   const error = new ChasquiError(code === 'internal' && hasMetNode ? 'unreachable' : code, options);
   if (!error.retryable) doubts.add(error);
-  // With status 408 or 5xx, the proxy may have passed the request on.
+  // A proxy that answers 408 or 5xx may have passed the request on to the node.
   const done = status === 408 || status >= 500 ? 'maybe' : 'no';
   return { error, rule: { done, again: error.retryable ? 'elsewhere' : 'others', avoidsNode: true } };
 }

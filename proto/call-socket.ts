@@ -1,11 +1,16 @@
-// A WebSocket on the REST port that carries the calls send, receive and settle. Each binary message is a head, which is
-// one line of JSON, followed by the body that the REST call has. docs/programs.md describes it.
+// A WebSocket on the REST port that carries the calls send, receive and settle. docs/programs.md describes it.
+// This file has its names, its limits and the framing of RFC 6455. call-frames.ts lays out the messages.
 
 export const callSocket = {
   path: '/v1/socket',
+  /** The protocol of release 0.2.0. Each message is a line of JSON, followed by the body that the REST call has. */
   protocol: 'chasqui.calls.1',
-  /** The response header with which a node offers the socket. Its value is the protocol. */
+  /** The response header with which a node offers `protocol`. Its value is that name. */
   offerHeader: 'chasqui-socket',
+  /** The protocol of call-frames.ts. */
+  framesProtocol: 'chasqui.calls.2',
+  /** The response header that lists all protocols of a node, between commas. Nodes before 0.3.0 do not send it. */
+  protocolsHeader: 'chasqui-socket-protocols',
   /** The size limit of a client's message. A larger call gains nothing from the socket, and uses REST. */
   messageBytesMax: 65_535,
   /** The size of the parts of a large answer. Gateways limit messages, some to 32 KiB. */
@@ -14,6 +19,8 @@ export const callSocket = {
   partStatus: 100,
   /** The most calls of a socket whose answer is not written yet. */
   openCallsMax: 256,
+  /** How often a client writes a pong to keep an idle socket open. A node closes a socket on which it reads nothing. */
+  keepAliveMs: 20_000,
 } as const;
 
 /** Matches the paths that the socket carries: a proxy's base path, the node's path, and that path's variable parts. */
@@ -28,24 +35,149 @@ export type CallHead = readonly [id: number, path?: string, headers?: Readonly<R
 /** The head of an answer. Id 0 asks the client to make no further calls on this socket. */
 export type AnswerHead = readonly [id: number, status: number, headers?: Readonly<Record<string, string>>];
 
-export const opcodes = { continuation: 0, binary: 2, close: 8, ping: 9, pong: 10 };
+export const opcodes = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 };
 
-/**
- * Builds a WebSocket frame in one buffer. A client's frame has a mask of zeros, which leaves the bytes as they are: masks
- * protect proxies from the scripts of web pages.
- */
-export function frameOf(sender: 'client' | 'node', opcode: number, head: string, body: string | Uint8Array): Buffer {
+/** The end of a socket that writes a frame. A client masks its frames, and a node does not. */
+export type Sender = 'client' | 'node';
+
+const finalBit = 128;
+const maskBit = 128;
+const controlBytesMax = 125;
+/** The most fragments of a message. Each takes memory, even if it is empty. */
+const fragmentsMax = 1024;
+/** Random masks. They are drawn in bulk, because each draw costs microseconds. */
+const masks = new Int32Array(1024);
+let masksLeft = 0;
+
+/** Allocates a WebSocket frame and writes its header. The caller fills the last `length` bytes, and calls `sealFrame`. */
+export function allocateFrame(sender: Sender, opcode: number, length: number): Buffer {
+  const lengthBytes = length < 126 ? 0 : length < 65_536 ? 2 : 8;
+  const isMasked = sender === 'client';
+  const frame = Buffer.allocUnsafe(2 + lengthBytes + (isMasked ? 4 : 0) + length);
+  frame[0] = finalBit | opcode;
+  frame[1] = (isMasked ? maskBit : 0) | (lengthBytes === 0 ? length : lengthBytes === 2 ? 126 : 127);
+  if (lengthBytes === 2) frame.writeUInt16BE(length, 2);
+  if (lengthBytes === 8) frame.writeBigUInt64BE(BigInt(length), 2);
+  return frame;
+}
+
+/** Masks a client's frame, whose payload begins at `start`. */
+export function sealFrame(frame: Buffer, start: number): Buffer {
+  if (frame[1]! < maskBit) return frame;
+  if (masksLeft === 0) masksLeft = crypto.getRandomValues(masks).length;
+  frame.writeInt32LE(masks[--masksLeft]!, start - 4);
+  applyMask(frame, start, frame.length);
+  return frame;
+}
+
+/** Masks or unmasks a payload in place. The mask is in the four bytes before it. */
+function applyMask(bytes: Buffer, start: number, end: number): void {
+  const words = new DataView(bytes.buffer, bytes.byteOffset, end);
+  const mask = words.getInt32(start - 4, true);
+  let at = start;
+  for (; at + 4 <= end; at += 4) words.setInt32(at, words.getInt32(at, true) ^ mask, true);
+  for (let rest = mask; at < end; at++, rest >>= 8) bytes[at]! ^= rest;
+}
+
+/** Builds a WebSocket frame in one buffer. Its payload is `head`, then `body`. */
+export function frameOf(sender: Sender, opcode: number, head: string, body: string | Uint8Array): Buffer {
   const length = Buffer.byteLength(head) + Buffer.byteLength(body);
-  const [code, lengthEnd] = length < 126 ? [length, 2] : length < 65_536 ? [126, 4] : [127, 10];
-  const start = sender === 'client' ? lengthEnd + 4 : lengthEnd;
-  const frame = Buffer.allocUnsafe(start + length);
-  frame[0] = 128 | opcode;
-  frame[1] = sender === 'client' ? 128 | code : code;
-  if (code === 126) frame.writeUInt16BE(length, 2);
-  if (code === 127) frame.writeBigUInt64BE(BigInt(length), 2);
-  if (sender === 'client') frame.writeUInt32BE(0, lengthEnd);
+  const frame = allocateFrame(sender, opcode, length);
+  const start = frame.length - length;
   const bodyStart = start + frame.write(head, start);
   if (typeof body === 'string') frame.write(body, bodyStart);
   else frame.set(body, bodyStart);
-  return frame;
+  return sealFrame(frame, start);
+}
+
+/** The other end broke the protocol. `status` belongs in the close frame. */
+export class FrameError extends Error {
+  readonly status: number;
+
+  constructor(message: string, status = 1002) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** Cuts the bytes of a socket into WebSocket messages and control frames. */
+export class MessageReader {
+  readonly #maskBytes: number;
+  readonly #bytesMax: number;
+  readonly #onMessage: (opcode: number, payload: Buffer) => void;
+  /** Room for an incomplete frame, or for its header while the length is unknown. */
+  #partial: Buffer | undefined;
+  #filled = 0;
+  /** The message whose fragments are arriving. */
+  #fragmented: { readonly opcode: number; readonly pieces: Buffer[]; bytes: number } | undefined;
+
+  /** `sender` is the other end. A payload may share the memory of the chunk that completed it. */
+  constructor(sender: Sender, bytesMax: number, onMessage: (opcode: number, payload: Buffer) => void) {
+    this.#maskBytes = sender === 'client' ? 4 : 0;
+    this.#bytesMax = bytesMax;
+    this.#onMessage = onMessage;
+  }
+
+  /**
+   * Reads the next bytes, and unmasks them in place. It keeps no reference to `chunk`, so the caller may reuse it.
+   * @throws FrameError
+   */
+  read(chunk: Buffer): void {
+    let at = 0;
+    while (this.#partial !== undefined && at < chunk.length) {
+      const partial = this.#partial;
+      const copied = chunk.copy(partial, this.#filled, at);
+      at += copied;
+      this.#filled += copied;
+      if (this.#filled < partial.length) return;
+      this.#partial = undefined;
+      this.#readFrame(partial, 0);
+    }
+    while (at < chunk.length) at = this.#readFrame(chunk, at);
+  }
+
+  /** Reads the frame that begins at `at`, or keeps its first bytes. Returns its end. */
+  #readFrame(bytes: Buffer, at: number): number {
+    const code = (bytes[at + 1] ?? 0) & 127;
+    const lengthEnd = at + (code < 126 ? 2 : code === 126 ? 4 : 10);
+    if (lengthEnd > bytes.length) return this.#keep(bytes, at, lengthEnd);
+    let length = code < 126 ? code : 0;
+    for (let place = at + 2; place < lengthEnd; place++) length = length * 256 + bytes[place]!;
+    const first = bytes[at]!;
+    this.#check(first, bytes[at + 1]! >= maskBit, length);
+    const start = lengthEnd + this.#maskBytes;
+    const end = start + length;
+    if (end > bytes.length) return this.#keep(bytes, at, end);
+    if (this.#maskBytes > 0) applyMask(bytes, start, end);
+    const opcode = first & 15;
+    if (first >= finalBit && opcode !== opcodes.continuation) this.#onMessage(opcode, bytes.subarray(start, end));
+    else this.#addFragment(first, bytes.subarray(start, end));
+    return end;
+  }
+
+  #keep(bytes: Buffer, start: number, end: number): number {
+    this.#partial = Buffer.allocUnsafe(end - start);
+    this.#filled = bytes.copy(this.#partial, 0, start);
+    return end;
+  }
+
+  #check(first: number, isMasked: boolean, length: number): void {
+    const opcode = first & 127; // The reserved bits count too: no extension is agreed.
+    const isControl = opcode >= opcodes.close && opcode <= opcodes.pong;
+    const isInOrder = (opcode === opcodes.continuation) === (this.#fragmented !== undefined);
+    const isValid = isControl ? first >= finalBit && length <= controlBytesMax : opcode <= opcodes.binary && isInOrder;
+    if (!isValid || isMasked !== this.#maskBytes > 0) throw new FrameError('malformed WebSocket frame');
+    if (!isControl && length + (this.#fragmented?.bytes ?? 0) > this.#bytesMax)
+      throw new FrameError(`a message is larger than ${this.#bytesMax} bytes`, 1009);
+  }
+
+  #addFragment(first: number, payload: Buffer): void {
+    this.#fragmented ??= { opcode: first & 15, pieces: [], bytes: 0 };
+    const { opcode, pieces } = this.#fragmented;
+    this.#fragmented.bytes += payload.length;
+    if (pieces.push(Buffer.from(payload)) > fragmentsMax) throw new FrameError('too many fragments', 1009);
+    if (first < finalBit) return;
+    this.#fragmented = undefined;
+    this.#onMessage(opcode, Buffer.concat(pieces));
+  }
 }

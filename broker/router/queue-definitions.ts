@@ -1,5 +1,5 @@
 import { isShownTo } from '../core/catalog/allowed.ts';
-import type { QueueRecord } from '../core/catalog/catalog-record.ts';
+import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { Directory } from './directory.ts';
 import type { ListNames, Page } from './lists/list-types.ts';
@@ -7,37 +7,49 @@ import { pageOfNames } from './lists/page-of-names.ts';
 import type { QueueView } from './lists/view-types.ts';
 import { groupView } from './lists/views.ts';
 
-/** A queue without its counts and its webhook. */
+/** A queue or subscription without its counts and its webhook. */
 export type QueueDefinition = Pick<QueueView, 'name' | 'id' | 'createdAt' | 'options'>;
 
-/** Reads queues from this node's catalog. It calls no partition, so a protocol can use it for every message. */
+export type GroupKind = GroupRecord['kind'];
+
+/** Reads queues and subscriptions from this node's catalog. It calls no partition, so it may run for every message. */
 export class QueueDefinitions {
   readonly #directory: Directory;
-  readonly #views = new WeakMap<QueueRecord, QueueDefinition>();
+  readonly #views = new WeakMap<GroupRecord, QueueDefinition>();
 
   constructor(directory: Directory) {
     this.#directory = directory;
   }
 
-  /** Returns a queue that the actor may see. Without `fresh`, a change through another node may be missing briefly. */
-  async get(actor: Actor, name: string, { fresh = false } = {}): Promise<QueueDefinition> {
+  /** Returns a queue or subscription that the actor may see. Without `fresh`, another node's change may be missing. */
+  async get(actor: Actor, name: string, { fresh = false, kind = 'queue' as GroupKind } = {}): Promise<QueueDefinition> {
     const directory = this.#directory;
     if (fresh) await directory.catchUp();
-    return this.#view(await directory.retryIfOutdated(() => directory.find(actor, 'see', 'queue', name)));
+    return this.#view(await directory.retryIfOutdated(() => directory.find(actor, 'see', kind, name)));
   }
 
-  /** Lists the names of the queues that the actor may see. With `deadTo`, only those that move dead letters there. */
-  async list(actor: Actor, query: ListNames & { readonly deadTo?: string }): Promise<Page<string>> {
+  /**
+   * Lists the names of the queues that the actor may see, or of the subscriptions whose name no such queue has. With
+   * `deadTo`, only those that move dead letters there.
+   */
+  async list(
+    actor: Actor,
+    query: ListNames & { readonly deadTo?: string },
+    kind: GroupKind = 'queue',
+  ): Promise<Page<string>> {
     const directory = this.#directory;
     directory.mustServe();
     await directory.catchUp();
     const isShown = isShownTo(directory.catalog, actor);
-    const isWanted = (queue: QueueRecord) => (!query.deadTo || queue.options.deadTo === query.deadTo) && isShown(queue);
-    const { items, cursor } = pageOfNames(directory.records('queue'), query, isWanted);
+    const fits = (group?: GroupRecord) =>
+      group && (!query.deadTo || group.options.deadTo === query.deadTo) && isShown(group);
+    const isWanted = (group: GroupRecord) =>
+      !!fits(group) && (kind === 'queue' || !fits(directory.catalog.queues.get(group.name)));
+    const { items, cursor } = pageOfNames(directory.records(kind), query, isWanted);
     return { items: items.map(({ name }) => name), cursor };
   }
 
-  #view(record: QueueRecord): QueueDefinition {
+  #view(record: GroupRecord): QueueDefinition {
     if (!this.#views.has(record)) {
       const { webhook: _secret, ...shown } = record.options;
       const { name, id, createdAt, options } = groupView(this.#directory.ports, { ...record, options: shown }, []);

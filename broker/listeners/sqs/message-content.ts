@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import { payloadFault } from '../../router/input-checks.ts';
-import type { MessageContent } from '../../router/messages/message-types.ts';
+import type { MessageContent, StoredMessage } from '../../router/messages/message-types.ts';
 import { Fields, isObject, parseObject } from './decode-request.ts';
 import { forbiddenCharacter } from './encode-answer.ts';
 import { invalid, SqsError } from './sqs-error.ts';
@@ -123,12 +123,13 @@ export function toStored({ body, attributes, dedupId, trace }: SqsContent): Omit
 const textOrNothing = (value: unknown) => (typeof value === 'string' ? value : undefined);
 
 /** Converts a stored message. Any producer may have written it, so headers that SQS does not allow are left out. */
-export function fromStored({ payload, contentType, headers: outer }: MessageContent): SqsContent {
+export function fromStored({ payload, contentType, headers: outer, address }: StoredMessage): SqsContent {
   const stored = Buffer.from(payload.buffer, payload.byteOffset, payload.length);
   const envelope = contentType === envelopeType ? parseObject(stored.toString()) : undefined;
   const bytes = typeof envelope?.body === 'string' ? Buffer.from(envelope.body) : stored;
   const headers = new Map(isObject(envelope?.headers) ? Object.entries(envelope.headers) : []);
   for (const { name, value } of outer) headers.set(name, value);
+  if (address !== undefined) headers.set('chasqui.address', address);
   const text = bytes.toString();
   const isText = isUtf8(bytes) && !forbiddenCharacter.test(text);
   if (!isText) headers.set('chasqui.encoding', 'base64');

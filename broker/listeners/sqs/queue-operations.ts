@@ -1,7 +1,7 @@
 // The operations that create, read, change and delete queues.
 import { type GroupOptions, type Labels, mergeLabels, noEffectPrefix } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { QueueDefinition } from '../../router/queue-definitions.ts';
+import type { GroupKind, QueueDefinition } from '../../router/queue-definitions.ts';
 import { missing } from './decode-request.ts';
 import { mapOf } from './encode-answer.ts';
 import {
@@ -13,7 +13,17 @@ import {
   toPatch,
   unknownAttribute,
 } from './queue-attributes.ts';
-import { arnOf, isFifo, lookUp, type Operation, queueOf, type SqsCall, urlOf } from './sqs-call.ts';
+import {
+  arnOf,
+  groupsOf,
+  isFifo,
+  lookUp,
+  noSuchQueue,
+  type Operation,
+  queueOf,
+  type SqsCall,
+  urlOf,
+} from './sqs-call.ts';
 import { invalid, SqsError } from './sqs-error.ts';
 
 const tagsMax = 50;
@@ -49,7 +59,10 @@ const createQueue: Operation = async (call) => {
 
 function checkName(name: string, fifo: boolean): void {
   if (/^(?=.{1,80}$)[\w-]+(?:\.fifo)?$/.test(name) && fifo === name.endsWith('.fifo')) return;
-  throw invalid('A name has 1 to 80 letters, digits, - and _. The ending .fifo and FifoQueue require each other.');
+  throw invalid(
+    'A name has 1 to 80 letters, digits, - and _. The ending .fifo and FifoQueue require each other. ' +
+      'For a name with other dots, use chasqui queue create.',
+  );
 }
 
 /** Checks the target of a redrive policy, makes a change with `write`, and warns of attributes without an effect. */
@@ -101,19 +114,35 @@ const getQueueAttributes: Operation = async (call) => {
   for (const name of asked) if (!known.includes(name)) throw unknownAttribute(name);
   const all = [...Object.entries(facts), ...attributesOf(queue, call.region)];
   if (Object.entries(countNames).some(isAsked)) {
-    const { counts } = await call.router.getQueue(call.identity, queue.name);
+    const { router, identity, kind } = call;
+    const { counts } = await (kind === 'queue'
+      ? router.getQueue(identity, queue.name)
+      : router.subscriptions.get(identity, queue.name));
     for (const [name, state] of Object.entries(countNames)) all.push([name, String(counts[state])]);
   }
   return { Attributes: mapOf(all.filter(isAsked)) };
 };
 
-/** Lists a page of queues. As at AWS, only a request with `MaxResults` gets a `NextToken`. */
+/** The beginning of a `NextToken` that has passed all queues. */
+const pastQueues = 'subscriptions.';
+
+/** Lists a page of queues, then of subscriptions. As at AWS, only a request with `MaxResults` gets a `NextToken`. */
 async function listUrls(call: SqsCall, filter: { readonly prefix: string } | { readonly deadTo: string }) {
-  const { fields, router, identity } = call;
-  const [limit, cursor] = [fields.integer('MaxResults', 1, pageMax), fields.text('NextToken')];
-  const query = { ...filter, limit: limit ?? pageMax, ...(cursor && { cursor }) };
-  const page = await router.queueDefinitions.list(identity, query);
-  return { urls: page.items.map((name) => urlOf(call, name)), NextToken: limit && page.cursor };
+  const max = call.fields.integer('MaxResults', 1, pageMax);
+  const token = call.fields.text('NextToken') ?? '';
+  const urls: string[] = [];
+  const addPage = async (kind: GroupKind, cursor: string) => {
+    const room = (max ?? pageMax) - urls.length;
+    const query = { ...filter, limit: room || 1, ...(cursor && { cursor }) };
+    const page = await call.router.queueDefinitions.list(call.identity, query, kind);
+    if (page.items.length > room) return pastQueues;
+    urls.push(...page.items.map((name) => urlOf(call, name, kind)));
+    return page.cursor && (kind === 'queue' ? '' : pastQueues) + page.cursor;
+  };
+  const next = token.startsWith(pastQueues)
+    ? await addPage('subscription', token.slice(pastQueues.length))
+    : ((await addPage('queue', token)) ?? (await addPage('subscription', '')));
+  return { urls, NextToken: max && next };
 }
 
 const isTag = (label: string) => !label.startsWith(labelPrefix);
@@ -141,8 +170,11 @@ const unsupported = (instead: string) => async () => {
 export const readingOperations: Readonly<Record<string, Operation>> = {
   GetQueueAttributes: getQueueAttributes,
   async GetQueueUrl(call) {
-    const { name } = await queueOf({ ...call, queueName: call.fields.required('QueueName') }, true);
-    return { QueueUrl: urlOf(call, name) };
+    const name = call.fields.required('QueueName');
+    for (const kind of ['queue', 'subscription'] as const) {
+      if (await lookUp(call, name, true, kind)) return { QueueUrl: urlOf(call, name, kind) };
+    }
+    throw noSuchQueue();
   },
   async ListQueues(call) {
     const { urls, NextToken } = await listUrls(call, { prefix: call.fields.text('QueueNamePrefix') ?? '' });
@@ -150,7 +182,7 @@ export const readingOperations: Readonly<Record<string, Operation>> = {
   },
   async ListDeadLetterSourceQueues(call) {
     const { urls, NextToken } = await listUrls(call, { deadTo: (await queueOf(call, true)).name });
-    return { queueUrls: urls, NextToken };
+    return call.kind === 'queue' ? { queueUrls: urls, NextToken } : { queueUrls: [] };
   },
   async ListQueueTags(call) {
     const labels = Object.entries((await queueOf(call, true)).options.labels ?? {});
@@ -178,7 +210,7 @@ export const changingOperations: Readonly<Record<string, Operation>> = {
     return update(call, queue, { labels: Object.fromEntries(keys.filter(isTag).map((key) => [key, ''])) });
   },
   async PurgeQueue(call) {
-    await call.router.queues.purge(call.identity, (await queueOf(call)).name, 'waiting');
+    await groupsOf(call).purge(call.identity, (await queueOf(call)).name, 'waiting');
   },
   async DeleteQueue(call) {
     await call.router.deleteQueue(call.identity, (await queueOf(call)).name, { ifEmpty: false });

@@ -15,6 +15,7 @@ import { sequenceNumberOf } from './send-operations.ts';
 import {
   arnOf,
   batch,
+  groupsOf,
   isAccepted,
   isFifo,
   type Operation,
@@ -31,7 +32,7 @@ const noLeases = { ack: [], nack: [], reject: [], extend: [], release: [] };
 const toNack = ({ lease }: { readonly lease: string }) => ({ lease, delayMs: 0, error: 'Visibility timeout set to 0' });
 
 const receiveMessage: Operation = async (call) => {
-  const { fields, router, identity, consumer } = call;
+  const { fields, identity, consumer } = call;
   const queue = await queueOf(call);
   const max = fields.integer('MaxNumberOfMessages', 1, 10) ?? 1;
   const wait = fields.integer('WaitTimeSeconds', 0, 20) ?? Number(attributeOf(queue, 'ReceiveMessageWaitTimeSeconds'));
@@ -41,10 +42,10 @@ const receiveMessage: Operation = async (call) => {
   using waiting = call.beginWait(wait * 1000);
   const leaseMs = visibility ? visibility * 1000 : undefined;
   const request = { max, waitMs: waiting.leftMs, leaseMs, consumer, outlivesNode: true };
-  const deliveries = await router.queues.receive(identity, queue.name, request, waiting.signal);
+  const deliveries = await groupsOf(call).receive(identity, queue.name, request, waiting.signal);
   if (deliveries.length === 0) return {};
   if ((visibility ?? Number(attributeOf(queue, 'VisibilityTimeout'))) === 0) {
-    await router.queues.settle(identity, queue.name, { ...noLeases, nack: deliveries.map(toNack) });
+    await groupsOf(call).settle(identity, queue.name, { ...noLeases, nack: deliveries.map(toNack) });
   }
   return { Messages: deliveries.map((delivery) => toMessage(call, queue, delivery, system, own)) };
 };
@@ -128,7 +129,7 @@ function settling(read: (queue: QueueDefinition, entry: Fields) => Settlement) {
       if (seconds === undefined) return 'ack';
       return seconds === 0 ? 'nack' : 'extend';
     });
-    const results = await call.router.queues.settle(call.identity, queue.name, {
+    const results = await groupsOf(call).settle(call.identity, queue.name, {
       ...noLeases,
       late: !isFifo(queue),
       ack: ack.map(({ lease }) => lease),
@@ -148,16 +149,20 @@ async function outcomeOf(call: SqsCall, queue: QueueDefinition, item: Settlement
   if (result.error.code !== 'stale_lease') throw new BrokerError(result.error.code, result.error);
   const isHarmless =
     item.seconds === undefined
-      ? !isFifo(queue) || !(await isLive(call, item))
-      : item.seconds === 0 && !isFifo(queue) && (await isLive(call, item));
+      ? !isFifo(queue) || !(await isLive(call, queue, item))
+      : item.seconds === 0 && !isFifo(queue) && (await isLive(call, queue, item));
   return isHarmless ? undefined : invalid('The receipt handle has expired, or its message is gone.');
 }
 
 /** Whether a message may be delivered again. That tells an expired handle from a repeated delete. */
-async function isLive({ router, identity }: SqsCall, { messageId }: Settlement): Promise<boolean> {
+async function isLive(
+  { router, identity }: SqsCall,
+  queue: QueueDefinition,
+  { messageId }: Settlement,
+): Promise<boolean> {
   try {
     const { groups } = await router.messageStatus(identity, messageId);
-    return groups.some(({ state }) => ['ready', 'leased', 'scheduled'].includes(state));
+    return groups.some(({ name, state }) => name === queue.name && ['ready', 'leased', 'scheduled'].includes(state));
   } catch (error) {
     if (error instanceof BrokerError && errorCatalogue[error.code].status < 429) return false;
     throw error;

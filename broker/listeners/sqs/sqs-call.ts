@@ -1,6 +1,6 @@
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { QueueDefinition } from '../../router/queue-definitions.ts';
+import type { GroupKind, QueueDefinition } from '../../router/queue-definitions.ts';
 import type { ListenerContext } from '../listener.ts';
 import { Fields } from './decode-request.ts';
 import type { Result } from './encode-answer.ts';
@@ -12,6 +12,8 @@ export interface SqsCall extends Pick<ListenerContext, 'router' | 'log'> {
   readonly fields: Fields;
   /** The name of the queue that the request is for. Empty if it names none. */
   readonly queueName: string;
+  /** Whether that name is a queue's or a subscription's. The URL decides, so a client never gets the other one. */
+  readonly kind: GroupKind;
   /** The scheme and host by which the client reached the node. */
   readonly origin: string;
   readonly region: string;
@@ -27,31 +29,43 @@ export interface SqsCall extends Pick<ListenerContext, 'router' | 'log'> {
 export type Operation = (call: SqsCall) => Promise<Result>;
 
 const account = '000000000000';
-export const urlOf = ({ origin }: SqsCall, queue: string): string => `${origin}/${account}/${queue}`;
+export const urlOf = ({ origin }: SqsCall, name: string, kind: GroupKind = 'queue'): string =>
+  `${origin}/${kind === 'queue' ? account : 'subscriptions'}/${name}`;
 export const arnOf = ({ region }: Pick<SqsCall, 'region'>, queue: string): string =>
   `arn:aws:sqs:${region}:${account}:${queue}`;
 
 /** The queue's name in a URL or an ARN: its last part. So any host, region and account work. */
 export const nameIn = (urlOrArn: string): string => urlOrArn.split(/[/:]/).findLast(Boolean) ?? '';
 
+export const kindIn = (url: string): GroupKind =>
+  /(?<!\/)\/subscriptions\/[^/]+\/?$/.test(url) ? 'subscription' : 'queue';
+
+/** The router's calls for the queue or subscription of a request. */
+export const groupsOf = ({ router, kind }: SqsCall) => (kind === 'queue' ? router.queues : router.subscriptions);
+
 export const isFifo = ({ options }: QueueDefinition): boolean => options.ordered === 'key';
 
 /** Looks up a queue that the caller may see. `fresh` first fetches the changes that were made through other nodes. */
-export async function lookUp({ router, identity }: SqsCall, name: string, fresh: boolean) {
+export async function lookUp({ router, identity }: SqsCall, name: string, fresh: boolean, kind: GroupKind = 'queue') {
   try {
-    return await router.queueDefinitions.get(identity, name, { fresh });
+    return await router.queueDefinitions.get(identity, name, { fresh, kind });
   } catch (error) {
-    if (error instanceof BrokerError && ['forbidden', 'queue_not_found'].includes(error.code)) return undefined;
+    if (error instanceof BrokerError && ['forbidden', `${kind}_not_found`].includes(error.code)) return undefined;
     throw error;
   }
 }
 
-/** Returns the queue that the request is for. */
+/** Returns the queue or subscription that the request is for. */
 export async function queueOf(call: SqsCall, fresh = false): Promise<QueueDefinition> {
-  const queue = await lookUp(call, call.queueName || call.fields.required('QueueUrl'), fresh);
+  const name = call.queueName || call.fields.required('QueueUrl');
+  const queue = await lookUp(call, name, fresh, call.kind);
   if (queue !== undefined) return queue;
-  throw new SqsError('QueueDoesNotExist', 'The specified queue does not exist.');
+  const isSubscription = call.kind === 'queue' && (await lookUp(call, name, false, 'subscription'));
+  throw noSuchQueue(isSubscription ? ` The subscription has the URL ${urlOf(call, name, 'subscription')}` : '');
 }
+
+export const noSuchQueue = (hint = '') =>
+  new SqsError('QueueDoesNotExist', `The specified queue does not exist.${hint}`);
 
 /** The outcome of one entry of a batch: the fields of its result, or its error. */
 export type Outcome = Result | SqsError;

@@ -57,6 +57,7 @@ export const invalid = (message: string): SqsError => new SqsError('InvalidParam
 
 const typesByCode: Partial<Record<ErrorCode, ErrorType>> = {
   queue_not_found: 'QueueDoesNotExist',
+  subscription_not_found: 'QueueDoesNotExist',
   queue_exists: 'QueueNameExists',
   too_many_requests: 'RequestThrottled',
   upgrade_needed: 'UnsupportedOperation',

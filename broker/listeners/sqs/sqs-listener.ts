@@ -21,7 +21,7 @@ import { changingOperations, readingOperations } from './queue-operations.ts';
 import { receiveOperations } from './receive-operations.ts';
 import { sendOperations } from './send-operations.ts';
 import { checkSignature, readSignature } from './signature.ts';
-import { nameIn, type SqsCall } from './sqs-call.ts';
+import { kindIn, nameIn, type SqsCall } from './sqs-call.ts';
 import { SqsError, toSqsError } from './sqs-error.ts';
 
 const bodyBytesMax = 4 * 1024 * 1024;
@@ -112,6 +112,7 @@ class Exchange {
     this.#operation = name;
     const call = this.#callOf(identity, fields);
     if (name in changingOperations) this.#audit = auditOf(name, call);
+    if (call.kind === 'subscription') mustSuitSubscription(name);
     // After an unknown outcome, a repeated send could double a message, and a purge could delete newer ones.
     const isRepeatable = name in sendOperations ? call.invocationId !== undefined : !/^(Purge|Delete)Queue/.test(name);
     const result: Result = await this.#holding(() => operation(call), isRepeatable);
@@ -143,9 +144,16 @@ class Exchange {
   #callOf(identity: Identity, fields: SqsCall['fields']): SqsCall {
     const { router, log, now = Date.now } = this.#context;
     const { headers, protocol, ip, url } = this.#request;
+    const queueUrl = fields.text('QueueUrl') ?? url.split('?')[0]!;
     return {
-      ...{ router, log, now, identity, fields, region: this.#region },
-      queueName: nameIn(fields.text('QueueUrl') ?? url.split('?')[0]!),
+      router,
+      log,
+      now,
+      identity,
+      fields,
+      region: this.#region,
+      queueName: nameIn(queueUrl),
+      kind: kindIn(queueUrl),
       origin: `${protocol}://${headers.host}`,
       consumer: `sqs ${ip} ${headers['user-agent']?.split(' ')[0] ?? ''}`.trim().slice(0, 128),
       invocationId: /^[\w-]{16,128}$/.exec(String(headers['amz-sdk-invocation-id']))?.[0],
@@ -173,6 +181,16 @@ class Exchange {
         if (!mayPass || performance.now() > until || this.#waiting.ended || this.#hasLeft) throw error;
       }
     }
+  }
+}
+
+/** Refuses a send to a subscription, and every change but a purge. */
+function mustSuitSubscription(operation: string): void {
+  const refusal = (way: string) => new SqsError('UnsupportedOperation', `This URL is a subscription's. ${way}`);
+  if (operation in sendOperations)
+    throw refusal('Publish to its topic over REST or MQTT, or with chasqui topic publish.');
+  if (operation in changingOperations && operation !== 'PurgeQueue') {
+    throw refusal('Change it with chasqui sub update, or delete it with chasqui sub rm.');
   }
 }
 

@@ -39,12 +39,15 @@ export const marksFeatureLevel = 6;
 export const latestFeatureLevel = 6;
 /** The feature level from which every leader keeps a consumer's progress with its lease. */
 export const progressFeatureLevel = 6;
+/** The feature level from which a quota can refuse MQTT 5 messages. */
+export const quotaRefusalFeatureLevel = 6;
 
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;
 
 /** The log format version that the cluster must have enabled before this entry may enter its catalog. */
 export function levelNeededBy(entry: IEntry): number {
+  if (entry.userDefined?.quotas?.mqtt5WhenFull) return quotaRefusalFeatureLevel;
   if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
   if (hasTeamsField(entry)) return teamsFeatureLevel;
   if (entry.scheduleDefined?.skipOverlap || hasFreePeriod(entry.groupDefined?.options?.rate ?? '')) return 5;

@@ -16,4 +16,19 @@ export type QuotaName = keyof typeof quotaOptions;
 /** An amount for some of the quotas: a user's limits, or a user's use. */
 export type Quotas = OptionPatch<typeof quotaOptions>;
 
+/** The quotas, and what a full one does. */
+export const quotaSettings = {
+  ...quotaOptions,
+  mqtt5WhenFull: {
+    type: 'choice',
+    choices: ['refuse', 'wait'],
+    level: 6,
+    needs: ['maxBytes'],
+    label: 'MQTT 5 when full',
+    summary: 'Answer 0x97, or delay the ack',
+    details: 'A new quota of bytes refuses. One from before release 0.3.0 waits until you choose',
+  },
+} as const satisfies OptionTable;
+export type QuotaSettings = OptionPatch<typeof quotaSettings>;
+
 export const quotaNames = Object.keys(quotaOptions) as QuotaName[];

@@ -1,8 +1,9 @@
 import { limits } from '../../proto/limits.ts';
-import { type Quotas, quotaNames } from '../../proto/quotas.ts';
+import { type QuotaSettings, quotaSettings } from '../../proto/quotas.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
+import { withDefaultRefusal } from '../core/catalog/quotas.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
 import type { InOrder } from './in-order.ts';
 import { fitsPasswordLimits, type PasswordHasher } from './password-hasher.ts';
@@ -35,7 +36,7 @@ interface AccountDependencies {
 }
 
 /** Changes to a user. Fields that are left out stay as they are. A quota of 0 removes the quota. */
-export interface UserChange extends Quotas {
+export interface UserChange extends QuotaSettings {
   readonly admin?: boolean | undefined;
   readonly disabled?: boolean | undefined;
   readonly password?: string | undefined;
@@ -147,7 +148,7 @@ export class Accounts {
    */
   async alter(
     { id, name }: UserRecord,
-    { password, admin, disabled, ...quotas }: UserChange,
+    { password, admin, disabled, ...settings }: UserChange,
     before?: () => Promise<void> | undefined,
   ): Promise<UserRecord> {
     const { env, hasher, perUser } = this.#deps;
@@ -155,7 +156,10 @@ export class Accounts {
     const passwordHash = password === undefined ? undefined : await hasher.hash(password);
     return perUser.run(name, async () => {
       // Quotas have an entry of their own, so that they neither undo nor lose against a change at another node.
-      if (quotaNames.some((quota) => quota in quotas)) await env.catalog.append({ userDefined: { id, name, quotas } });
+      if (Object.keys(quotaSettings).some((setting) => setting in settings)) {
+        const quotas = withDefaultRefusal(settings, env.catalog.fold.user(name)!, env.catalog.fold.featureLevel);
+        await env.catalog.append({ userDefined: { id, name, quotas } });
+      }
       const user = env.catalog.fold.user(name)!;
       if ((passwordHash ?? admin ?? disabled) === undefined) return user;
       const flags = { admin: admin ?? user.admin, disabled: disabled ?? user.disabled };

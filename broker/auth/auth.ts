@@ -1,6 +1,6 @@
 import type { KeyReplacement } from '../../proto/http/cluster.ts';
 import type { Affected, Handover, HandoverCounts } from '../../proto/http/users.ts';
-import type { Quotas } from '../../proto/quotas.ts';
+import type { QuotaSettings } from '../../proto/quotas.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import type { AccessKeys } from './access-keys.ts';
@@ -13,7 +13,7 @@ import type { IssuedTokens } from './sessions.ts';
 
 export type { Identity, IssuedTokens, UserChange };
 
-export interface UserView extends Quotas {
+export interface UserView extends QuotaSettings {
   readonly username: string;
   readonly admin: boolean;
   /** A disabled user cannot log in. */

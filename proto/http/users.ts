@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { accessTable } from '../access-table.ts';
 import { limits } from '../limits.ts';
-import { quotaOptions } from '../quotas.ts';
+import { quotaOptions, quotaSettings } from '../quotas.ts';
 import {
   component,
   exact,
@@ -23,7 +23,7 @@ export const Credentials = component('Credentials', {
 });
 export type Credentials = Static<typeof Credentials>;
 
-const quotas = optionInputs(quotaOptions);
+const quotas = optionInputs(quotaSettings);
 const user = {
   username: Type.String(),
   admin: Type.Boolean(),
@@ -31,7 +31,9 @@ const user = {
   createdAt: Instant,
   ...quotas,
 };
-const used = exact(quotas, { description: 'The use of each quota. `maxBytes` is absent while it is unknown' });
+const used = exact(optionInputs(quotaOptions), {
+  description: 'The use of each quota. `maxBytes` is absent while it is unknown',
+});
 export const User = component('User', { ...user, used: Type.Optional(used) });
 export type User = Static<typeof User>;
 

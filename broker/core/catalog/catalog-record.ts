@@ -1,6 +1,6 @@
 import { Entry, type IEntry, type IGrant } from '../../../proto/log-messages.ts';
 import { decodeOptions, type TopicOptions, topicOptions } from '../../../proto/options.ts';
-import { type Quotas, quotaOptions } from '../../../proto/quotas.ts';
+import { type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
 import { assert } from '../assert.ts';
 import { type Identity, identityOf } from '../group/group-definition.ts';
 import { decodeGroupOptions, type GroupOptions } from '../group/group-options.ts';
@@ -63,7 +63,7 @@ export interface UserRecord {
   readonly admin: boolean;
   readonly disabled: boolean;
   readonly createdAt: number;
-  readonly quotas?: Quotas;
+  readonly quotas?: QuotaSettings;
 }
 
 export interface SessionRecord {
@@ -197,7 +197,7 @@ export function userOf(definition: Definition<'userDefined'>, id: number): UserR
     admin: definition.admin ?? false,
     disabled: definition.disabled ?? false,
     createdAt: definition.createdAt ?? 0,
-    ...(definition.quotas && { quotas: decodeOptions(quotaOptions, definition.quotas) }),
+    ...(definition.quotas && { quotas: decodeOptions(quotaSettings, definition.quotas) }),
   };
 }
 

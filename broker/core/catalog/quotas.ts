@@ -1,6 +1,8 @@
 // The rules of quotas that need only the catalog. broker/router/quotas/ counts stored bytes and connections.
+import { quotaRefusalFeatureLevel } from '../../../proto/feature-level.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
-import { type QuotaName, quotaNames } from '../../../proto/quotas.ts';
+import { mapOptions } from '../../../proto/options.ts';
+import { type QuotaName, type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
 import { concurrencyOf } from '../group/group-options.ts';
 import { scheduleOf } from '../schedule/schedule-record.ts';
 import {
@@ -30,13 +32,24 @@ export function quotaRefusal(user: string, quota: QuotaName, limit: number) {
 /** Applies a logged change to a user. It changes either some quotas or the rest, so racing changes keep each other. */
 export function changedUser(user: UserRecord, change: NonNullable<IEntry['userDefined']>): UserRecord {
   if (!change.quotas) return { ...user, ...userOf(change, user.id), createdAt: user.createdAt };
-  const quotas = Object.fromEntries(quotaNames.map((name) => [name, change.quotas![name] ?? user.quotas?.[name]]));
-  return userOf({ ...user, quotas }, user.id);
+  const quotas = mapOptions(quotaSettings, (_, name) => change.quotas![name] ?? user.quotas?.[name]);
+  return userOf({ ...user, quotas } as typeof change, user.id);
+}
+
+/** Completes a change of quotas: a new quota of bytes refuses MQTT 5 messages, unless an admin has chosen otherwise. */
+export function withDefaultRefusal(change: QuotaSettings, { quotas }: UserRecord, featureLevel: number): QuotaSettings {
+  const isNew = change.maxBytes && !quotas?.maxBytes && !quotas?.mqtt5WhenFull;
+  return isNew && featureLevel >= quotaRefusalFeatureLevel ? { mqtt5WhenFull: 'refuse', ...change } : change;
 }
 
 /** A user as clients see it. */
 export const userView = ({ name, admin, disabled, createdAt, quotas }: UserRecord) => ({
-  ...{ username: name, admin, disabled, createdAt, ...quotas },
+  username: name,
+  admin,
+  disabled,
+  createdAt,
+  ...quotas,
+  ...(quotas?.maxBytes && { mqtt5WhenFull: quotas.mqtt5WhenFull ?? 'wait' }),
 });
 export type UserView = ReturnType<typeof userView>;
 

@@ -29,12 +29,13 @@ export interface StoredFormat {
 export async function loadOptionTables(dist: string): Promise<Record<string, OptionTable>> {
   const load = (name: string) => import(pathToFileURL(join(dist, 'proto', `${name}.js`)).href);
   const options = await load('options');
+  const quotas = await load('quotas');
   return {
     group: options.groupOptions,
     topic: options.newTopicOptions,
     message: { ...options.messageOptions, ...options.queueMessageOptions, ...options.topicMessageOptions },
     schedule: (await load('schedule-options')).scheduleOptions,
-    quota: (await load('quotas')).quotaOptions,
+    quota: quotas.quotaSettings ?? quotas.quotaOptions,
   };
 }
 

@@ -10,7 +10,7 @@ import {
   type OptionPatch,
   type OptionSpec,
 } from '../../../proto/options.ts';
-import { type Quotas, quotaOptions } from '../../../proto/quotas.ts';
+import { type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 
 interface Owned {
@@ -19,7 +19,7 @@ interface Owned {
   readonly owner?: string;
 }
 
-export interface UserDefinition extends Quotas {
+export interface UserDefinition extends QuotaSettings {
   readonly name: string;
   readonly admin?: boolean;
   readonly disabled?: boolean;
@@ -113,7 +113,13 @@ export const messageFields: Fields = {
 
 /** The fields of each kind, in the order in which the kinds are created. */
 export const fieldsOf: Readonly<Record<Kind, Fields>> = {
-  user: { name: { ...userName, ...inName }, admin: flag, disabled: flag, ...quotaOptions },
+  user: {
+    name: { ...userName, ...inName },
+    admin: flag,
+    disabled: flag,
+    ...quotaSettings,
+    mqtt5WhenFull: { ...quotaSettings.mqtt5WhenFull, keptIfAbsent: true },
+  },
   topic: {
     ...owned,
     name: { ...text(limits.topicPattern, nameRule), ...inName },

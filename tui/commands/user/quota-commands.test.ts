@@ -17,7 +17,7 @@ const asAdmin = (body: (rig: CommandRig) => Promise<void>) =>
 test('an admin sets and removes quotas, and a user sees their use', () =>
   asAdmin(async ({ run }) => {
     const set = await run('user quota bob --max-bytes 1KiB --max-queues 1', terminal);
-    assert.is(set.out, 'Quotas of bob: bytes 1.0 KiB, queues 1.\n');
+    assert.is(set.out, 'Quotas of bob: bytes 1.0 KiB, queues 1, MQTT 5 when full refuse.\n');
     await run('queue create jobs --context bob');
     const { out } = await run('user info --context bob', terminal);
     assert.match(out, /bytes +0 B of 1.0 KiB\nqueues +1 of 1 \(full\)\nschedules +0 \(no limit\)/);
@@ -37,6 +37,16 @@ test('definitions carry quotas, also those of the admin who applies them', () =>
     assert.match((await run('defs export')).out, '  - name: eve\n    maxBytes: 2GiB\n');
     await run('defs apply -', { stdin: 'users: [{ name: eve }]' });
     assert.is((await run('user info eve')).rows[0].maxBytes, undefined);
+  }));
+
+test('a choice to wait survives a new limit, an export, and a file without it', () =>
+  asAdmin(async ({ run }) => {
+    assert.match((await run('user quota bob --mqtt5-when-full wiat')).err, /refuse.*wait/);
+    await run('user quota bob --max-bytes 1KiB --mqtt5-when-full wait');
+    await run('defs apply -', { stdin: 'users: [{ name: bob, maxBytes: 2KiB }]' });
+    assert.match((await run('defs export')).out, '    maxBytes: 2KiB\n    mqtt5WhenFull: wait\n');
+    await run('defs apply -', { stdin: 'users: [{ name: bob, maxBytes: 2KiB, mqtt5WhenFull: refuse }]' });
+    assert.match((await run('user info bob', terminal)).out, /MQTT 5 when full +refuse/);
   }));
 
 test.run();

@@ -1,5 +1,5 @@
 import type { HandoverCounts } from '../../../proto/http/users.ts';
-import { quotaNames, quotaOptions } from '../../../proto/quotas.ts';
+import { quotaNames, quotaOptions, quotaSettings } from '../../../proto/quotas.ts';
 import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
 import { type AnyCommand, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
@@ -55,28 +55,29 @@ export const info = defineCommand({
           const state = isFull(user, name) ? ' (full)' : user[name] ? '' : ' (no limit)';
           return [quotaOptions[name].label, useText(user, name) + state] as const;
         }),
+        [quotaSettings.mqtt5WhenFull.label, user.maxBytes ? user.mqtt5WhenFull : undefined],
       ]),
     ),
   run: async ({ args, context: { client, call } }) => (await client()).users.info(args.username, call),
 });
 
 /** The flags for quotas. A form shows them all at once. */
-const quotaFlags = Object.entries(flagsOf(quotaOptions)).map(([name, one]) => [name, { ...one, rare: false }]);
+const quotaFlags = Object.entries(flagsOf(quotaSettings)).map(([name, one]) => [name, { ...one, rare: false }]);
 
 export const quota = defineCommand({
   name: 'user quota',
   summary: 'Set or remove quotas of a user; for admins',
   details: 'Only the given quotas change. 0 removes a quota.',
   arguments: { username: one('Name of the user', 'user') },
-  options: forUpdate(quotaOptions, Object.fromEntries(quotaFlags)),
+  options: forUpdate(quotaSettings, Object.fromEntries(quotaFlags)),
   examples: ['chasqui user quota ana --max-bytes 1GiB --max-queues 50', 'chasqui user quota ana --max-bytes 0'],
   client: true,
   needs: () => ({ action: 'manageUsers' }),
   current: async ({ username }, { client, call }) =>
-    typedValues(quotaOptions, await (await client()).users.info(username, call)),
-  view: () => text((user: User) => `Quotas of ${user.username}: ${optionSummary(quotaOptions, user) || 'none'}.`),
+    typedValues(quotaSettings, await (await client()).users.info(username, call)),
+  view: () => text((user: User) => `Quotas of ${user.username}: ${optionSummary(quotaSettings, user) || 'none'}.`),
   async run({ args, options, context: { client, call } }) {
-    const patch = readFlags(quotaOptions, options);
+    const patch = readFlags(quotaSettings, options);
     if (Object.keys(patch).length === 0) throw usageError('Name a quota to change, such as --max-bytes 1GiB.');
     return (await client()).users.update(args.username, patch, call);
   },

@@ -1,4 +1,5 @@
 import { everyUser, isAddressPattern } from './address-pattern.ts';
+import { limits } from './limits.ts';
 import type { IEntry } from './log-messages.ts';
 import { groupOptions, type OptionTable, topicOptions } from './options.ts';
 import { hasFreePeriod } from './typed-rate.ts';
@@ -41,6 +42,11 @@ export const latestFeatureLevel = 6;
 export const progressFeatureLevel = 6;
 /** The feature level from which a quota can refuse MQTT 5 messages. */
 export const quotaRefusalFeatureLevel = 6;
+
+/** The size of the largest payload that a cluster at this feature level takes. */
+export function payloadBytesMaxAt(level: number): number {
+  return level >= 6 ? limits.payloadBytesMax : limits.earlierPayloadBytesMax;
+}
 
 /** The log format version assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;

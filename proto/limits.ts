@@ -12,7 +12,11 @@ export const limits = {
   usernamePattern: '^(?!\\.{1,2}$)[A-Za-z0-9._@-]{1,64}$',
   passwordBytesMin: 8,
   passwordBytesMax: 1024,
-  payloadBytesMax: 1024 * 1024,
+  payloadBytesMax: 4 * 1024 * 1024,
+  /** A payload while the cluster is below feature level 6. */
+  earlierPayloadBytesMax: 1024 * 1024,
+  /** A message or a batch that is sent over SQS, as at AWS. */
+  sqsMessageBytesMax: 1024 * 1024,
   batchMessagesMax: 500,
   batchBytesMax: 8 * 1024 * 1024,
   /** A request body: a full batch, base64 and field names included. */

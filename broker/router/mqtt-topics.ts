@@ -1,4 +1,4 @@
-import { mqttFeatureLevel } from '../../proto/feature-level.ts';
+import { mqttFeatureLevel, payloadBytesMaxAt } from '../../proto/feature-level.ts';
 import { limits } from '../../proto/limits.ts';
 import { addressOfName, firstLevel, topicOfMqttFilter, topicOfName } from '../../proto/mqtt-names.ts';
 import { hashText } from '../../proto/partition-hash.ts';
@@ -66,6 +66,10 @@ export class MqttTopics {
   /** Whether the cluster's feature level allows MQTT. The other MQTT calls must not be used until it does. */
   get isEnabled(): boolean {
     return this.#directory.runtime.featureLevel.current >= mqttFeatureLevel;
+  }
+
+  get payloadBytesMax(): number {
+    return payloadBytesMaxAt(this.#directory.runtime.featureLevel.current);
   }
 
   /** Whether a missing topic is created at its first use. */

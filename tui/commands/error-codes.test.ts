@@ -90,7 +90,7 @@ const provoked: Partial<Record<ErrorCode, Provoke>> = {
     await run('queue send q 1 --idempotency-key k');
     return run('queue send q 2 --idempotency-key k --json');
   }),
-  payload_too_large: withQueue(({ run }) => run('queue send q - --json', { stdin: 'x'.repeat(2 ** 20 + 1) })),
+  payload_too_large: withQueue(({ run }) => run('queue send q - --json', { stdin: 'x'.repeat(2 ** 22 + 1) })),
   too_many_requests: async ({ run }) => {
     const guess = () => run('login ana --password-stdin --timeout 1s --json', { stdin: 'not the password' });
     for (let tries = 0; tries < 50; tries += 1) {

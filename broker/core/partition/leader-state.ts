@@ -29,6 +29,8 @@ export interface PartitionSizes {
   readonly dedupRule?: (ids: number) => IDedupRule | undefined;
   /** Returns a new random mark for messages, or 0 if the cluster's feature level has no marks. */
   readonly drawMark?: () => number;
+  /** Returns the size of the largest payload that the cluster's feature level allows. */
+  readonly payloadBytesMax?: () => number;
 }
 
 /**
@@ -56,6 +58,7 @@ export class LeaderState implements DispatchHost {
   sliceBudget: number;
   readonly dedupRule: NonNullable<PartitionSizes['dedupRule']>;
   readonly drawMark: () => number;
+  readonly payloadBytesMax: PartitionSizes['payloadBytesMax'];
   readonly limited: LimitedGroups;
   readonly lastEnds = new LastEnds();
   readonly rateLimits = new RateLimits();
@@ -83,13 +86,14 @@ export class LeaderState implements DispatchHost {
 
   constructor(
     log: PartitionLog<GroupFold>,
-    { deadMax, sliceMax, dedupRule = () => undefined, drawMark = () => 0 }: PartitionSizes,
+    { deadMax, sliceMax, dedupRule = () => undefined, drawMark = () => 0, payloadBytesMax }: PartitionSizes,
   ) {
     this.log = log;
     this.leaderEpoch = log.leaderEpoch;
     this.limited = new LimitedGroups(log);
     this.dedupRule = dedupRule;
     this.drawMark = drawMark;
+    this.payloadBytesMax = payloadBytesMax;
     this.#deadMax = deadMax;
     this.sliceMax = sliceMax;
     this.sliceBudget = sliceMax;

@@ -28,6 +28,11 @@ const tooManyUncommitted: Refused = {
   detail: 'Too many bytes are waiting for replication.',
 };
 
+const tooLargeForLevel: Refused = {
+  refused: 'payload_too_large',
+  detail: 'Over 1 MiB needs feature level 6. Run the new release on every node, without --max-feature-level.',
+};
+
 const tooManyRetained: Refused = {
   refused: 'limit_reached',
   detail:
@@ -338,7 +343,9 @@ export class Publishing extends PartitionPart {
   #refusalOf(item: PublishMessage): Refused | undefined {
     const { message } = item;
     const ttlMs = this.#ttlOf(item);
-    if ((message.payload?.length ?? 0) > limits.payloadBytesMax) return { refused: 'payload_too_large' };
+    const size = message.payload?.length ?? 0;
+    if (size > limits.payloadBytesMax) return { refused: 'payload_too_large' };
+    if (size > (this.leader.payloadBytesMax?.() ?? size)) return tooLargeForLevel;
     const contradiction = message.retry && retryContradiction(message.retry);
     if (contradiction) return { refused: 'invalid_options', detail: contradiction };
     const forNow = this.#refusalForNow();

@@ -61,7 +61,7 @@ export class Acks {
   add(lease: Lease, result: MessageResult | undefined): void {
     const bytes = result?.payload.length ?? 0;
     let batch = this.#batches.at(-1);
-    if (batch === undefined || batch.resultBytes + bytes > limits.payloadBytesMax) {
+    if (batch === undefined || batch.resultBytes + bytes > limits.earlierPayloadBytesMax) {
       batch = { leases: [], results: [], resultBytes: 0 };
       this.#batches.push(batch);
     }

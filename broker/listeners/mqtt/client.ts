@@ -12,7 +12,7 @@ import type { Connection, ConnectionHandler } from './connection.ts';
 import { Incoming } from './incoming.ts';
 import type { LiveDelivery } from './live-delivery.ts';
 import { type MqttContext, revivedError } from './mqtt-context.ts';
-import { heapBytes, mqttLimits } from './mqtt-limits.ts';
+import { heapBytes, mqttLimits, packetBytesOf } from './mqtt-limits.ts';
 import { Outbox } from './outbox.ts';
 import { decodePacket } from './packets/decode.ts';
 import { pingResponse } from './packets/encode.ts';
@@ -142,7 +142,7 @@ export class Client implements ClientState, ConnectionHandler {
       sessionExpiry: (properties.sessionExpiry ?? 0) > this.#expirySeconds ? this.#expirySeconds : undefined,
       topicAliasMaximum: mqttLimits.topicAliasMax,
       receiveMaximum: mqttLimits.receiveMaximum,
-      maximumPacketSize: mqttLimits.packetBytesMax,
+      maximumPacketSize: packetBytesOf(this.context.router.mqttTopics.payloadBytesMax),
       assignedClientId: clientId === '' ? id : undefined,
     });
     if (!connection.isClosed) this.#subscriptions?.start();

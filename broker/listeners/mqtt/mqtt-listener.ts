@@ -106,7 +106,7 @@ function createWebServer(
     clientTracking: false,
     autoPong: false,
     // One frame may hold several packets.
-    maxPayload: 4 * packetBytesMax,
+    maxPayload: 2 * packetBytesMax,
     handleProtocols: (offered) => ['mqtt', 'mqttv3.1'].find((name) => offered.has(name)) ?? false,
   });
   server.setTimeout(connectMs);

@@ -62,7 +62,7 @@ const attributes = {
   },
   DelaySeconds: integer(0, 900, 0),
   ReceiveMessageWaitTimeSeconds: integer(0, 20, 0),
-  MaximumMessageSize: integer(1024, limits.payloadBytesMax, limits.payloadBytesMax),
+  MaximumMessageSize: integer(1024, limits.sqsMessageBytesMax, limits.sqsMessageBytesMax),
   FifoQueue: {
     ...flag,
     fifoOnly: true,

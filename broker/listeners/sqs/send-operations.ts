@@ -17,8 +17,8 @@ async function send(call: SqsCall, queue: QueueDefinition, entries: readonly Fie
   if (isFifo(queue)) for (const entry of entries) mustHaveIds(queue, entry);
   const contents = entries.map((entry) => orRefusal(() => readContent(entry)));
   const bytes = contents.filter(isAccepted).reduce((sum, content) => sum + sizeOf(content), 0);
-  if (bytes > limits.payloadBytesMax && entries[0] !== call.fields) {
-    throw new SqsError('BatchRequestTooLong', `A batch has at most ${limits.payloadBytesMax} bytes, not ${bytes}.`);
+  if (bytes > limits.sqsMessageBytesMax && entries[0] !== call.fields) {
+    throw new SqsError('BatchRequestTooLong', `A batch has at most ${limits.sqsMessageBytesMax} bytes, not ${bytes}.`);
   }
   const messages = contents.map((content, index) =>
     isAccepted(content) ? orRefusal(() => toOutgoing(queue, entries[index]!, content, call.now())) : content,

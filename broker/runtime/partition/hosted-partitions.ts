@@ -1,5 +1,5 @@
 import { createHmac, randomInt } from 'node:crypto';
-import { marksFeatureLevel, packedDedupFeatureLevel } from '../../../proto/feature-level.ts';
+import { marksFeatureLevel, packedDedupFeatureLevel, payloadBytesMaxAt } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
@@ -158,7 +158,9 @@ export class HostedPartitions {
     const factory = {
       newLog: (stored: StoredLog) => this.#newLog<GroupFold>(new RecordingFold(), stored),
       newMachine: (log: PartitionLog<GroupFold>) => {
-        const machine = new QueuePartition(log, { dedupRule, drawMark: () => this.#drawMark(log.fold) });
+        const drawMark = () => this.#drawMark(log.fold);
+        const payloadBytesMax = () => payloadBytesMaxAt(this.catalog.log.fold.featureLevel);
+        const machine = new QueuePartition(log, { dedupRule, drawMark, payloadBytesMax });
         this.totals.push(machine.totals);
         return machine;
       },

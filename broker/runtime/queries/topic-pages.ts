@@ -1,4 +1,3 @@
-import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
@@ -31,8 +30,16 @@ const examinedMax = 10_000;
 
 /** The number of messages in one read when a log is read backwards. */
 export const sliceRows = 16;
-/** Read limits that fit a slice of the largest messages. A read that stopped early would miss the newest ones. */
-export const wholeSlice = { rows: sliceRows, bytes: 2 * sliceRows * limits.payloadBytesMax };
+
+/** Reads the entries at these ascending offsets. If they are too large for one read, the first offsets are removed. */
+export async function readLast({ storage, partition }: QuerySource, offsets: number[]): Promise<readonly ReadRow[]> {
+  for (;;) {
+    const rows = await storage.readOffsets(partition, offsets, readAtOnce);
+    const isCut = rows.reduce((sum, { bytes }) => sum + bytes.length, 0) >= readAtOnce.bytes;
+    if (!isCut || rows.at(-1)!.offset === offsets.at(-1)) return rows;
+    offsets.splice(0, Math.max(offsets.length - rows.length, 1));
+  }
+}
 
 /**
  * Reads a topic's latest messages in this partition, newest first. Rejects an unknown topic, or a bad filter or search.
@@ -47,8 +54,9 @@ export async function readNewest(source: QuerySource, query: QueryOf<'newest'>):
   while (found.length < limit && examined < examinedMax && read < readAtOnce.bytes) {
     const offsets = await lastMatches(source, topic, { from: 0, below }, sliceRows);
     if (offsets.length === 0) break;
-    const rows = await source.storage.readOffsets(source.partition, offsets, wholeSlice);
+    const rows = await readLast(source, offsets);
     for (const { offset, bytes } of rows.toReversed()) {
+      if (read >= readAtOnce.bytes) break;
       const row = { offset, bytes };
       if (isWanted(row)) found.push(row);
       read += bytes.length;

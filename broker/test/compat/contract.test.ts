@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { runSession } from './command-session.ts';
 import { missingEntries } from './missing-entries.ts';
@@ -26,6 +27,14 @@ test('the SDK and the plugin interface export the same names, with the same memb
 
 test('MQTT clients get the same packets, and REST shows their messages in the same way', async () => {
   assert.equal(missingEntries(readFrozen('mqtt-answers.json'), await readMqttAnswers()), []);
+});
+
+test('at the newest feature level, MQTT differs only by its larger size limit', async () => {
+  const changes = missingEntries(readFrozen('mqtt-answers.json'), await readMqttAnswers(supportedFeatureLevel));
+  assert.equal(
+    changes.filter((change) => !change.endsWith('/maximumPacketSize: 1064960 is now 4210688')),
+    ['/5/publish a payload above 1 MiB/reasonCode: 151 is now 0', '/5/publish a payload above 1 MiB/properties'],
+  );
 });
 
 test('a field, a list item or a value that is gone is named with its path', () => {

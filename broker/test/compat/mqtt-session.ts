@@ -7,6 +7,9 @@ import { withNode } from '../rig/with-node.ts';
 /** Fields whose values change from run to run, or are sentences for people. Only their type is frozen. */
 const varying = new Set(['messageId', 'assignedClientIdentifier', 'reasonString', 'messageExpiryInterval']);
 
+/** The feature level whose size limit the frozen answers have. */
+const frozenLevel = 5;
+
 /** The clients of one protocol version, and the answers that they got. */
 class Session {
   readonly answers: Record<string, unknown> = {};
@@ -52,9 +55,9 @@ class Session {
 }
 
 /** Speaks MQTT 3.1.1 and 5 with a new node, and returns its answers by step: the form of `mqtt-answers.json`. */
-export function readMqttAnswers(): Promise<Record<string, unknown>> {
+export function readMqttAnswers(maxFeatureLevel = frozenLevel): Promise<Record<string, unknown>> {
   const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
-  return withNode({ listen }, ({ running, token }) => runMqttSession(running.addresses, token));
+  return withNode({ listen, maxFeatureLevel }, ({ running, token }) => runMqttSession(running.addresses, token));
 }
 
 async function runMqttSession([nodes, url]: readonly string[], token: string): Promise<Record<string, unknown>> {

@@ -114,7 +114,8 @@ scenario('an oversized message of MQTT 3 is acked and counted, and the messages 
   const before = await node.metric('messages_dropped_total{cause="refused"}');
   for (const protocolVersion of [3, 4] as const) {
     const client = await node.connect({ protocolVersion, clientId: 'camera' });
-    const picture = (qos: 0 | 1 | 2) => client.message('camera/a', Buffer.alloc(2 ** 21), { qos, messageId: 70 + qos });
+    const picture = (qos: 0 | 1 | 2) =>
+      client.message('camera/a', Buffer.alloc(5 * 2 ** 20), { qos, messageId: 70 + qos });
     client.send(picture(0), picture(1), picture(2), client.message('camera/a', 'ok', { qos: 0 }));
     assert.equal([(await client.take('puback')).messageId, (await client.take('pubrec')).messageId], [71, 72]);
     client.send({ cmd: 'pubrel', messageId: 72 });

@@ -321,7 +321,7 @@ test('a field that is wrong is refused before anything is sent', async () => {
       for (const name of ['', '../x', 'a b', 'x'.repeat(129)])
         assert.is((await rejection(client.queue(name).send({ payload: 1 }))).code, 'invalid_name');
       assert.is(
-        (await rejection(client.queue('q').send({ payload: 'x'.repeat(1024 * 1024 - 1) }))).code,
+        (await rejection(client.queue('q').send({ payload: 'x'.repeat(4 * 1024 * 1024 - 1) }))).code,
         'payload_too_large',
       );
       assert.is(node.asked.length, 0);

@@ -20,7 +20,7 @@ const withFile = (
   });
 
 test('a line that cannot be sent ends the command, which says its number and how many were sent', () => {
-  const lines = numbers(2000).with(1499, 'x'.repeat(2 ** 20 + 1));
+  const lines = numbers(2000).with(1499, 'x'.repeat(2 ** 22 + 1));
   return withFile(lines.join('\n'), async ({ run, file, ready }) => {
     const { exitCode, err, rows } = await run(`queue send q --lines -f ${file}`);
     assert.equal([exitCode, rows.length, await ready()], [3, 1499, 1499]);
@@ -30,7 +30,7 @@ test('a line that cannot be sent ends the command, which says its number and how
 
 test('under an idempotency key the same lines can be sent again once the wrong one is corrected', () => {
   const lines = numbers(1200);
-  return withFile(lines.with(699, 'x'.repeat(2 ** 20 + 1)).join('\n'), async ({ run, file, ready }) => {
+  return withFile(lines.with(699, 'x'.repeat(2 ** 22 + 1)).join('\n'), async ({ run, file, ready }) => {
     const send = `queue send q --lines --idempotency-key monday -f ${file}`;
     assert.match((await run(send)).err, /Line 700: .*500 messages before it were sent/);
     await writeFile(file, lines.join('\n'));

@@ -27,7 +27,7 @@ test('filled, the batches do not depend on how the input arrived', async () => {
 });
 
 test('large payloads share a batch only as far as they fit', async () => {
-  const large = Array.from({ length: 9 }, () => Buffer.alloc(limits.payloadBytesMax));
+  const large = Array.from({ length: 9 }, () => Buffer.alloc(limits.batchBytesMax / 8));
   assert.equal(await sizes(true, large), [4, 4, 1]);
 });
 

@@ -15,7 +15,9 @@ export async function* gatherBatches<Payload extends { readonly length: number }
   let bytes = 0;
   for await (const group of groups) {
     for (const payload of group) {
-      if (batch.length === limits.batchMessagesMax || (batch.length > 0 && bytes + payload.length > payloadBytesMax)) {
+      // An oversized payload fails its batch. It must not end the batch early, because its correction would not.
+      const overflows = bytes + payload.length > payloadBytesMax && payload.length <= limits.payloadBytesMax;
+      if (batch.length === limits.batchMessagesMax || (batch.length > 0 && overflows)) {
         yield batch;
         batch = [];
         bytes = 0;

@@ -68,8 +68,8 @@ test('more than the limit is refused before it is all read', async () => {
     })(),
   );
   assert.is(await codeOf(readPayload({ ...none, argument: '-', stdin: endless })), 'payload_too_large');
-  assert.ok(produced < 40, `${produced} pieces of 64 KiB were read`);
-  assert.is((await readPayload({ ...none, argument: '-', stdin: stdin(Buffer.alloc(2 ** 20)) })).length, 2 ** 20);
+  assert.ok(produced < 90, `${produced} pieces of 64 KiB were read`);
+  assert.is((await readPayload({ ...none, argument: '-', stdin: stdin(Buffer.alloc(2 ** 22)) })).length, 2 ** 22);
 });
 
 test('lines are split wherever the pieces were cut, empty ones left out', async () => {
@@ -92,7 +92,7 @@ test('lines that came together are handed on together, at once', async () => {
 });
 
 test('a line knows its number; one that is longer than a payload is the last that is read', async () => {
-  const source = { ...none, argument: '-', stdin: stdin('a\n\n \t\nb\n', Buffer.alloc(2 ** 21, 'a'), '\nc\n') };
+  const source = { ...none, argument: '-', stdin: stdin('a\n\n \t\nb\n', Buffer.alloc(2 ** 23, 'a'), '\nc\n') };
   const numbers: number[][] = [];
   for await (const group of readPayloadLines(source)) numbers.push(group.map(({ number }) => number));
   assert.equal(numbers, [[1, 4], [5]]);

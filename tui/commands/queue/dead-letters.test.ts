@@ -199,10 +199,10 @@ test('queue move takes more bytes than fit one request, and two at once make no 
     for (const name of ['from', 'to']) await ok(run, `queue create ${name}`);
     await using client = await connect();
     const payload = new Uint8Array(limits.payloadBytesMax).fill(200);
-    await client.queue('from').send(Array.from({ length: 10 }, () => ({ payload })));
+    await client.queue('from').send(Array.from({ length: 3 }, () => ({ payload })));
     const both = await Promise.all([ok(run, 'queue move from to'), ok(run, 'queue move from to')]);
-    assert.is(both[0][0].moved + both[1][0].moved, 10);
-    assert.is((await ok(run, 'queue info to'))[0].bytes, 10 * payload.length);
+    assert.is(both[0][0].moved + both[1][0].moved, 3);
+    assert.is((await ok(run, 'queue info to'))[0].bytes, 3 * payload.length);
   }));
 
 test.run();

@@ -88,7 +88,7 @@ test('a viewer that fell behind is told how many messages it missed', () =>
   withFeed(async ({ bob, send, view }) => {
     const first = await view(bob);
     first.vanish();
-    for (let n = 0; n < 6; n++) await send(`${n}`.repeat(limits.payloadBytesMax - 2));
+    for (let n = 0; n < 6; n++) await send(`${n}`.repeat(limits.feedBytesMax / 4 - 2));
     const again = await view(bob, { lastEventId: first.events[0]!.id! });
     const [, gap, next] = await again.until(5);
     assert.equal([gap!.event, gap!.data, next!.data.payload[0]], ['gap', { dropped: 3 }, '3']);

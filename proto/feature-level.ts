@@ -1,6 +1,7 @@
 import { everyUser, isAddressPattern } from './address-pattern.ts';
 import { limits } from './limits.ts';
 import type { IEntry } from './log-messages.ts';
+import { wrappedHashPrefix } from './mosquitto-hash.ts';
 import { groupOptions, type OptionTable, topicOptions } from './options.ts';
 import { hasFreePeriod } from './typed-rate.ts';
 
@@ -40,6 +41,8 @@ export const marksFeatureLevel = 6;
 export const latestFeatureLevel = 6;
 /** The feature level from which every leader keeps a consumer's progress with its lease. */
 export const progressFeatureLevel = 6;
+/** The feature level of passwords from Mosquitto, and of user names with a colon. */
+export const importFeatureLevel = 6;
 /** The feature level from which a quota can refuse MQTT 5 messages. */
 export const quotaRefusalFeatureLevel = 6;
 
@@ -54,6 +57,13 @@ export const firstFeatureLevel = 1;
 /** The log format version that the cluster must have enabled before this entry may enter its catalog. */
 export function levelNeededBy(entry: IEntry): number {
   if (entry.userDefined?.quotas?.mqtt5WhenFull) return quotaRefusalFeatureLevel;
+  const user = entry.userDefined;
+  if (user?.name?.includes(':') || user?.passwordHash?.startsWith(wrappedHashPrefix)) return importFeatureLevel;
+  return releasedLevelOf(entry);
+}
+
+/** The level that an entry needs for its fields of levels 1 to 5. */
+function releasedLevelOf(entry: IEntry): number {
   if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
   if (hasTeamsField(entry)) return teamsFeatureLevel;
   if (entry.scheduleDefined?.skipOverlap || hasFreePeriod(entry.groupDefined?.options?.rate ?? '')) return 5;

@@ -9,7 +9,7 @@ export const limits = {
   grantPattern: '^(?!\\.{1,2}$)(?:[A-Za-z0-9._-]{0,127}[A-Za-z0-9._*-]|@mqtt)$',
   addressPatternBytesMax: 256,
   usernameLengthMax: 64,
-  usernamePattern: '^(?!\\.{1,2}$)[A-Za-z0-9._@-]{1,64}$',
+  usernamePattern: '^(?!\\.{1,2}$)[A-Za-z0-9._@:-]{1,64}$',
   passwordBytesMin: 8,
   passwordBytesMax: 1024,
   payloadBytesMax: 4 * 1024 * 1024,

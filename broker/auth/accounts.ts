@@ -1,4 +1,5 @@
 import { limits } from '../../proto/limits.ts';
+import { wrappedHashPrefix } from '../../proto/mosquitto-hash.ts';
 import { type QuotaSettings, quotaSettings } from '../../proto/quotas.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
@@ -49,6 +50,8 @@ export interface Credentials {
   readonly from: string;
   /** Whether this node's user data was just brought up to date, so that the password check need not do it again. */
   readonly isCaughtUp?: boolean;
+  /** Whether the log-in comes over MQTT, where an imported password may be short. */
+  readonly isDevice?: boolean;
 }
 
 /** Users and their passwords. */
@@ -73,6 +76,13 @@ export class Accounts {
     return this.#create({ name, passwordHash, admin: false });
   }
 
+  /** Creates a user whose password is that of a valid Mosquitto hash. */
+  async import(name: string, mosquittoHash: string): Promise<UserRecord> {
+    assertName(name);
+    assertFree(this.#deps.env.catalog.fold, name);
+    return this.#create({ name, passwordHash: await this.#deps.hasher.wrap(mosquittoHash), admin: false });
+  }
+
   /**
    * Returns the user if the password is right. An unknown user, a disabled user and a wrong password all take the same
    * time and throw `invalid_credentials`. Too many failures throw `too_many_requests`.
@@ -90,7 +100,7 @@ export class Accounts {
     if (!isCaughtUp) await env.catalog.catchUp().catch(() => undefined);
     const user = env.catalog.fold.users.find(name);
     const matches = await hasher.matches(password, user?.passwordHash, { from: network, check });
-    if (!matches || user === undefined || user.disabled) {
+    if (!matches || user === undefined || user.disabled || isTooWeak(user, credentials)) {
       this.#attempts.count(attempts);
       throw new BrokerError('invalid_credentials');
     }
@@ -213,6 +223,13 @@ export function assertUnchanged(fold: CatalogFold, checked: UserRecord): void {
   if (!unchanged) throw new BrokerError('invalid_credentials');
 }
 
+/** Whether an imported password is too short for this log-in. Other passwords were checked when they were set. */
+function isTooWeak({ passwordHash }: UserRecord, { password, isDevice }: Credentials): boolean {
+  if (!passwordHash.startsWith(wrappedHashPrefix)) return false;
+  // PBKDF2 ignores zero bytes at the end, so they could make any password long enough.
+  return password.includes('\0') || (isDevice ? password === '' : !fitsPasswordLimits(password));
+}
+
 function assertFree(fold: CatalogFold, name: string): void {
   const taken = fold.users.taken(name);
   if (taken !== undefined) throw new BrokerError('user_exists', { detail: `There is a user named ${taken}.` });
@@ -220,7 +237,7 @@ function assertFree(fold: CatalogFold, name: string): void {
 
 function assertName(name: string): void {
   if (!namePattern.test(name)) {
-    throw new BrokerError('invalid_name', { detail: 'A user name is 1 to 64 characters of A-Z a-z 0-9 . _ @ -' });
+    throw new BrokerError('invalid_name', { detail: 'A user name is 1 to 64 characters of A-Z a-z 0-9 . _ @ : -' });
   }
   if (reservedNames.has(name.toLowerCase()))
     throw new BrokerError('user_exists', { detail: `The user name "${name}" is reserved.` });

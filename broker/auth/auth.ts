@@ -35,6 +35,8 @@ export interface Auth {
   readonly feedTickets: Pick<FeedTickets, 'issue' | 'verify'>;
   /** Creates a user. When registration is closed, `by` must be an admin. */
   register(username: string, password: string, by?: Actor): Promise<UserView>;
+  /** Creates a user with a password hash of Mosquitto. Only admins may call it. */
+  importUser(by: Actor, username: string, mosquittoHash: string): Promise<UserView>;
   /**
    * Opens a session. A wrong password and an unknown user get the same answer after the same time. `from` is the
    * client's address: wrong passwords slow down only that address.

@@ -123,6 +123,11 @@ export class NodeAuth implements Auth {
     return viewOf(await this.#accounts.register(username, password));
   }
 
+  async importUser(by: Actor, username: string, mosquittoHash: string): Promise<UserView> {
+    mustBeAllowed(by, 'manageUsers');
+    return viewOf(await this.#accounts.import(username, mosquittoHash));
+  }
+
   async logIn(name: string, password: string, from = ''): Promise<IssuedTokens> {
     return this.#sessions.open(await this.#accounts.logIn({ name, password, from }));
   }

@@ -71,7 +71,7 @@ export class DeviceLogIns {
     const digest = this.#digestOf(credentials);
     if (this.#verdicts.size >= verdictsMax) this.#verdicts.delete(this.#verdicts.keys().next().value!);
     try {
-      const user = await this.#accounts.logIn({ ...credentials, isCaughtUp: true });
+      const user = await this.#accounts.logIn({ ...credentials, isCaughtUp: true, isDevice: true });
       this.#verdicts.set(digest, true);
       return user;
     } catch (error) {

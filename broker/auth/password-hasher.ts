@@ -1,6 +1,7 @@
-import { argon2, timingSafeEqual } from 'node:crypto';
+import { argon2, createHash, pbkdf2, timingSafeEqual } from 'node:crypto';
 import { promisify } from 'node:util';
 import { limits } from '../../proto/limits.ts';
+import { wrappedHashPrefix } from '../../proto/mosquitto-hash.ts';
 import { assert } from '../core/assert.ts';
 import { BoundedWork } from './bounded-work.ts';
 
@@ -34,6 +35,7 @@ export interface Attempt {
 }
 
 const deriveAsync = promisify(argon2);
+const pbkdf2Async = promisify(pbkdf2);
 
 export const argon2id: DeriveKey = (message, nonce, { memoryKib, passes, parallelism }) =>
   deriveAsync('argon2id', { message, nonce, memory: memoryKib, passes, parallelism, tagLength: keyBytes });
@@ -60,18 +62,31 @@ export class PasswordHasher {
   }
 
   /** Returns the password's hash as a PHC string. */
-  async hash(password: string): Promise<string> {
+  hash(password: string): Promise<string> {
+    return this.#hashBytes(bytesOf(password));
+  }
+
+  /** Hashes the digest of a valid Mosquitto hash, so that a stolen store holds no hash that is quick to guess. */
+  async wrap(mosquittoHash: string): Promise<string> {
+    const at = mosquittoHash.lastIndexOf('$');
+    const phc = await this.#hashBytes(Buffer.from(mosquittoHash.slice(at + 1), 'base64'));
+    return wrappedHashPrefix + mosquittoHash.slice(0, at) + phc;
+  }
+
+  async #hashBytes(bytes: Uint8Array): Promise<string> {
     const salt = this.#random(saltBytes);
-    const key = await this.#work.run(newPasswords, () => this.#derive(bytesOf(password), salt, this.#cost));
+    const key = await this.#work.run(newPasswords, () => this.#derive(bytes, salt, this.#cost));
     return formatPhc({ cost: this.#cost, salt, key });
   }
 
   /** Whether the password matches the PHC string. `undefined` (unknown user) takes as long and never matches. */
   async matches(password: string, phc: string | undefined, { from, check }: Attempt): Promise<boolean> {
-    const stored = parsePhc(phc ?? this.#nobody);
+    const [, recipe, own = phc ?? this.#nobody] = wrappedPattern.exec(phc ?? '') ?? [];
+    const stored = parsePhc(own);
     const key = await this.#work.run(from, async () => {
       check();
-      return this.#derive(bytesOf(password), stored.salt, stored.cost);
+      const bytes = recipe === undefined ? bytesOf(password) : await mosquittoDigest(password, recipe);
+      return this.#derive(bytes, stored.salt, stored.cost);
     });
     return timingSafeEqual(key, stored.key) && phc !== undefined;
   }
@@ -79,6 +94,16 @@ export class PasswordHasher {
 
 /** Normalizes the password, because keyboards compose accented letters in different ways. */
 const bytesOf = (password: string) => Buffer.from(password.normalize('NFC'));
+
+const wrappedPattern = new RegExp(`^\\${wrappedHashPrefix}\\$(.+)(\\$argon2id\\$.+)$`);
+
+/** Computes a password's digest as Mosquitto does. `recipe` is `6$SALT` or `7$ITERATIONS$SALT`. */
+async function mosquittoDigest(password: string, recipe: string): Promise<Uint8Array> {
+  const parts = recipe.split('$');
+  const salt = Buffer.from(parts.at(-1)!, 'base64');
+  if (parts[0] === '6') return createHash('sha512').update(password).update(salt).digest();
+  return pbkdf2Async(password, salt, Number(parts[1]), 64, 'sha512');
+}
 
 interface PhcParts {
   readonly cost: HashCost;

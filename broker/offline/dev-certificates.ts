@@ -86,7 +86,8 @@ function makeKind(kind: Kind, subjects: readonly string[], { folder, hosts = [],
   };
   const caKey = existingKey(caFiles, (certificate) => isGood(certificate, now)) ?? issue(caFiles, authority);
   const files = subjects.map((subject): [string, CertificateFiles] => {
-    const names = filesOf(`${kind}-${subject}`);
+    // Windows allows no colon in the name of a file.
+    const names = filesOf(`${kind}-${subject.replaceAll(':', '%3A')}`);
     const isOurs = (found: X509Certificate) =>
       isGood(found, now) && found.verify(createPublicKey(caKey)) && namesAll(found, uriOf(subject), hosts);
     if (existingKey(names, isOurs) === undefined) issue(names, subject, caKey);

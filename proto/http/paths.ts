@@ -5,6 +5,7 @@ export const userPaths = {
   users: '/v1/users',
   user: (username: string) => `/v1/users/${segment(username)}`,
   handover: (username: string) => `/v1/users/${segment(username)}/handover`,
+  import: '/v1/imported-users',
   sessions: '/v1/sessions',
   refresh: '/v1/sessions/refresh',
   me: '/v1/me',

@@ -1,6 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { accessTable } from '../access-table.ts';
 import { limits } from '../limits.ts';
+import { mosquittoHashPattern, mosquittoHashRule } from '../mosquitto-hash.ts';
 import { quotaOptions, quotaSettings } from '../quotas.ts';
 import {
   component,
@@ -22,6 +23,12 @@ export const Credentials = component('Credentials', {
   password: Type.String({ minLength: 1, maxLength: limits.passwordBytesMax }),
 });
 export type Credentials = Static<typeof Credentials>;
+
+export const ImportedUser = component('ImportedUser', {
+  username: Username,
+  passwordHash: Type.String({ pattern: mosquittoHashPattern, description: `It must be ${mosquittoHashRule}` }),
+});
+export type ImportedUser = Static<typeof ImportedUser>;
 
 const quotas = optionInputs(quotaSettings);
 const user = {

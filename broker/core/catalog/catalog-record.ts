@@ -58,7 +58,7 @@ export interface UserRecord {
   readonly kind: 'user';
   readonly id: number;
   readonly name: string;
-  /** The argon2id hash as a PHC string. */
+  /** The argon2id hash as a PHC string. An imported password has a prefix before it. */
   readonly passwordHash: string;
   readonly admin: boolean;
   readonly disabled: boolean;

@@ -125,6 +125,7 @@ const cluster: nodes.Cluster = {
 /** One example per request and response schema, by `$id`. The OpenAPI document shows it wherever the schema is used. */
 export const apiExamples = {
   Credentials: { username: 'ann', password: 'correct horse' } satisfies users.Credentials,
+  ImportedUser: { username: 'door', passwordHash: `$7$101$${'A'.repeat(16)}$${'A'.repeat(86)}==` },
   User: user,
   AlteredUser: { ...user, endedTokens: 0 } satisfies users.AlteredUser,
   UserPage: { users: [user] } satisfies users.UserPage,

@@ -162,6 +162,7 @@ const grant = { username: 'alice', pattern: '*', rights: ['publish' as const], c
 const serviceToken = { id: 'a', name: 'a', pattern: '*', rights: ['publish' as const], createdAt: 0, expiresAt: 0 };
 const easyAuth: EdgeScript['auth'] = {
   register: async () => user,
+  importUser: async () => user,
   logIn: async () => tokens,
   refresh: async () => tokens,
   logOut: async () => {},

@@ -110,6 +110,11 @@ const table: Readonly<Record<string, Row>> = {
   ...{ healthz: { needs: 'nothing' }, readyz: { needs: 'nothing' }, metrics: { needs: 'nothing' } },
   openapi: { needs: 'nothing' },
   register: { needs: 'nothing', json: () => ({ ...credentials, username: 'admin' }), answer: 'user_exists' },
+  importUser: {
+    needs: 'to be an admin',
+    json: () => ({ username: 'admin', passwordHash: `$6$${'A'.repeat(16)}$${'A'.repeat(86)}==` }),
+    answer: 'user_exists',
+  },
   logIn: { needs: 'nothing', json: () => credentials, answer: 'invalid_credentials' },
   refresh: { needs: 'nothing', json: () => ({ refreshToken: 'x' }), answer: 'invalid_refresh_token' },
   ...{ me: { needs: 'an account' }, stats: { needs: 'an account' }, cluster: { needs: 'an account' } },

@@ -144,10 +144,13 @@ function accessCalls({ users, grants }: Api, call: CallOptions): Record<'user' |
     user: {
       list: () =>
         listAll(users, call, (page) => page.users.map((user) => ({ item: { ...user, name: user.username } }))),
-      async create(username, fields) {
-        // Nobody learns this password. An admin sets a real one later.
-        const password = crypto.randomUUID();
-        await repeatIfLost(() => users.register({ username, password }, call)).catch(ignoring('user_exists'));
+      async create(username, { passwordHash, ...fields }) {
+        // Nobody learns the random password. An admin sets a real one later.
+        const create = () =>
+          typeof passwordHash === 'string'
+            ? users.import({ username, passwordHash }, call)
+            : users.register({ username, password: crypto.randomUUID() }, call);
+        await repeatIfLost(create).catch(ignoring('user_exists'));
         if (Object.keys(fields).length > 0) await users.update(username, fields, call);
       },
       update: (name, fields) => users.update(name, fields, call),

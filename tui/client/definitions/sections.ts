@@ -2,6 +2,7 @@
 import type { Right } from '../../../proto/access-table.ts';
 import type { ScheduleMessage } from '../../../proto/http/schedules.ts';
 import { limits } from '../../../proto/limits.ts';
+import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/mosquitto-hash.ts';
 import {
   changeableTopicOptions,
   groupOptions,
@@ -23,6 +24,8 @@ export interface UserDefinition extends QuotaSettings {
   readonly name: string;
   readonly admin?: boolean;
   readonly disabled?: boolean;
+  /** A password hash of Mosquitto. Applies only when the user is created. */
+  readonly passwordHash?: string;
 }
 export type TopicDefinition = Owned & OptionPatch<typeof newTopicOptions>;
 export type QueueDefinition = Owned & OptionPatch<typeof groupOptions>;
@@ -78,7 +81,7 @@ const text = (pattern: string, rule: string): Field => ({
 });
 const flag: Field = { type: 'boolean', default: false, summary: '' };
 const inName = { required: true, inName: true } as const;
-const [userRule, nameRule] = ['1 to 64 of A-Z a-z 0-9 . _ @ -', '1 to 128 of A-Z a-z 0-9 . _ -'];
+const [userRule, nameRule] = ['1 to 64 of A-Z a-z 0-9 . _ @ : -', '1 to 128 of A-Z a-z 0-9 . _ -'];
 const userName = text(limits.usernamePattern, userRule);
 const resourceName = text(limits.namePattern, nameRule);
 const owned = {
@@ -119,6 +122,7 @@ export const fieldsOf: Readonly<Record<Kind, Fields>> = {
     disabled: flag,
     ...quotaSettings,
     mqtt5WhenFull: { ...quotaSettings.mqtt5WhenFull, keptIfAbsent: true },
+    passwordHash: { ...text(mosquittoHashPattern, mosquittoHashRule), secret: true, onlyAtCreation: true },
   },
   topic: {
     ...owned,

@@ -4,6 +4,7 @@ import type {
   Credentials,
   Handover,
   HandoverCounts,
+  ImportedUser,
   ListUsersQuery,
   PasswordChange,
   Rights,
@@ -24,6 +25,12 @@ export class Users extends RestCalls {
   register(credentials: Credentials, options: CallOptions = {}): Promise<User> {
     const body = encodeJson(credentials);
     return this.calls.ask({ ...options, method: 'POST', path: userPaths.users, body, repeatable: false });
+  }
+
+  /** Creates a user with a password hash of Mosquitto. For admins. @throws ChasquiError `user_exists`. */
+  import(user: ImportedUser, options: CallOptions = {}): Promise<User> {
+    const body = encodeJson(user);
+    return this.calls.ask({ ...options, method: 'POST', path: userPaths.import, body, repeatable: false });
   }
 
   /** Returns the user whose token this client uses. */

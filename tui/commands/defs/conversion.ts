@@ -44,7 +44,7 @@ export class Conversion {
   protected defineUser(user: Item, path: string): boolean {
     const name = String(user.name);
     if (new RegExp(limits.usernamePattern).test(name) && this.define('user', user, path)) return true;
-    this.skip('user', name, path, 'A user name has 1 to 64 of A-Z a-z 0-9 . _ @ -, and is unique whatever its case.');
+    this.skip('user', name, path, 'A user name has 1 to 64 of A-Z a-z 0-9 . _ @ : -, and is unique whatever its case.');
     return false;
   }
 

@@ -26,6 +26,18 @@ export const userRoutes = [
       withInstants(await auth.register(body.username, body.password, identity ?? undefined)),
   }),
 
+  route('POST /v1/imported-users', 'importUser', {
+    summary: 'Create a user with a password hash of Mosquitto',
+    description: 'An existing user is never changed. A password under 8 bytes works only over MQTT.',
+    permission: 'an admin',
+    body: schemas.ImportedUser,
+    answers: { 201: { description: 'Created', schema: schemas.User } },
+    errors: ['user_exists', 'limit_reached', 'upgrade_needed'],
+    options: smallBody,
+    handle: async ({ auth }, { identity, body }) =>
+      withInstants(await auth.importUser(identity, body.username, body.passwordHash)),
+  }),
+
   route('POST /v1/sessions', 'logIn', {
     summary: 'Log in',
     permission: 'anyone with a user name and its password',

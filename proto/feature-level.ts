@@ -39,6 +39,8 @@ export const addressTreeFeatureLevel = 5;
 export const marksFeatureLevel = 6;
 /** The feature level from which every leader lists its latest messages. */
 export const latestFeatureLevel = 6;
+/** The feature level from which a `$share` group has a maker and routes, and a route may name topics by a prefix. */
+export const sharesFeatureLevel = 6;
 /** The feature level from which every leader keeps a consumer's progress with its lease. */
 export const progressFeatureLevel = 6;
 /** The feature level of passwords from Mosquitto, and of user names with a colon. */

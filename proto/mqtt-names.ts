@@ -18,7 +18,7 @@ export function topicOfName(name: string): string {
   return topicName.test(first) ? first : reservedTopic;
 }
 
-/** The topic that an MQTT filter reads. Undefined if the filter begins with a wildcard, and so reads all public topics. */
+/** The topic that an MQTT filter reads. Undefined if the filter begins with a wildcard. */
 export function topicOfMqttFilter(filter: string): string | undefined {
   return filter[0] === '+' || filter[0] === '#' ? undefined : topicOfName(filter);
 }

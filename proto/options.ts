@@ -291,7 +291,7 @@ export const topicOptions = {
   ...changeableTopicOptions,
   private: {
     ...privateOption,
-    details: `${privateOption.details}. Cannot be changed. A filter that begins with a wildcard never matches a private topic`,
+    details: `${privateOption.details}. Cannot be changed. A subscription whose filter begins with a wildcard leaves it out`,
   },
 } as const satisfies OptionTable;
 

@@ -5,7 +5,7 @@ import { hashText } from '../../proto/partition-hash.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { TopicRecord } from '../core/catalog/catalog-record.ts';
 import { type Actor, may, publicTopics, type Thing } from '../core/catalog/may.ts';
-import { mayRead, mustReadPart, type ReadablePart, readableParts, routesOfParts } from '../core/catalog/readers.ts';
+import { mustReadPart, type ReadablePart, readableParts, routesOf } from '../core/catalog/readers.ts';
 import { coreFilters, isAddress, markPrivate } from '../core/routing/filter.ts';
 import type { Directory } from './directory.ts';
 import { contentFault } from './input-checks.ts';
@@ -102,15 +102,15 @@ export class MqttTopics {
     return may(actor, 'send', this.#automatic.thingOf(topicOfName(name), actor), addressOfName(name));
   }
 
-  /** Whether the actor gets a message of this MQTT topic. `byWildcard` means that its filter begins with a wildcard. */
-  mayRead(actor: Actor, name: string, byWildcard: boolean): boolean {
-    return mayRead(actor, 'browse', this.#automatic.thingOf(topicOfName(name)), addressOfName(name), byWildcard);
+  /** Whether the actor gets a message of this MQTT topic. */
+  mayRead(actor: Actor, name: string): boolean {
+    return may(actor, 'browse', this.#automatic.thingOf(topicOfName(name)), addressOfName(name));
   }
 
   /** Whether the actor gets every message of the topic that stores this MQTT topic name. */
-  readsWholeTopic(actor: Actor, name: string, byWildcard: boolean): boolean {
+  readsWholeTopic(actor: Actor, name: string): boolean {
     const topic = this.#automatic.thingOf(topicOfName(name));
-    return mayRead(actor, 'browse', topic, `${topic.name}/#`, byWildcard);
+    return may(actor, 'browse', topic, `${topic.name}/#`);
   }
 
   /** The parts of a filter that the actor may read. */
@@ -144,9 +144,7 @@ export class MqttTopics {
 
   /** The canonical filters whose messages a persistent session collects for the actor's valid MQTT filter. */
   routesOf(actor: Actor, filter: string): string[] {
-    const parts = this.partsOf(actor, filter);
-    // Each route costs memory in every copy. Beyond the limit the session collects too much, and delivery skips that.
-    return routesOfParts(parts.length > limits.routesPerFilterMax ? [{ filter, isGranted: true }] : parts);
+    return routesOf(this.#directory.catalog, actor, this.#topicOf(filter), filter, limits.routesPerFilterMax);
   }
 
   /** Opens a reader of new messages. One reader serves all clients of the node. */

@@ -87,7 +87,7 @@ export class SharedSubscriptions {
       const byWildcard = topicOfMqttFilter(filter) === undefined;
       if (!matchesMqttFilter(filter, topic)) return 'unwanted';
       if (!this.#topics.coversFilter(actor, filter)) return 'forbidden';
-      return !byWildcard || this.#topics.mayRead(actor, topic, true) ? 'wanted' : 'unwanted';
+      return !byWildcard || this.#topics.mayRead(actor, topic) ? 'wanted' : 'unwanted';
     };
     return { name, consumer: broker, judge };
   }

@@ -48,7 +48,7 @@ export function withTopicPrivacy<R extends AnyRecord>(catalog: Catalog, record: 
   return { ...record, options: { ...record.options, private: true } };
 }
 
-/** The private topic that a filter names. Filters that begin with a wildcard match no private topic. */
+/** The private topic that a subscription's filter names. Undefined if the filter begins with a wildcard. */
 export function privateTopicOf({ topics }: Catalog, filter: string): TopicRecord | undefined {
   const topic = topics.get(topicOfFilter(filter.split('/')) ?? '');
   return topic?.options.private ? topic : undefined;

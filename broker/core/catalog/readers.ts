@@ -1,10 +1,19 @@
 // The rights of a single reader: an MQTT client, a feed, or a call that reads a topic. Its filter may be wider than its
 // rights, and then it gets the part that they allow. A subscription is shared, so its whole filter must be allowed.
-import { addressOfName, firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
+import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/feature-level.ts';
+import {
+  addressOfName,
+  firstLevel,
+  nameOfAddress,
+  reservedTopic,
+  topicOfMqttFilter,
+} from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
 import { anyLevels, coreFilters, evenPrivate, formatLevels, type Levels, oneLevel } from '../routing/filter.ts';
 import { overlap, patternLevels } from './address-grants.ts';
-import { type Actor, gives, hasRight, may, publicTopics, refusalOf, type Thing } from './may.ts';
+import type { CatalogFold } from './catalog-fold.ts';
+import type { TopicRecord } from './catalog-record.ts';
+import { type Actor, gives, hasRight, isNamedBy, may, publicTopics, refusalOf, type Thing } from './may.ts';
 
 export type ReadAction = 'browse' | 'watch';
 
@@ -12,21 +21,14 @@ export type ReadAction = 'browse' | 'watch';
 export interface ReadablePart {
   /** An MQTT filter. */
   readonly filter: string;
-  /** Whether an address pattern allows this part, so that a leading wildcard also matches private topics. */
+  /** Whether an address pattern allows this part, so that a leading wildcard matches it in every private topic. */
   readonly isGranted: boolean;
 }
 
 /**
- * Whether a single reader gets the message at this address. `byWildcard` means that its filter begins with a wildcard.
- * That matches a private topic only where an address pattern of a grant or of the token allows it.
+ * Splits an MQTT filter into the parts that a reader may get. `topic` is undefined for a leading wildcard. The first part
+ * then stands for the topics that the reader may read as a whole.
  */
-export function mayRead(actor: Actor, action: ReadAction, topic: Thing, address: string, byWildcard: boolean): boolean {
-  if (!may(actor, action, topic, address)) return false;
-  if (!byWildcard || !topic.options.private || hasAddressScope(actor)) return true;
-  return (actor.grants ?? []).some((grant) => patternLevels(grant) && gives(grant, actor, action, topic, address));
-}
-
-/** Splits an MQTT filter into the parts that a reader may get. `topic` is undefined for a leading wildcard. */
 export function readableParts(actor: Actor, action: ReadAction, topic: Thing | undefined, filter: string) {
   const inScope = withinScope(actor, action, topic ?? publicTopics, filter.split('/'));
   if (inScope === undefined) return [];
@@ -67,13 +69,61 @@ export function mustReadPart(actor: Actor, action: ReadAction, topic: Thing | un
   throw new BrokerError('forbidden', { detail });
 }
 
-/** The canonical filters whose messages a persistent session collects for the readable parts of one MQTT filter. */
-export function routesOfParts(parts: readonly ReadablePart[]): string[] {
-  const routes = parts.flatMap(({ filter, isGranted }) => {
-    const prefix = isGranted && topicOfMqttFilter(filter) === undefined ? `${evenPrivate}/` : '';
-    return (coreFilters(filter) ?? []).map((route) => prefix + route);
+/** Caches the private topics by owner until a right changes. The key is the catalog's `rightsMark`. */
+const privateTopicsByMark = new WeakMap<object, ReadonlyMap<string, readonly TopicRecord[]>>();
+
+export function privateTopicsByOwner({ rightsMark, topics }: CatalogFold) {
+  if (!privateTopicsByMark.has(rightsMark)) {
+    const all = [...topics.values()].filter(({ options }) => options.private);
+    privateTopicsByMark.set(
+      rightsMark,
+      Map.groupBy(all, ({ owner }) => owner),
+    );
+  }
+  return privateTopicsByMark.get(rightsMark)!;
+}
+
+/** The names and prefixes (`shop.*`) of the private topics that the actor's user may read as a whole. */
+export function privateNamesOf(catalog: CatalogFold, actor: Actor, action: ReadAction): string[] {
+  if (actor.admin) return [oneLevel];
+  const grants = (actor.grants ?? []).filter((grant) => hasRight(grant, action) && !patternLevels(grant));
+  const prefixes = grants.map(({ pattern }) => pattern).filter((pattern) => pattern.endsWith('*'));
+  const granted = grants.filter(({ pattern, owner }) => {
+    const topic = catalog.topics.get(pattern);
+    // A grant for an unused name may be meant for a future topic.
+    if (topic === undefined) return !owner && catalog.named(pattern).length === 0;
+    return topic.options.private && may(actor, action, topic);
   });
-  return [...new Set(routes)];
+  const owned = privateTopicsByOwner(catalog).get(actor.user) ?? [];
+  const names = [...granted.map(({ pattern }) => pattern), ...owned.map(({ name }) => name)];
+  return [...new Set([...prefixes, ...names.filter((name) => !prefixes.some((one) => isNamedBy(one, name)))])];
+}
+
+/**
+ * The canonical filters that collect the messages which the actor may read through a valid MQTT filter. Each route costs
+ * memory in every copy. So beyond `max`, the routes match too much, and delivery skips those messages.
+ */
+export function routesOf(catalog: CatalogFold, actor: Actor, topic: Thing | undefined, filter: string, max: number) {
+  const parts = readableParts(actor, 'browse', topic, filter);
+  const isByName = !topic && parts[0]?.isGranted === false && catalog.featureLevel >= teamsFeatureLevel;
+  const names = isByName ? privateNamesOf(catalog, actor, 'browse') : [];
+  const needsLevel = catalog.featureLevel < sharesFeatureLevel && names.some((name) => name.endsWith('*'));
+  if (parts.length + names.length > max || needsLevel || names.includes(oneLevel))
+    return routesOfPart({ filter, isGranted: true });
+  return [...new Set([...parts.flatMap(routesOfPart), ...names.flatMap((name) => routesIn(name, filter))])];
+}
+
+function routesOfPart({ filter, isGranted }: ReadablePart): string[] {
+  const prefix = isGranted && topicOfMqttFilter(filter) === undefined ? `${evenPrivate}/` : '';
+  return (coreFilters(filter) ?? []).map((route) => prefix + route);
+}
+
+/** Narrows an MQTT filter with a leading wildcard to the topic of this name, or to the private topics with this prefix. */
+function routesIn(name: string, filter: string): string[] {
+  const [route] = coreFilters(filter) ?? [];
+  if (route === undefined) return [];
+  const below = route === anyLevels || name === reservedTopic ? `/${route}` : route.slice(oneLevel.length);
+  return [name.endsWith('*') ? `${evenPrivate}/${name}${below}` : name + below];
 }
 
 /** Writes a canonical filter as an MQTT filter. It ends at its first `#`, so it may match more. */

@@ -67,12 +67,16 @@ export class FilterTrie<Value> {
   readonly #root = new TrieNode<Value>('');
   /** A counter that rises with each topic level looked up. Trie nodes are stamped with it, to avoid double visits. */
   #step = 0;
+  /** The lengths of the prefixes of topic names that filters have had. */
+  readonly #prefixLengths = new Set<number>();
   size = 0;
 
   add(filter: Levels, value: Value): void {
     let node = this.#root;
     for (const level of filter) node = node.child(level) ?? node.addChild(level);
     if (node.addValue(value)) this.size += 1;
+    const [first, name = ''] = filter;
+    if (first === evenPrivate && name !== oneLevel && name.endsWith(oneLevel)) this.#prefixLengths.add(name.length - 1);
   }
 
   remove(filter: Levels, value: Value): void {
@@ -102,7 +106,7 @@ export class FilterTrie<Value> {
       const next: TrieNode<Value>[] = [];
       const level = depth === 0 ? topic : address[depth]!;
       this.#step += 1;
-      if (depth === 0 && isPrivate) this.#reach(next, this.#root.child(topic));
+      if (depth === 0 && isPrivate) this.#reachPrivate(next, topic);
       for (const node of reached) {
         if (node.level === anyLevels) this.#reach(next, node);
         this.#reach(next, node.child(level));
@@ -113,6 +117,13 @@ export class FilterTrie<Value> {
     const values: Value[] = [];
     for (const node of reached) node.copyValuesTo(values);
     return values;
+  }
+
+  /** Adds the trie nodes that name a private topic, or a prefix of its name. */
+  #reachPrivate(reached: TrieNode<Value>[], topic: string): void {
+    this.#reach(reached, this.#root.child(topic));
+    for (const length of this.#prefixLengths)
+      this.#reach(reached, this.#root.child(evenPrivate)?.child(topic.slice(0, length) + oneLevel));
   }
 
   /** Adds a trie node to `reached`, and its `#` child too, because that wildcard also matches zero topic levels. */

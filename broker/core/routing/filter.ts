@@ -21,7 +21,8 @@ const privateMark = '$';
 
 /**
  * An extra first level that lets the leading wildcard of the rest of a filter match private topics too. Only the broker
- * adds it, for a reader with an address grant: `parseFilter` refuses it. It needs feature level 5.
+ * adds it: `parseFilter` refuses it. It needs feature level 5. From level 6, a prefix such as `shop.*` may follow it, and
+ * matches the private topics whose names begin so.
  */
 export const evenPrivate = '$*';
 

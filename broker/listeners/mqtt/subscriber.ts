@@ -145,7 +145,7 @@ export class Subscriber implements Source {
     const byWildcard = filter[0] === '+' || filter[0] === '#';
     if (noLocal && message.client === id && message.publishedBy === actor.user) return false;
     if (topic[0] === '$' && (byWildcard || isSystemTopic(topic))) return !byWildcard;
-    if (context.router.mqttTopics.mayRead(actor, topic, byWildcard)) return true;
+    if (context.router.mqttTopics.mayRead(actor, topic)) return true;
     // A filter may be wider than the rights. Reporting the messages outside them would reveal those messages.
     if (!byWildcard && context.router.mqttTopics.partsOf(actor, filter).length === 0)
       counts.noteDrop('forbidden', `Messages for ${filter} are withheld: ${actor.user} may no longer read that topic.`);
@@ -153,9 +153,9 @@ export class Subscriber implements Source {
   }
 
   /** Whether a filter that accepts this message also accepts all others of its topic that fit it. */
-  acceptsAll({ filter, noLocal }: Subscription, { topic }: Publication): boolean {
+  acceptsAll({ noLocal }: Subscription, { topic }: Publication): boolean {
     const { actor, context } = this.#client;
-    return !noLocal && context.router.mqttTopics.readsWholeTopic(actor, topic, filter[0] === '+' || filter[0] === '#');
+    return !noLocal && context.router.mqttTopics.readsWholeTopic(actor, topic);
   }
 
   /** Takes a new message from live delivery. `position` is undefined for a message that is not in the log. */

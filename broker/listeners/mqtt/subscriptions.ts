@@ -69,7 +69,7 @@ export class Subscriptions {
     this.subscriber = new Subscriber(client, live.reader);
     const { session, outbox, connection, queued: memory } = client;
     const close = (reason: Reason, text: string) => connection.close(new MqttError(reason, text));
-    const mayRead = (topic: string) => client.context.router.mqttTopics.mayRead(client.actor, topic, false);
+    const mayRead = (topic: string) => client.context.router.mqttTopics.mayRead(client.actor, topic);
     this.#pump = session.isPersistent
       ? new SessionPump(session, { outbox, subscriptions: this.subscriber, mayRead, close, memory })
       : undefined;

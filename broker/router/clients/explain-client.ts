@@ -9,7 +9,7 @@ import {
 import { storedActor } from '../../core/catalog/allowed.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
-import { mayRead, readableParts } from '../../core/catalog/readers.ts';
+import { readableParts } from '../../core/catalog/readers.ts';
 import type { ClientView } from '../client-types.ts';
 import { type Directory, Target } from '../directory.ts';
 import { readTopic } from '../messages/read-messages.ts';
@@ -51,9 +51,11 @@ export function getsMessages(
     const filter = parseShare(given.filter)?.filter ?? given.filter;
     const byWildcard = topicOfMqttFilter(filter) === undefined;
     if (address !== `${topic.name}/#`)
-      return matchesMqttFilter(filter, nameOfAddress(address)) && mayRead(actor, 'browse', topic, address, byWildcard);
+      return matchesMqttFilter(filter, nameOfAddress(address)) && may(actor, 'browse', topic, address);
     const parts = isInTopic(filter) ? readableParts(actor, 'browse', byWildcard ? undefined : topic, filter) : [];
-    return parts.some((part) => isInTopic(part.filter) && (!byWildcard || part.isGranted || !topic.options.private));
+    return parts.some(
+      (part) => isInTopic(part.filter) && (!byWildcard || part.isGranted || may(actor, 'browse', topic)),
+    );
   });
 }
 
@@ -97,8 +99,8 @@ async function explainFilter(
 }
 
 function wildcardAdvice(user: string, granted: readonly string[]): string {
-  const except = granted.length > 0 ? `, except what address grants allow: ${granted.join(', ')}` : '';
-  return `A leading wildcard leaves out private topics${except}. Owners and admins need such a grant too: chasqui grant add ${user} 'TOPIC/#' --consume`;
+  const more = granted.length > 0 ? `, and what address grants allow: ${granted.join(', ')}` : '';
+  return `It gets the topics that ${user} may consume${more}. To add one: chasqui grant add ${user} TOPIC --consume`;
 }
 
 async function compareWithLatest(

@@ -7,16 +7,7 @@ import { type Actor, may } from '../../core/catalog/may.ts';
 import type { ClientCalls } from '../client-types.ts';
 import type { Directory } from '../directory.ts';
 import type { MqttTopics } from '../mqtt-topics.ts';
-import {
-  closeness,
-  type Explanation,
-  filterDiffers,
-  isMeantFor,
-  matches,
-  no,
-  privateTopic,
-  yes,
-} from './explanation.ts';
+import { closeness, type Explanation, filterDiffers, isMeantFor, matches, no, yes } from './explanation.ts';
 
 export interface MqttSources {
   readonly clients: ClientCalls;
@@ -43,11 +34,11 @@ export async function explainClients(directory: Directory, sources: MqttSources,
     if (clients.has(name) || !(seesAll || user === actor.user)) continue;
     clients.set(name, { name, user, filters, connected: isConnected && isIncomplete });
   }
-  const denialOf: DenialOf = ({ user, name: key }, byWildcard) => {
+  const denialOf: DenialOf = ({ user, name: key }) => {
     const reader = storedActor(directory.catalog, user, undefined, key.slice(user.length + 1));
     if (reader === undefined) return no('forbidden', `The user ${user} is disabled.`);
-    if (sources.mqttTopics.mayRead(reader, name, byWildcard)) return undefined;
-    return byWildcard ? privateTopic : no('forbidden', `${user} may not consume this address.`);
+    if (sources.mqttTopics.mayRead(reader, name)) return undefined;
+    return no('forbidden', `${user} may not consume this address.`);
   };
   const receivers = [...clients.values()].flatMap((client) => explainClient(client, name, denialOf) ?? []);
   const notes = online.downNodes.map((node) => `The node ${node} is down. Its MQTT clients may be missing.`);
@@ -57,7 +48,7 @@ export async function explainClients(directory: Directory, sources: MqttSources,
 }
 
 /** Explains why a user may not read the message although their filter matches. Undefined if they may. */
-type DenialOf = (client: Client, byWildcard: boolean) => Explanation | undefined;
+type DenialOf = (client: Client) => Explanation | undefined;
 
 /** Explains the client's filter that comes closest to the name. Undefined if none is meant for its topic. */
 function explainClient(client: Client, name: string, denialOf: DenialOf): Receiver | undefined {
@@ -89,7 +80,7 @@ function explainFilter(
   if (byWildcard && name.startsWith('$'))
     return { ...no('filter_differs', 'A leading wildcard does not match a name that begins with $.'), level: 1 };
   if (!matchesMqttFilter(filter, name)) return filterDiffers(filter, name, '+');
-  const denial = denialOf(client, byWildcard);
+  const denial = denialOf(client);
   if (denial !== undefined) return denial;
   if (client.connected && share) return yes('shared', `One member of the group ${share.group} gets it.`);
   if (client.connected) return matches;

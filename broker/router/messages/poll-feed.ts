@@ -3,7 +3,7 @@ import { firstLevel } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { allowed, isAllowed } from '../../core/catalog/allowed.ts';
 import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
-import { mayRead, mustReadPart, toMqttFilter } from '../../core/catalog/readers.ts';
+import { mustReadPart, privateNamesOf, toMqttFilter } from '../../core/catalog/readers.ts';
 import { evenPrivate, formatLevels, parseFilter, topicOfFilter, withoutMark } from '../../core/routing/filter.ts';
 import type { Feed, FeedEntry, FeedSubject } from '../../runtime/feed/feed.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
@@ -25,7 +25,7 @@ function feedName({ queue, subscription, topic, filter = '' }: FeedOf): FeedName
 
 /**
  * Throws if the caller may watch nothing of a queue, subscription or topic filter. A deleted queue or subscription
- * passes. Returns whether address grants let the filter's leading wildcard match private topics.
+ * passes. Returns whether the filter has a leading wildcard, and the caller may watch private topics.
  */
 function mustWatch(directory: Directory, actor: Actor, { kind, name }: FeedName): boolean {
   if (kind !== 'filter') {
@@ -36,7 +36,8 @@ function mustWatch(directory: Directory, actor: Actor, { kind, name }: FeedName)
   const levels = name.split('/');
   const topic = topicOfFilter(levels);
   const thing = topic === undefined ? undefined : topicNamed(directory, topic);
-  return mustReadPart(actor, 'watch', thing, toMqttFilter(levels)).some(({ isGranted }) => isGranted && !thing);
+  const isGranted = mustReadPart(actor, 'watch', thing, toMqttFilter(levels)).some((part) => part.isGranted);
+  return !thing && (isGranted || privateNamesOf(directory.catalog, actor, 'watch').length > 0);
 }
 
 /** The topic of this name. A missing one counts as public. */
@@ -62,7 +63,6 @@ function visibleTo(directory: Directory, actor: Actor, subject: FeedSubject): (e
     const group = catalog.groupById(subject.group) ?? catalog.deletedGroup(subject.group);
     if (group === undefined || !isAllowed(catalog, actor, 'watch', group)) return () => false;
   }
-  const byWildcard = topicOfFilter(subject.name.split('/')) === undefined;
   return ({ entry }) => {
     const { stream, address: logged } = entry.message!;
     const address = withoutMark(logged ?? '');
@@ -70,7 +70,7 @@ function visibleTo(directory: Directory, actor: Actor, subject: FeedSubject): (e
     // The rights to a private topic have ended with it.
     if (logged && logged !== address && !topic?.options.private) return false;
     if (subject.kind !== 'filter') return true;
-    return mayRead(actor, 'watch', topic ?? topicNamed(directory, firstLevel(address)), address, byWildcard);
+    return may(actor, 'watch', topic ?? topicNamed(directory, firstLevel(address)), address);
   };
 }
 
@@ -129,7 +129,7 @@ export async function pollFeed(
 
 /**
  * Finds a cursor's position in a live message feed. Undefined without a cursor, if the node forgot the feed, or if the
- * feed lacks the private topics that the reader's address grants now include.
+ * feed lacks the private topics that the reader's rights now include.
  */
 function resumeFeed(
   directory: Directory,

@@ -51,7 +51,7 @@ type LivePage = Answers['live'] & {
 export type Positions = readonly (number | undefined)[];
 
 interface Rights {
-  mayRead(actor: Actor, name: string, byWildcard: boolean): boolean;
+  mayRead(actor: Actor, name: string): boolean;
   partsOf(actor: Actor, filter: string): ReadablePart[];
 }
 
@@ -139,7 +139,7 @@ export class LiveReader {
         message.offset < (subscribedAt[message.partition - 1] ?? Number.POSITIVE_INFINITY) &&
         this.#hasKnownRights(message) &&
         matchesMqttFilter(filter, name) &&
-        this.#rights.mayRead(actor, name, topic === undefined)
+        this.#rights.mayRead(actor, name)
       );
     };
     /** The addresses that were passed on. Only needed if the filter has several readable parts, which may overlap. */
@@ -155,7 +155,7 @@ export class LiveReader {
       if (!this.#directory.catalog.topics.get(topic ?? '')) await this.#directory.catchUp().catch(() => undefined);
       const parts = this.#rights.partsOf(actor, filter);
       if (parts.length > 1) seen = new Set();
-      for (const scan of parts.flatMap((part) => this.#scansOf(part))) {
+      for (const scan of parts.flatMap((part) => this.#scansOf(actor, part))) {
         while (scan.position !== undefined && !signal.aborted) {
           await retrying(
             this.#directory.runtime,
@@ -255,13 +255,15 @@ export class LiveReader {
     wait();
   }
 
-  #scansOf({ filter, isGranted }: ReadablePart): RetainedScan[] {
+  #scansOf(actor: Actor, { filter, isGranted }: ReadablePart): RetainedScan[] {
     const directory = this.#directory;
     const name = topicOfMqttFilter(filter);
     const filters = coreFilters(filter);
     if (filters === undefined) return [];
     const topics =
-      name === undefined ? wildcardTopics(directory, isGranted) : [directory.catalog.topics.get(name) ?? []].flat();
+      name === undefined
+        ? wildcardTopics(directory, actor, isGranted)
+        : [directory.catalog.topics.get(name) ?? []].flat();
     const byFilter = Map.groupBy(topics, (topic) => filters.at(topic.name === reservedTopic ? -1 : 0)!);
     return Array.from(byFilter, ([one, own]) => new RetainedScan(directory, own, one));
   }

@@ -68,9 +68,9 @@ test('filters select retained messages by the rules of their protocol, and respe
         .sort()
         .join('');
     const ofMqtt = {
-      '#': '123456',
-      '+/#': '123456',
-      '+/x': '26',
+      '#': '1234568',
+      '+/#': '1234568',
+      '+/x': '268',
       'a/x/#': '24',
       'a/*': '5',
       '+': '1',
@@ -80,9 +80,13 @@ test('filters select retained messages by the rules of their protocol, and respe
     };
     for (const [filter, expected] of Object.entries(ofMqtt))
       assert.is(payloads(await subscribed(rig, filter)), expected, filter);
-    const ofRest = { '#': '1234567', '#/x': '267', 'a/*': '235', a: '1', '@mqtt//x': '6', 'secret/#': '8' };
+    const ofRest = { '#': '12345678', '#/x': '2678', 'a/*': '235', a: '1', '@mqtt//x': '6', 'secret/#': '8' };
     for (const [filter, expected] of Object.entries(ofRest))
       assert.is(payloads(await latest(rig, filter)), expected, filter);
+    assert.equal(
+      [payloads(await subscribed(rig, '+/x', ben)), payloads(await latest(rig, '#/x', 2, ben))],
+      ['26', '267'],
+    );
     assert.equal(await subscribed(rig, 'secret/#', ben), []);
     assert.is(await refusalOf(latest(rig, 'secret/#', 2, ben)), 'forbidden');
   }));

@@ -3,7 +3,7 @@ import { firstLevel } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may, publicTopics } from '../../core/catalog/may.ts';
-import { mayRead, mustReadPart, narrowedFilter, toMqttFilter } from '../../core/catalog/readers.ts';
+import { mustReadPart, narrowedFilter, toMqttFilter } from '../../core/catalog/readers.ts';
 import { formatLevels, type Levels, parseFilter, topicOfFilter } from '../../core/routing/filter.ts';
 import { parseMessageId } from '../../core/routing/message-id.ts';
 import { formatCursor, parseCursor } from '../cursor.ts';
@@ -59,9 +59,9 @@ export class RetainedScan {
   }
 }
 
-/** Lists the topics that a filter with a leading wildcard reads. Private ones need an address grant. */
-export function wildcardTopics({ catalog }: Directory, isGranted: boolean): TopicRecord[] {
-  return [...catalog.topics.values()].filter(({ options }) => isGranted || !options.private);
+/** Lists the topics that a filter with a leading wildcard reads. With an address grant, these may be all topics. */
+export function wildcardTopics({ catalog }: Directory, actor: Actor, isGranted: boolean): TopicRecord[] {
+  return [...catalog.topics.values()].filter((topic) => isGranted || may(actor, 'browse', topic));
 }
 
 /** Chooses the topics and the filter to scan. `isAllowed` says whether the actor may read everything that they have. */
@@ -72,7 +72,7 @@ function selectionOf(directory: Directory, actor: Actor, levels: Levels) {
     return { topics: new Map([[name, topic]]), ...narrowedFilter(actor, topic, levels) };
   }
   const isGranted = mustReadPart(actor, 'browse', undefined, toMqttFilter(levels)).some((part) => part.isGranted);
-  const topics = wildcardTopics(directory, isGranted).filter((topic) => may(actor, 'see', topic));
+  const topics = wildcardTopics(directory, actor, isGranted).filter((topic) => may(actor, 'see', topic));
   return {
     topics: new Map(topics.map((topic) => [topic.name, topic])),
     filter: formatLevels(levels),
@@ -95,8 +95,7 @@ export async function readRetained(
   await directory.runtime.featureLevel.ensure(mqttFeatureLevel);
   const { topics, filter, isAllowed } = selectionOf(directory, actor, levels);
   const topicOf = ({ address }: TopicMessage) => topics.get(firstLevel(address!))!;
-  const isReadable = (one: TopicMessage) =>
-    mayRead(actor, 'browse', topicOf(one), one.address!, !topicOfFilter(levels));
+  const isReadable = (one: TopicMessage) => may(actor, 'browse', topicOf(one), one.address!);
   const scan = new RetainedScan(directory, [...topics.values()], filter, parsePosition(query.cursor));
   for (;;) {
     const items = (await readPage(scan, query.limit)).filter((message) => isAllowed || isReadable(message));

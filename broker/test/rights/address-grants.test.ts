@@ -140,29 +140,6 @@ testFleet(
 );
 
 testFleet(
-  'an owner and an admin include a private topic in # by a grant, and client info says so',
-  async ({ owner, admin }, fleet) => {
-    const logger = await owner.connect({ clientId: 'logger' });
-    await logger.subscribe('#');
-    const why = async () => (await owner.call('GET', `/clients/${owner.name}/logger`)).body.why.join();
-    assert.match(await why(), `chasqui grant add ${owner.name} 'TOPIC/#' --consume`);
-    const everything = await admin.connect({ clientId: 'all', clean: false, properties: { sessionExpiryInterval: 1 } });
-    await grant(admin, admin.name, '#', 'consume');
-    await everything.subscribe('+/late/#');
-    await owner.publish(`${fleet}/late`, 'before');
-    assert.equal(await everything.payloads(1), ['before']);
-    await owner.publish(`${fleet}/late`, 'marker');
-    await everything.payloads(1);
-    await logger.ping();
-    assert.equal(logger.packets, []);
-    await grant(owner, owner.name, `${fleet}/#`, 'consume');
-    await owner.publish(`${fleet}/late`, 'after');
-    await waitUntil('the logger gets a message', async () => (await logger.payloads(1))[0] === 'after');
-    assert.match(await why(), new RegExp(`address grants allow: .*${fleet}/#`));
-  },
-);
-
-testFleet(
   'a subscription and a $share need a grant for their whole filter, and stop when it ends',
   async ({ owner, ben }, fleet) => {
     await grant(owner, ben.name, `${fleet}/%u/#`, 'consume');

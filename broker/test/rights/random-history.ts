@@ -196,7 +196,7 @@ export class RandomHistory {
     const isHistory = this.#random.chance(0.5);
     const path = isHistory ? `/topics/${name}/messages` : '/retained';
     const { body } = await this.#call(player, 'GET', `${path}?${new URLSearchParams({ filter })}`);
-    const mayGet = (message: Message) => this.#model.mayGet(player, 'consume', message, isHistory ? '' : filter);
+    const mayGet = (message: Message) => this.#model.mayGet(player, 'consume', message);
     this.#check(isHistory ? 'history' : 'retained', player, idsOf(body), mayGet);
   }
 
@@ -208,9 +208,7 @@ export class RandomHistory {
       ? this.#call(player, 'POST', `${path}/receive`, { waitMs: 0 })
       : this.#call(player, 'GET', `${path}/messages`));
     this.#check(group.kind, player, idsOf(body), (message) =>
-      group.filter
-        ? this.#model.mayGetThrough(player, group, message)
-        : this.#model.mayGet(player, 'consume', message, ''),
+      group.filter ? this.#model.mayGetThrough(player, group, message) : this.#model.mayGet(player, 'consume', message),
     );
   }
 
@@ -246,7 +244,7 @@ export class RandomHistory {
     const thing = this.#thing();
     const of = thing && this.#random.chance(0.5) ? { [thing.kind]: thing.name } : {};
     const { body } = await this.#call(player, 'GET', `/feed/latest?${new URLSearchParams({ ...of, limit: '100' })}`);
-    this.#check('latest', player, idsOf(body), (message) => this.#model.mayGet(player, 'consume', message, ''));
+    this.#check('latest', player, idsOf(body), (message) => this.#model.mayGet(player, 'consume', message));
   }
 
   async watch(): Promise<void> {
@@ -264,9 +262,7 @@ export class RandomHistory {
     const { of, cursor, player: opener } = this.#random.pick(this.#feeds);
     const player = this.#random.chance(0.7) ? opener : this.#player();
     const { body } = await this.#call(player, 'GET', `/feed?${new URLSearchParams({ ...of, cursor })}`);
-    this.#check('feed', player, idsOf(body), (message) =>
-      this.#model.mayGet(player, 'watch', message, of.filter ?? ''),
-    );
+    this.#check('feed', player, idsOf(body), (message) => this.#model.mayGet(player, 'watch', message));
   }
 
   /** Connects a device. It may resume a session, and then gets the messages of the session's earlier filters too. */
@@ -292,9 +288,8 @@ export class RandomHistory {
   }
 
   async #checkDevice(device: Device): Promise<void> {
-    const { player, filter, connection, allowed } = device;
-    for (const [id, message] of this.#messages)
-      if (this.#model.mayGet(player, 'consume', message, filter)) allowed.add(id);
+    const { player, connection, allowed } = device;
+    for (const [id, message] of this.#messages) if (this.#model.mayGet(player, 'consume', message)) allowed.add(id);
     // The answer to a ping follows the messages that the node has written so far.
     await connection.ping().catch(() => undefined);
     const count = connection.packets.filter(({ cmd }) => cmd === 'publish').length;

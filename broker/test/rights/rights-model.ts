@@ -65,14 +65,11 @@ export class RightsModel {
     return this.#grantsOf(caller, thing).some((grant) => allows(grant, caller, right, thing, address));
   }
 
-  /** Whether a reader with this filter may get a message. The filter is empty for a queue. */
-  mayGet(reader: Caller, right: string, { source, address, wasPrivate }: Message, filter: string): boolean {
+  /** Whether a reader may get a message. */
+  mayGet(reader: Caller, right: string, { source, address, wasPrivate }: Message): boolean {
     if (source.kind === 'queue') return this.has(reader, right, source);
     if (!wasPrivate) return this.has(reader, right, { ...source, isPrivate: false }, address);
-    if (source.isDeleted || !this.has(reader, right, source, address)) return false;
-    if (!/^[+#]/.test(filter)) return true;
-    const rules = [...this.#grantsOf(reader, source), ...(reader.scope ? [reader.scope] : [])];
-    return rules.some((rule) => isAddressPattern(rule.pattern) && allows(rule, reader, right, source, address));
+    return !source.isDeleted && this.has(reader, right, source, address);
   }
 
   /** Whether a consumer of a subscription may get a message. The subscription reads with its owner's rights too. */

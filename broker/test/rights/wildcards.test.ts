@@ -1,0 +1,105 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { type MqttNode, testsOnOneNode } from '../mqtt/mqtt-node.ts';
+import { waitUntil } from '../rig/wait-until.ts';
+import { grantPath, type Person, signUp } from './people.ts';
+
+const testOnNode = testsOnOneNode();
+const stays = (clientId: string) => ({ clientId, clean: false, properties: { sessionExpiryInterval: 600 } });
+let count = 0;
+
+/** Ana and Leo have every right to the names that begin with `shop`, and Ben to those that begin with `lab`. */
+interface Teams extends Record<'ana' | 'leo' | 'ben' | 'admin', Person> {
+  readonly node: MqttNode;
+  readonly shop: string;
+  readonly lab: string;
+  /** A level that no other test uses, so that a wildcard matches only this test's messages. */
+  readonly level: string;
+  /** Publishes a retained message over MQTT, which creates a missing topic. The payload is the topic's name. */
+  report(topic: string): Promise<void>;
+}
+
+function testTeams(title: string, body: (teams: Teams) => Promise<void>) {
+  testOnNode(`on a closed broker, ${title}`, async (node) => {
+    const id = ++count;
+    await node.call('PATCH', '/cluster/settings', { closed: true });
+    const join = (name: string) => signUp(node, `${name}${id}`, { admin: name === 'admin' });
+    const [ana, leo, ben, admin] = await Promise.all([join('ana'), join('leo'), join('ben'), join('admin')]);
+    const [shop, lab, level] = [`shop${id}.`, `lab${id}.`, `SENSOR${id}`];
+    const rights = ['publish', 'consume', 'admin'];
+    for (const { name } of [ana, leo]) await node.call('PUT', grantPath(name, `${shop}*`), { rights });
+    await node.call('PUT', grantPath(ben.name, `${lab}*`), { rights });
+    const report = async (topic: string) => {
+      const device = await (topic.startsWith(shop) ? ana : topic.startsWith(lab) ? ben : admin).connect();
+      assert.is(await device.publish(`${topic}/${level}`, topic, { retain: true }), 0);
+      await device.disconnect();
+    };
+    await body({ node, ana, leo, ben, admin, shop, lab, level, report });
+  });
+}
+
+for (const kind of ['clean', 'persistent']) {
+  testTeams(`a wildcard of a ${kind} session gets the old and new topics that its user may read`, async (teams) => {
+    const { leo, admin, shop, lab, level, report } = teams;
+    for (const topic of [`${lab}old`, `${shop}old`]) await report(topic);
+    const [team, all] = await Promise.all([leo, admin].map((one) => one.connect(kind === 'clean' ? {} : stays('a'))));
+    await team!.subscribe('#');
+    await all!.subscribe(`+/${level}`);
+    assert.equal(await team!.payloads(1), [`${shop}old`]);
+    assert.equal((await all!.payloads(2)).sort(), [`${lab}old`, `${shop}old`]);
+    for (const topic of [`${lab}new`, `${shop}new`]) await report(topic);
+    assert.equal((await all!.payloads(2)).sort(), [`${lab}new`, `${shop}new`]);
+    assert.equal(await team!.payloads(1), [`${shop}new`]);
+    await team!.ping();
+    assert.equal(team!.packets, []);
+  });
+}
+
+testTeams("an absent session with # keeps none of another team's messages", async ({ leo, shop, lab, report }) => {
+  const logger = await leo.connect(stays('logger'));
+  await logger.subscribe('#');
+  await logger.disconnect();
+  for (const topic of [`${lab}a`, `${shop}a`, `${shop.slice(0, -1)}x`]) await report(topic);
+  assert.is((await leo.call('GET', `/clients/${leo.name}/logger`)).body.waiting, 1);
+  assert.equal(await (await leo.connect(stays('logger'))).payloads(1), [`${shop}a`]);
+});
+
+testTeams('an owner without a grant gets the own topic through #', async ({ node, ana, shop, level, report }) => {
+  await report(`${shop}own`);
+  await node.call('DELETE', grantPath(ana.name, `${shop}*`));
+  const logger = await ana.connect(stays('logger'));
+  await logger.subscribe('#');
+  await ana.publish(`${shop}own/${level}`, 'new');
+  assert.equal(await logger.payloads(2), [`${shop}own`, 'new']);
+});
+
+testTeams('a session with # follows a grant that is given and taken', async ({ node, leo, shop, lab, report }) => {
+  const logger = await leo.connect(stays('logger'));
+  await logger.subscribe('#');
+  await logger.disconnect();
+  await node.call('PUT', grantPath(leo.name, `${lab}*`), { rights: ['consume'] });
+  await waitUntil('the session collects a message', async () => {
+    await report(`${lab}a`);
+    return (await leo.call('GET', `/clients/${leo.name}/logger`)).body.waiting > 0;
+  });
+  await node.call('DELETE', grantPath(leo.name, `${lab}*`));
+  const back = await leo.connect(stays('logger'));
+  for (const _ of [1, 2]) {
+    await report(`${shop}a`);
+    assert.equal(await back.payloads(1), [`${shop}a`]);
+  }
+});
+
+testTeams('retained messages and feeds over REST follow the same rule', async (teams) => {
+  const { leo, admin, shop, lab, level, report } = teams;
+  const filter = `filter=${encodeURIComponent(`+/${level}`)}`;
+  const topicsOf = async (reader: Person, path: string) =>
+    (await reader.call('GET', path)).body.messages.map(({ address }: { address: string }) => address.split('/')[0]);
+  const { cursor } = (await leo.call('GET', `/feed?${filter}`)).body;
+  for (const topic of [`${lab}a`, `${shop}a`]) await report(topic);
+  assert.equal(await topicsOf(leo, `/feed?${filter}&cursor=${cursor}`), [`${shop}a`]);
+  assert.equal(await topicsOf(leo, `/retained?${filter}`), [`${shop}a`]);
+  assert.equal((await topicsOf(admin, `/retained?${filter}`)).sort(), [`${lab}a`, `${shop}a`]);
+});
+
+test.run();

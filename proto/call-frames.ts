@@ -47,6 +47,10 @@ export interface FrameHead {
   readonly requestId?: string | undefined;
   /** REST's `Idempotency-Key` of a send. */
   readonly idempotencyKey?: string | undefined;
+  /** REST's trace headers of a send. */
+  readonly traceparent?: string | undefined;
+  readonly tracestate?: string | undefined;
+  readonly baggage?: string | undefined;
 }
 
 export interface Frame {

@@ -62,7 +62,7 @@ export function createFastify(
   return Fastify({
     // Fastify would log every request. The error handler logs the failures.
     logger: false,
-    genReqId: requestIdOf,
+    genReqId: ({ headers }) => requestIdOf(headers['x-request-id']),
     requestIdHeader: false,
     trustProxy: trustedProxies.length > 0 && [...trustedProxies],
     bodyLimit: limits.bodyBytesMax,

@@ -141,7 +141,7 @@ function successAnswers(answers: RouteFacts['answers']): Record<string, object> 
 }
 
 /** The path parameters of a queue or subscription. */
-const GroupParams = exact({ name: QueueName });
+export const GroupParams = exact({ name: QueueName });
 const TopicParams = exact({ name: TopicName });
 
 export const messageIdPattern = '^(0|[1-9][0-9]{0,3})-(0|[1-9][0-9]{0,15})$';

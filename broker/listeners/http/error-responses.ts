@@ -8,7 +8,7 @@ import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { InvalidFields, type Issue, issuesMax } from '../../router/input-checks.ts';
 import type { ListenerContext } from '../listener.ts';
-import { thoroughValidator } from './request-body.ts';
+import { thoroughValidator, type Validate } from './request-body.ts';
 
 type Log = ListenerContext['log'];
 type Metrics = ListenerContext['metrics'];
@@ -22,8 +22,8 @@ export interface Failure {
   readonly results?: readonly unknown[] | undefined;
 }
 
-/** The error for a send in which every message was refused. It carries the result of each message. */
-export class RefusedBatch extends BrokerError {
+/** An error that carries its whole failure, such as the result of each message of a refused send. */
+export class RefusedCall extends BrokerError {
   readonly failure: Failure;
 
   constructor(failure: Failure) {
@@ -60,19 +60,21 @@ export function sendFailure(reply: FastifyReply, failure: Failure): FastifyReply
   return reply.code(problem.status).header('content-type', 'application/problem+json').send(JSON.stringify(problem));
 }
 
-/** Whether the body is small. A call on a socket has no Content-Length and no HTTP version, and is always small. */
-const isSmall = ({ headers, raw }: FastifyRequest): boolean =>
-  raw.httpVersion === undefined || Number(headers['content-length']) <= thoroughBodyBytesMax;
+/** Throws the failure that REST answers if a part of a request, such as a small `body`, does not fit its schema. */
+export function checkPart(part: string, validate: Validate, value: unknown): void {
+  if (validate(value) !== false) return;
+  const thorough = thoroughValidator(validate);
+  thorough(value);
+  throw new RefusedCall(toValidationFailure(part, thorough.errors!));
+}
 
-function validationFailure(error: FastifyError, request: FastifyRequest): Failure {
-  const context = error.validationContext ?? '';
-  if (context === 'body' && isSmall(request)) {
-    const validate = thoroughValidator(request.getValidationFunction('body') as never);
-    if (validate(request.body) === false && Array.isArray(validate.errors)) {
-      return toValidationFailure(context, validate.errors);
-    }
+/** Converts the error of Fastify's validation to the failure to answer with. */
+function validationFailure({ validation = [], validationContext: part = '' }: FastifyError, request: FastifyRequest) {
+  if (part === 'body' && Number(request.headers['content-length']) <= thoroughBodyBytesMax) {
+    const thorough = thoroughValidator(request.getValidationFunction('body') as never);
+    if (thorough(request.body) === false) return toValidationFailure(part, thorough.errors!);
   }
-  return toValidationFailure(context, error.validation ?? []);
+  return toValidationFailure(part, validation);
 }
 
 /** Rewrites the path of an invalid field to its place in the HTTP request, such as `/body/name`. */
@@ -82,11 +84,10 @@ function locateInRequest({ path, message }: Issue): Issue {
 }
 
 /** Converts a known kind of error to a failure. Undefined for any other error, whose text must not reach the client. */
-function expectedFailure(error: FastifyError | BrokerError, request: FastifyRequest): Failure | undefined {
+function expectedFailure(error: FastifyError | BrokerError): Failure | undefined {
   if (error instanceof InvalidFields) return { code: error.code, issues: error.issues.map(locateInRequest) };
-  if (error instanceof RefusedBatch) return error.failure;
+  if (error instanceof RefusedCall) return error.failure;
   if (error instanceof BrokerError) return error;
-  if (error.validation !== undefined) return validationFailure(error, request);
   const code = frameworkCodes[error.code];
   if (code !== undefined) return { code };
   const { statusCode } = error;
@@ -99,23 +100,25 @@ function expectedFailure(error: FastifyError | BrokerError, request: FastifyRequ
  * Counts an error, and returns the failure to answer with. An unexpected error is logged with the request id and answered
  * as `internal`, without its text or stack.
  */
-export function reportFailure(error: FastifyError | BrokerError, request: FastifyRequest, log: Log, metrics: Metrics) {
-  const failure = expectedFailure(error, request) ?? { code: 'internal' };
+export function reportFailure(
+  error: FastifyError | BrokerError,
+  call: { readonly requestId: string; readonly method: string; readonly url: string | undefined },
+  log: Log,
+  metrics: Metrics,
+): Failure {
+  const failure = expectedFailure(error) ?? { code: 'internal' };
   metrics.refused(failure.code);
-  if (errorCatalogue[failure.code].status === 500) {
-    log.error(
-      { err: error, requestId: request.id, method: request.method, url: request.routeOptions.url },
-      'request failed',
-    );
-  }
+  if (errorCatalogue[failure.code].status === 500) log.error({ err: error, ...call }, 'request failed');
   return failure;
 }
 
 /** Turns all errors into responses. Call it before routes are added. */
 export function handleErrors(app: FastifyInstance, log: Log, metrics: Metrics): void {
-  app.setErrorHandler<FastifyError | BrokerError>((error, request, reply) =>
-    sendFailure(reply, reportFailure(error, request, log, metrics)),
-  );
+  app.setErrorHandler<FastifyError>((thrown, request, reply) => {
+    const error = thrown.validation === undefined ? thrown : new RefusedCall(validationFailure(thrown, request));
+    const call = { requestId: request.id, method: request.method, url: request.routeOptions.url };
+    return sendFailure(reply, reportFailure(error, call, log, metrics));
+  });
 }
 
 const pathLengthMax = 300;

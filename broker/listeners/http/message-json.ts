@@ -89,18 +89,22 @@ const asBase64 = (bytes: Uint8Array): string =>
 /** Whether a response returns UTF-8 payloads that are not JSON as text instead of base64. */
 type AsText = boolean | undefined;
 
+/** The start of a message's JSON object: all fields before the payload. */
+function storedFields(message: StoredMessage): string {
+  const { id, publishedAt, publishedBy, contentType } = message;
+  let text = `{"id":"${id}${publishedAtField(publishedAt)}${publishedByField(publishedBy)}${contentTypeField(contentType)}`;
+  if (message.key !== '') text += `,"key":${quote(message.key)}`;
+  if (message.address !== undefined) text += `,"address":${quote(message.address)}`;
+  if (message.options) text += optionalFields(message.options);
+  if (message.retain) text += ',"retain":true';
+  if (message.client !== undefined) text += `,"client":${quote(message.client)}`;
+  if (message.headers.length > 0) text += `,"headers":${headersJson(message.headers)}`;
+  return text;
+}
+
 /** Writes one message as a JSON object. `more` holds further fields, each with a leading comma. */
 function writeMessage(out: JsonChunks, message: StoredMessage, asText: AsText, more: string): void {
-  const { id, publishedAt, publishedBy, contentType } = message;
-  out.write(
-    `{"id":"${id}${publishedAtField(publishedAt)}${publishedByField(publishedBy)}${contentTypeField(contentType)}`,
-  );
-  if (message.key !== '') out.write(`,"key":${quote(message.key)}`);
-  if (message.address !== undefined) out.write(`,"address":${quote(message.address)}`);
-  if (message.options) out.write(optionalFields(message.options));
-  if (message.retain) out.write(',"retain":true');
-  if (message.client !== undefined) out.write(`,"client":${quote(message.client)}`);
-  if (message.headers.length > 0) out.write(`,"headers":${headersJson(message.headers)}`);
+  out.write(storedFields(message));
   if (isJsonContent(message.contentType)) {
     out.write(',"payload":');
     out.writeBytes(message.payload);
@@ -147,6 +151,15 @@ function deliveryFields({ lease, attempt, leaseUntil, isAlone, isLastAttempt, re
 
 export function deliveriesJson(deliveries: readonly Delivery[], asText?: AsText): Buffer {
   return pageJson(deliveries, asText, deliveryFields);
+}
+
+/** Serialises deliveries as `unpackDeliveries` reads them: a line of JSON, and then the payloads as they are stored. */
+export function packDeliveries(deliveries: readonly Delivery[]): Buffer {
+  const messages = deliveries.map(
+    (one) => `${storedFields(one)},"payload":${one.payload.length}${deliveryFields(one)}}`,
+  );
+  const line = Buffer.from(`{"messages":[${messages.join()}]}\n`);
+  return Buffer.concat([line, ...deliveries.map(({ payload }) => payload)]);
 }
 
 export function deliveryEvent(delivery: Delivery, asText?: AsText): Buffer {

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { InvalidFields } from '../../router/input-checks.ts';
-import { type IncomingMessage, toOutgoing } from './routes/send.ts';
+import { type IncomingMessage, toOutgoing } from './outgoing-messages.ts';
 
 const now = Date.UTC(2030, 0, 1);
 /** A message as a client writes it, with the payload as a value. */

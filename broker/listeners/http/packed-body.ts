@@ -1,31 +1,41 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import type { ReceiptRun } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { packedBatchType } from '../../../proto/packed-batch.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { invalidField, payloadFault } from '../../router/input-checks.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';
-import { partBytesMax, readAny, readBody } from './request-body.ts';
+import { addParser, partBytesMax, readAny, readBody } from './request-body.ts';
 
 /** An item of a packed batch before the schema has checked it. */
 type Item = { payload?: unknown; readonly contentType?: unknown } | null;
 
 /** Installs the parser of packed batches for the routes of this scope. */
 export function acceptPackedBatches(app: FastifyInstance): void {
-  app.addContentTypeParser<Buffer>(packedBatchType, { parseAs: 'buffer' }, readPackedBatch);
+  addParser(app, packedBatchType, readPackedBatch);
 }
 
-/** Parses a packed batch. Each list of sizes becomes a list of checked payloads, which share the memory of the body. */
-export async function readPackedBatch(request: FastifyRequest, body: Buffer): Promise<unknown> {
+/**
+ * Parses a packed batch. Each list of sizes becomes a list of checked payloads, which share the memory of the body.
+ * Returns a promise only for a body of more than `partBytesMax`.
+ */
+export function readPackedBatch(body: Buffer): unknown {
   const headEnd = body.indexOf(10);
   if (headEnd < 0) throw new BrokerError('invalid_json', { detail: 'A packed batch begins with a line of JSON.' });
-  const head = readBody(request, body.subarray(0, headEnd), readAny) as { readonly messages?: unknown } | null;
-  if (Array.isArray(head?.messages)) await attachPayloads(head.messages, body, headEnd + 1);
-  return head;
+  const head = readBody(body.subarray(0, headEnd), readAny) as { readonly messages?: unknown } | null;
+  if (!Array.isArray(head?.messages)) return head;
+  const steps = attachPayloads(head.messages, body, headEnd + 1);
+  return steps.next().done ? head : finishInTurns(steps).then(() => head);
 }
 
-async function attachPayloads(items: readonly Item[], body: Buffer, start: number): Promise<void> {
+/** Takes one step in each turn of the event loop. Checking megabytes of JSON at once would hold up other requests. */
+async function finishInTurns(steps: Iterator<void>): Promise<void> {
+  do await nextTurn();
+  while (!steps.next().done);
+}
+
+function* attachPayloads(items: readonly Item[], body: Buffer, start: number): Generator<void> {
   let at = start;
   let pausedAt = start;
   let count = 0;
@@ -40,7 +50,7 @@ async function attachPayloads(items: readonly Item[], body: Buffer, start: numbe
       at += payload.length;
       if (at - pausedAt < partBytesMax) continue;
       pausedAt = at;
-      await nextTurn(); // Checking megabytes of JSON at once would hold up other requests.
+      yield;
     }
     item!.payload = payloads;
   }

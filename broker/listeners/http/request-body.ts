@@ -51,12 +51,15 @@ const wholeBytesMax = 512 * 1024;
 /** The most lists, objects and fields of a body. Each takes about 64 bytes when parsed, so they fit a tenth of the heap. */
 const partsMax = Math.floor(getHeapStatistics().heap_size_limit / 640);
 
-/** Checks the encoding of a JSON body and parses it with `read`. Returns undefined for an empty body. */
-export function readBody(request: FastifyRequest, body: Buffer, read: ReadJson): unknown {
-  const encoding = request.headers['content-encoding'];
-  if (encoding !== undefined && encoding !== 'identity') {
-    throw new BrokerError('unsupported_media_type', { detail: 'Send the body without a Content-Encoding.' });
-  }
+/** Refuses a compressed body. */
+function checkEncoding({ headers }: FastifyRequest): void {
+  const encoding = headers['content-encoding'];
+  if (encoding === undefined || encoding === 'identity') return;
+  throw new BrokerError('unsupported_media_type', { detail: 'Send the body without a Content-Encoding.' });
+}
+
+/** Checks that a JSON body is UTF-8, and parses it with `read`. Returns undefined for an empty body. */
+export function readBody(body: Buffer, read: ReadJson): unknown {
   if (body.length === 0) return undefined;
   if (!isUtf8(body)) throw new BrokerError('invalid_json', { detail: 'The body is not UTF-8.' });
   if (body.length > 2 * partsMax && countParts(body) > partsMax) {
@@ -110,11 +113,12 @@ function withPayloadText(parsed: unknown, json: Buffer, payloads: readonly (Span
   return body;
 }
 
-function addParser(app: FastifyInstance, read: ReadJson): void {
-  app.removeAllContentTypeParsers();
-  app.addContentTypeParser<Buffer>('application/json', { parseAs: 'buffer' }, (request, body, done) => {
+/** Installs the parser of a media type, for the routes of this scope. It may return a promise. */
+export function addParser(app: FastifyInstance, mediaType: string, parse: (body: Buffer) => unknown): void {
+  app.addContentTypeParser<Buffer>(mediaType, { parseAs: 'buffer' }, (request, body, done) => {
     try {
-      const value = readBody(request, body, read);
+      checkEncoding(request);
+      const value = parse(body);
       if (value instanceof Promise) value.then((read) => done(null, read), done);
       else done(null, value);
     } catch (error) {
@@ -123,12 +127,17 @@ function addParser(app: FastifyInstance, read: ReadJson): void {
   });
 }
 
+function parseOnlyJson(app: FastifyInstance, read: ReadJson): void {
+  app.removeAllContentTypeParsers();
+  addParser(app, 'application/json', (body) => readBody(body, read));
+}
+
 /**
  * Accepts only JSON bodies, and treats a missing body as `{}`. Fastify's own parser is replaced because it refuses
  * `__proto__` as a field name, even in payloads. The name is harmless here: no body is merged into another object.
  */
 export function parseJsonBodies(app: FastifyInstance): void {
-  addParser(app, readAny);
+  parseOnlyJson(app, readAny);
   app.addHook('preValidation', (request, _reply, done) => {
     const takesBody = request.routeOptions.schema?.body !== undefined;
     if (takesBody) request.body ??= request.body === undefined ? {} : null;
@@ -139,12 +148,12 @@ export function parseJsonBodies(app: FastifyInstance): void {
 
 /** Installs a body parser that keeps each message's `payload` as raw JSON bytes, for the routes of this scope. */
 export function keepPayloadText(app: FastifyInstance): void {
-  addParser(app, readMessages);
+  parseOnlyJson(app, readMessages);
 }
 
 /** Installs a body parser that keeps `message.payload` as raw JSON bytes, for the routes of this scope. */
 export function keepOnePayloadText(app: FastifyInstance): void {
-  addParser(app, (json) => {
+  parseOnlyJson(app, (json) => {
     const body = readAny(json) as { readonly message: { payload: unknown } };
     const [span] = findValues(json, ['message', 'payload']) ?? [];
     if (span !== undefined) body.message.payload = json.subarray(span.start, span.end);
@@ -189,7 +198,7 @@ const compile = AjvCompiler();
 // A test validates the schemas themselves. Doing it here would add 0.1 s to the first request.
 const rules = { removeAdditional: false, useDefaults: false, allErrors: false, validateSchema: false } as const;
 
-type Validate = ReturnType<ReturnType<BuildCompilerFromPool>>;
+export type Validate = ReturnType<ReturnType<BuildCompilerFromPool>>;
 
 /** Compiles a validator on first use. Compiling all of them would take half of the node's start time. */
 function lazily(build: () => Validate): Validate {

@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import type { EventEmitter } from 'node:events';
-import type { IncomingMessage } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import { limits } from '../../../proto/limits.ts';
@@ -15,8 +14,7 @@ import type { WaitingCalls } from './waiting-calls.ts';
 const requestIdForm = /^[\x20-\x7e]{1,128}$/;
 
 /** The caller's `X-Request-Id` when it is 1 to 128 printable ASCII characters, otherwise a fresh one. */
-export function requestIdOf(request: Pick<IncomingMessage, 'headers'>): string {
-  const given = request.headers['x-request-id'];
+export function requestIdOf(given: unknown): string {
   return typeof given === 'string' && requestIdForm.test(given) ? given : randomUUID();
 }
 

@@ -86,7 +86,7 @@ test('the identity of a request is its Idempotency-Key or its producer id', () =
     await call('POST', path, { json: { messages: [{ payload: 1 }] } });
     await call('POST', path, { json: { messages: [{ payload: 1 }] }, headers: { 'idempotency-key': 'deploy 42' } });
     await call('POST', path, { json: { messages: [{ payload: 1, sequence: 8 }], producerId } });
-    assert.equal(identities, [{}, { idempotencyKey: 'deploy 42' }, { producerId }]);
+    assert.equal(JSON.parse(JSON.stringify(identities)), [{}, { idempotencyKey: 'deploy 42' }, { producerId }]);
     assert.equal(
       sent.map(([message]) => message?.sequence),
       [undefined, undefined, 8],

@@ -1,291 +1,224 @@
-import { EventEmitter } from 'node:events';
-import type { Socket } from 'node:net';
-import { clearInterval, setInterval } from 'node:timers';
-import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify';
-import type { WebSocket } from 'ws';
-import {
-  type AnswerHead,
-  type CallHead,
-  callSocket,
-  frameOf,
-  opcodes,
-  socketPaths,
-} from '../../../proto/call-socket.ts';
+import type { FastifyRequest } from 'fastify';
+import { type Frame, type FrameHead, frameKinds } from '../../../proto/call-frames.ts';
+import { callSocket, FrameError } from '../../../proto/call-socket.ts';
+import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { packedBatchType } from '../../../proto/packed-batch.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { reportFailure, toProblem } from './error-responses.ts';
+import { GroupParams } from './describe-route.ts';
+import { checkPart, reportFailure, toProblem } from './error-responses.ts';
 import { HeldAcks } from './held-acks.ts';
+import { type Answer, type ReceiveCall, receive, send, settle } from './message-calls.ts';
 import { readPackedBatch } from './packed-body.ts';
-import { readAny, readBody, readMessages } from './request-body.ts';
-import { bearerToken, type HttpEdge, identify, type Route, requestIdOf } from './request-handling.ts';
+import { readAny, readBody, readMessages, type Validate } from './request-body.ts';
+import { bearerToken, type HttpEdge, identify, requestIdOf } from './request-handling.ts';
+import { SendHeaders } from './routes/send.ts';
+import type { SocketProtocol } from './socket-protocols.ts';
+import { WebSocketEnd } from './web-socket.ts';
 
-type Part = 'params' | 'headers' | 'body';
-type Validate = ReturnType<FastifyRequest['compileValidationSchema']>;
-
-/** A REST route that the socket carries, with the validators of its request's parts. */
-export interface SocketRoute extends Route {
-  readonly validators: Partial<Record<Part, Validate>>;
-}
-
-/** How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it. */
-const heartbeatMs = 3_000;
 /** The number of answers with leased messages that a client can still cancel. */
 const cancellableMax = 16;
-/** The status of the close frame at a clean stop. */
-const goingAway = 1001;
-export const parts: readonly Part[] = ['params', 'headers', 'body'];
+/** A settle with at most this many plain acks may wait for others. */
+const heldAcksMax = 32;
 
-/**
- * One call on a socket. It stands in for Fastify's request and reply, with the members that the handlers of send,
- * receive and settle use. It emits `close` when its client cancels it or disconnects.
- */
-class SocketCall extends EventEmitter {
-  readonly method = 'POST';
-  readonly raw = this;
-  readonly headers: Readonly<Record<string, string | undefined>>;
-  readonly token: string | undefined;
-  route: SocketRoute | undefined;
-  identity: Identity | null = null;
-  params: unknown;
-  body: unknown;
-  statusCode = 200;
+/** Compiles the schemas of the REST routes for the frames of all sockets. */
+export function compileSchemas(upgrade: FastifyRequest) {
+  const compile = (schema: object, part: 'params' | 'headers' | 'body') =>
+    upgrade.compileValidationSchema(schema, part) as Validate;
+  return {
+    group: compile(GroupParams, 'params'),
+    sendHeaders: compile(SendHeaders, 'headers'),
+    send: compile(SendMessages, 'body'),
+    receive: compile(ReceiveRequest, 'body'),
+    settle: compile(SettleRequest, 'body'),
+  };
+}
+export type CallSchemas = ReturnType<typeof compileSchemas>;
 
-  constructor(headers: SocketCall['headers'], token: string | undefined) {
-    super();
-    this.token = token;
-    this.headers = headers;
-  }
-
-  get id(): string {
-    return requestIdOf(this);
-  }
-
-  /** Whether the answer has leased messages. Their handler waits for `close`, to release them. */
-  get hasLeased(): boolean {
-    return this.listenerCount('close') > 0;
-  }
-
-  get routeOptions() {
-    return { url: this.route?.options.url };
-  }
-
-  getValidationFunction(part: Part): Validate | undefined {
-    return this.route?.validators[part];
-  }
-
-  code(status: number): void {
-    this.statusCode = status;
-  }
-
-  type(): void {}
+/** A call whose answer is not written yet. */
+interface OpenCall {
+  readonly id: number;
+  readonly requestId: string | undefined;
+  /** The REST route that the call stands for, for metrics and the log. Empty if there is none. */
+  readonly route: string;
+  readonly begunAt: number;
+  receive: ReceiveCall | undefined;
 }
 
-/** Answers the calls of one WebSocket with the handlers of the REST routes. Each call has its own token. */
+interface SocketOptions {
+  readonly edge: HttpEdge;
+  readonly schemas: CallSchemas;
+  readonly protocol: SocketProtocol;
+  /** How long the socket may be unused or stalled. */
+  readonly idleMs: number;
+}
+
+/** Answers the calls of one WebSocket. The token is checked for each call. */
 export class SocketCalls {
-  readonly #webSocket: WebSocket;
+  readonly #webSocket: WebSocketEnd;
   readonly #edge: HttpEdge;
-  readonly #routes: ReadonlyMap<string, SocketRoute>;
-  readonly #open = new Map<number, SocketCall>();
+  readonly #schemas: CallSchemas;
+  readonly #protocol: SocketProtocol;
+  readonly #open = new Map<number, OpenCall>();
   /** The latest answered calls that leased messages. A cancellation may have crossed the answer. */
-  readonly #cancellable = new Map<number, SocketCall>();
+  readonly #cancellable = new Map<number, OpenCall>();
   readonly #acks = new HeldAcks();
-  readonly #socket: Socket;
   readonly #usage: { open: number; endedAt: number };
   #callsLeft: number = limits.requestsPerConnectionMax;
-  #headers: NonNullable<CallHead[2]> = {};
-  /** The token in `#headers`. V8 hashes a string only once, so keeping it speeds up each check. */
   #token: string | undefined;
   #isClosing = false;
-  /** Whether the client has sent its greeting, and so reads answers in parts. */
-  #isGreeted = false;
 
-  /** `upgrade` is the request that opened the socket. `idleMs` is how long the socket may be unused or stalled. */
-  constructor(
-    webSocket: WebSocket,
-    upgrade: FastifyRequest,
-    { edge, routes, idleMs }: { edge: HttpEdge; routes: ReadonlyMap<string, SocketRoute>; idleMs: number },
-  ) {
-    this.#webSocket = webSocket;
-    this.#socket = upgrade.socket;
+  constructor(upgrade: FastifyRequest, { edge, schemas, protocol, idleMs }: SocketOptions) {
+    const { socket, headers } = upgrade;
     this.#edge = edge;
-    this.#routes = routes;
-    this.#usage = edge.programs.keep(upgrade, webSocket);
-    webSocket.on('message', (message: Buffer) => this.#take(message));
-    // Pongs for a client that does not read would pile up.
-    webSocket.on('ping', (data) => this.#socket.writableNeedDrain || webSocket.pong(data));
-    webSocket.on('error', () => {}); // `close` follows.
-    webSocket.on('close', () => {
-      for (const call of this.#open.values()) call.emit('close');
+    this.#schemas = schemas;
+    this.#protocol = protocol;
+    this.#token = bearerToken(headers.authorization!);
+    this.#usage = edge.programs.keep(upgrade, socket);
+    const onMessage = (message: Buffer) => protocol.read(message, this.#take);
+    this.#webSocket = new WebSocketEnd(socket, { idleMs, onMessage, isAwaited: () => this.#open.size > 0 });
+    socket.once('close', () => {
+      for (const call of this.#open.values()) call.receive?.onLeave?.();
     });
-    this.#watchSilence(upgrade.socket, idleMs);
   }
 
   /** Asks the client to make its next calls elsewhere. */
   retire(): void {
-    this.#send([0, 0], '');
+    this.#webSocket.write(this.#protocol.encode(frameKinds.retire, 0, 0, ''));
   }
 
   /** Closes the socket as soon as its open calls are answered. */
   close(): void {
     this.#isClosing = true;
-    if (this.#open.size > 0) return;
-    this.#webSocket.close(goingAway);
-    this.#socket.destroySoon();
+    if (this.#open.size === 0) this.#webSocket.close();
   }
 
   terminate(): void {
     this.#webSocket.terminate();
   }
 
-  /** Writes a message as one buffer, which is faster than the library's two. `done` gets the error of a closed socket. */
-  #send(head: AnswerHead, body: string | Buffer, done?: (error?: Error | null) => void): void {
-    if (this.#webSocket.readyState !== this.#webSocket.OPEN) done?.(new Error('The socket is closed.'));
-    else this.#socket.write(frameOf('node', opcodes.binary, `${JSON.stringify(head)}\n`, body), done);
-  }
+  readonly #take = (frame: Frame): void => {
+    const { kind, id } = frame;
+    if (kind === frameKinds.token) this.#token = frame.body.toString() || undefined;
+    else if (id < 1) throw new FrameError('a call has no id');
+    else if (kind === frameKinds.cancel) (this.#open.get(id) ?? this.#cancellable.get(id))?.receive?.onLeave?.();
+    else if (this.#open.has(id)) throw new FrameError('a call has the id of an open call');
+    else if (this.#open.size >= callSocket.openCallsMax) throw new FrameError('too many calls are open');
+    else if (kind === frameKinds.echo) this.#answer(this.#addCall(frame), { status: 200, body: frame.body });
+    else this.#begin(this.#addCall(frame), frame);
+  };
 
-  /** Writes an answer, in parts if it is large and the client reads them. */
-  #sendAnswer(head: AnswerHead, body: string | Buffer, done: (error?: Error | null) => void): void {
-    const { partBytes, partStatus } = callSocket;
-    if (!this.#isGreeted || Buffer.byteLength(body) <= partBytes) {
-      this.#send(head, body, done);
-      return;
-    }
-    let rest = typeof body === 'string' ? Buffer.from(body) : body;
-    this.#socket.cork();
-    for (; rest.length > partBytes; rest = rest.subarray(partBytes))
-      this.#send([head[0], partStatus], rest.subarray(0, partBytes));
-    this.#send(head, rest, done);
-    this.#socket.uncork();
-  }
-
-  /** Sends heartbeats, and closes a silent socket. The socket's own timeout would cost time in each read and write. */
-  #watchSilence(socket: Socket, idleMs: number): void {
-    let [position, movedAt] = [socket.bytesRead, performance.now()];
-    const look = () => {
-      if (socket.bytesRead !== position) [position, movedAt] = [socket.bytesRead, performance.now()];
-      if (performance.now() - movedAt >= idleMs) this.terminate();
-      else if (this.#open.size > 0 && socket.writableLength === 0) this.#webSocket.pong();
-    };
-    const timer = setInterval(look, Math.min(heartbeatMs, idleMs / 2)).unref();
-    this.#webSocket.once('close', () => clearInterval(timer));
-  }
-
-  #take(message: Buffer): void {
-    const headEnd = message.indexOf(10);
-    const head = readHead(message, headEnd);
-    const [id = 0, path, headers = this.#headers] = head ?? [];
-    if (headers !== this.#headers) [this.#headers, this.#token] = [headers, bearerToken(headers.authorization ?? '')];
-    if (head !== undefined && path === undefined) (this.#open.get(id) ?? this.#cancellable.get(id))?.emit('close');
-    else if (head === undefined || this.#open.has(id) || this.#open.size >= callSocket.openCallsMax) this.terminate();
-    else if (path === callSocket.path && !this.#isGreeted) this.#greet(id, message.subarray(headEnd + 1));
-    else this.#begin(id, new SocketCall(headers, this.#token), path!, message.subarray(headEnd + 1));
-  }
-
-  /** Echoes the greeting, with which a client tests its proxies. */
-  #greet(id: number, body: Buffer): void {
-    this.#isGreeted = true;
-    this.#send([id, 200], body);
-  }
-
-  #begin(id: number, call: SocketCall, path: string, body: Buffer): void {
+  #addCall({ kind, id, head }: Frame): OpenCall {
+    const route = routeOf(kind, head);
+    const call: OpenCall = { id, requestId: head.requestId, route, begunAt: performance.now(), receive: undefined };
     if (--this.#callsLeft === 0) this.retire();
     this.#open.set(id, call);
     this.#usage.open += 1;
-    const start = () => void this.#answer(id, call, path, body);
-    const isSettle = path.endsWith('/settle');
-    if (isSettle && hasFewAcks(body)) this.#acks.add(start);
+    return call;
+  }
+
+  /** Takes the first steps of a REST request, in their order: route, shutdown, token. */
+  #begin(call: OpenCall, frame: Frame): void {
+    try {
+      if (call.route === '') throw new BrokerError('route_not_found');
+      if (this.#edge.waiting.ended) throw new BrokerError('shutting_down', { retryAfterMs: 1000 });
+      const identity = identify(this.#edge.auth, this.#token);
+      if (identity instanceof Promise)
+        identity.then((known) => this.#run(call, frame, known)).catch((error) => this.#refuse(call, error));
+      else this.#run(call, frame, identity);
+    } catch (error) {
+      this.#refuse(call, error);
+    }
+  }
+
+  /** Parses and checks a frame, and makes its call. A frame is so small that its body is parsed in one step. */
+  #run(call: OpenCall, { kind, head, body: bytes }: Frame, identity: Identity): void {
+    const schemas = this.#schemas;
+    const body = parseBody(kind, bytes) as never;
+    if (kind === frameKinds.send || kind === frameKinds.sendJson) {
+      const { idempotencyKey } = head;
+      checkPart('body', schemas.send, body);
+      if (idempotencyKey !== undefined)
+        checkPart('headers', schemas.sendHeaders, { 'idempotency-key': idempotencyKey });
+      this.#await(call, send(this.#edge, { identity, body, target: undefined, idempotencyKey, trace: head }));
+      return;
+    }
+    const groups = head.queue === undefined ? 'subscriptions' : 'queues';
+    const name = head.queue ?? head.subscription!;
+    checkPart('params', schemas.group, { name });
+    checkPart('body', kind === frameKinds.receive ? schemas.receive : schemas.settle, body);
+    if (kind === frameKinds.receive) {
+      const { isPacked } = this.#protocol;
+      call.receive = { identity, body, groups, name, pollId: head.requestId, isPacked, onLeave: undefined };
+      this.#await(call, receive(this.#edge, call.receive));
+      return;
+    }
+    const start = () => this.#await(call, settle(this.#edge, { identity, body, groups, name }));
+    if (hasFewAcks(body)) this.#acks.add(start);
     else {
-      if (isSettle) this.#acks.flush();
+      this.#acks.flush();
       start();
     }
   }
 
-  async #answer(id: number, call: SocketCall, path: string, body: Buffer): Promise<void> {
-    const { log, metrics } = this.#edge;
-    const begun = performance.now();
-    let answer: unknown;
-    try {
-      answer = await this.#handle(call, path, body);
-    } catch (error) {
-      const request = Object.create(call, { id: { value: call.id } });
-      const problem = toProblem(reportFailure(error as FastifyError, request, log, metrics), request.id);
-      call.code(problem.status);
-      answer = problem;
-    }
-    call.body = undefined; // The call may outlive its answer.
-    if (call.hasLeased) this.#acks.delivered();
-    // Answers that are ready together leave in one write.
-    if (this.#open.size > 1 && !this.#socket.writableCorked) {
-      this.#socket.cork();
-      process.nextTick(() => this.#socket.uncork());
-    }
-    const text = Buffer.isBuffer(answer) ? answer : JSON.stringify(answer);
-    // Other refusals have the request's id in their body.
-    const head: AnswerHead = call.statusCode === 207 ? [id, 207, { 'x-request-id': call.id }] : [id, call.statusCode];
-    this.#sendAnswer(head, text, (error) => {
-      this.#usage.open -= 1;
-      this.#usage.endedAt = performance.now();
-      metrics.answered('POST', call.route?.options.url ?? '', call.statusCode, (this.#usage.endedAt - begun) / 1000);
-      if (error) call.emit('close');
-      this.#end(id, call);
-    });
+  #await(call: OpenCall, answer: Promise<Answer>): void {
+    answer.then(
+      (known) => this.#answer(call, known),
+      (error) => this.#refuse(call, error),
+    );
   }
 
-  #end(id: number, call: SocketCall): void {
-    this.#open.delete(id);
-    if (call.hasLeased) this.#cancellable.set(id, call);
+  #refuse(call: OpenCall, error: unknown): void {
+    const { log, metrics } = this.#edge;
+    const about = { requestId: requestIdOf(call.requestId), method: 'POST', url: call.route };
+    const problem = toProblem(reportFailure(error as BrokerError, about, log, metrics), about.requestId);
+    call.receive = undefined;
+    this.#answer(call, { status: problem.status, body: problem });
+  }
+
+  /** Writes an answer, in parts if it is large and the client reads them. */
+  #answer(call: OpenCall, { status, body }: Answer): void {
+    const { partBytes } = callSocket;
+    const protocol = this.#protocol;
+    let rest = Buffer.isBuffer(body) ? body : Buffer.from(JSON.stringify(body));
+    if (call.receive?.onLeave) this.#acks.delivered();
+    if (this.#open.size > 1 || rest.length > partBytes) this.#webSocket.gatherWrites();
+    for (; protocol.readsParts && rest.length > partBytes; rest = rest.subarray(partBytes))
+      this.#webSocket.write(protocol.encode(frameKinds.part, call.id, 0, rest.subarray(0, partBytes)));
+    // Other refusals have the request's id in their body.
+    const requestId = status === 207 ? requestIdOf(call.requestId) : undefined;
+    const frame = protocol.encode(frameKinds.answer, call.id, status, rest, requestId);
+    this.#webSocket.write(frame, (error) => this.#end(call, status, error));
+  }
+
+  #end(call: OpenCall, status: number, error: Error | null | undefined): void {
+    const now = performance.now();
+    this.#open.delete(call.id);
+    this.#usage.open -= 1;
+    this.#usage.endedAt = now;
+    const isEcho = call.route === '' && status === 200;
+    if (!isEcho) this.#edge.metrics.answered('POST', call.route, status, (now - call.begunAt) / 1000);
+    if (error) call.receive?.onLeave?.();
+    else if (call.receive?.onLeave) this.#cancellable.set(call.id, call);
     if (this.#cancellable.size > cancellableMax) this.#cancellable.delete(this.#cancellable.keys().next().value!);
     if (this.#isClosing) this.close();
   }
-
-  /** Takes the steps of a REST request, in their order: route, token, parsing, validation, handler. */
-  async #handle(call: SocketCall, path: string, body: Buffer): Promise<unknown> {
-    const [, base, , kind, name, verb] = socketPaths.exec(path) ?? [];
-    if (base !== '') throw new BrokerError('route_not_found');
-    const route = this.#routes.get(kind === undefined ? path : `/v1/${kind}/:name/${verb}`)!;
-    call.route = route;
-    if (this.#edge.waiting.ended) throw new BrokerError('shutting_down', { retryAfterMs: 1000 });
-    const identity = identify(this.#edge.auth, call.token);
-    call.identity = identity instanceof Promise ? await identity : identity;
-    call.params = name?.includes('%') ? { name: decodeName(name) } : { name };
-    const request = call as unknown as FastifyRequest;
-    const read = parse(request, body, kind === undefined);
-    call.body = read instanceof Promise ? await read : read;
-    for (const part of parts) {
-      const validate = route.validators[part];
-      if (validate?.(call[part]) === false) throw { validation: validate.errors, validationContext: part };
-    }
-    call.code(route.status);
-    return await route.handle(this.#edge, request, call as unknown as FastifyReply);
-  }
 }
 
-/** Whether a settle request is small, and has the form in which the SDK writes plain acks: one list, and no other field. */
-const hasFewAcks = (body: Buffer): boolean =>
-  body.length <= 2048 && body.toString('latin1', 0, 8) === '{"ack":[' && !body.includes(':', 8);
-
-function parse(request: FastifyRequest, body: Buffer, isSend: boolean): unknown {
-  if (isSend && request.headers['content-type'] === packedBatchType) return readPackedBatch(request, body);
-  return body.length === 0 ? {} : readBody(request, body, isSend ? readMessages : readAny);
+function routeOf(kind: number, { queue, subscription }: FrameHead): string {
+  if (kind === frameKinds.send || kind === frameKinds.sendJson) return '/v1/messages';
+  if ((queue === undefined) === (subscription === undefined)) return '';
+  const isQueue = queue !== undefined;
+  if (kind === frameKinds.receive) return isQueue ? '/v1/queues/:name/receive' : '/v1/subscriptions/:name/receive';
+  if (kind === frameKinds.settle) return isQueue ? '/v1/queues/:name/settle' : '/v1/subscriptions/:name/settle';
+  return '';
 }
 
-/** Decodes a name of a path. Unlike `decodeURIComponent`, it does not throw: the validator refuses the result. */
-function decodeName(name: string): string {
-  return new URLSearchParams(`name=${name}`).get('name')!;
+function parseBody(kind: number, bytes: Buffer): unknown {
+  if (kind === frameKinds.send) return readPackedBatch(bytes);
+  return bytes.length === 0 ? {} : readBody(bytes, kind === frameKinds.sendJson ? readMessages : readAny);
 }
 
-/** Parses the head of a client's message. Undefined if it is malformed. */
-function readHead(message: Buffer, end: number): CallHead | undefined {
-  try {
-    const head = JSON.parse(message.toString('utf8', 0, end));
-    const [id, path, headers = {}] = head;
-    if (!Number.isSafeInteger(id) || id < 1) return undefined;
-    return [path === undefined ? '' : path, ...Object.values(headers)].every((one) => typeof one === 'string')
-      ? head
-      : undefined;
-  } catch {
-    return undefined;
-  }
-}
+/** Whether a settle request is a short list of acks, and nothing else. */
+const hasFewAcks = (request: SettleRequest): boolean =>
+  request.ack !== undefined && request.ack.length <= heldAcksMax && Object.keys(request).length === 1;

@@ -4,22 +4,31 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { callSocket, socketPaths } from '../../../proto/call-socket.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { addRoute, type HttpEdge, type Route } from './request-handling.ts';
-import { parts, SocketCalls, type SocketRoute } from './socket-calls.ts';
+import { type CallSchemas, compileSchemas, SocketCalls } from './socket-calls.ts';
+import { socketProtocols } from './socket-protocols.ts';
+import { acceptWebSocket } from './web-socket.ts';
 
 /** The heap that an open socket takes, roughly. */
 const socketBytes = 24_000;
 
-const asksForSocket = ({ url, headers }: IncomingMessage): boolean =>
-  url === callSocket.path &&
-  (headers['sec-websocket-protocol'] ?? '').split(',').some((one) => one.trim() === callSocket.protocol);
+const protocolNames = [...socketProtocols.keys()];
+const offer = { [callSocket.offerHeader]: callSocket.protocol, [callSocket.protocolsHeader]: protocolNames.join(', ') };
+
+/** The newest protocol that both the node and the client of an upgrade request know. */
+function protocolOf({ headers }: IncomingMessage): string | undefined {
+  const asked = (headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim());
+  return protocolNames.find((name) => asked.includes(name));
+}
+
+const asksForSocket = (request: IncomingMessage): boolean =>
+  request.url === callSocket.path && protocolOf(request) !== undefined;
 
 /** Offers the SDK a WebSocket for its frequent calls, and keeps the open sockets of a listener. */
 export class CallSockets {
   readonly #open = new Set<SocketCalls>();
   readonly #edge: HttpEdge;
   readonly #idleMs: number;
-  readonly #carried: Route[] = [];
-  #routes: ReadonlyMap<string, SocketRoute> | undefined;
+  #schemas: CallSchemas | undefined;
   /**
    * Whether Node can choose the requests to upgrade, as it does from 24.9 on. Otherwise it would also upgrade the REST
    * requests of clients that offer HTTP/2, such as Java's.
@@ -54,9 +63,7 @@ export class CallSockets {
   offerAt(route: Route): Route {
     const { method, url } = route.options;
     if (!this.#isOffered || method !== 'POST' || !socketPaths.test(url)) return route;
-    this.#carried.push(route);
-    const handle: Route['handle'] = (edge, request, reply) =>
-      route.handle(edge, request, reply.header(callSocket.offerHeader, callSocket.protocol));
+    const handle: Route['handle'] = (edge, request, reply) => route.handle(edge, request, reply.headers(offer));
     return { ...route, handle };
   }
 
@@ -70,34 +77,22 @@ export class CallSockets {
     for (const calls of this.#open) calls[action]();
   }
 
-  async #upgrade(request: FastifyRequest, reply: FastifyReply): Promise<void> {
+  #upgrade(request: FastifyRequest, reply: FastifyReply): void {
     const { raw, socket, identity } = request;
     const edge = this.#edge;
     if (!(raw as { upgrade?: boolean }).upgrade) {
-      const detail = `This path takes only a WebSocket with the protocol ${callSocket.protocol}. A proxy must pass on the header Upgrade.`;
+      const detail = `This path takes only a WebSocket with the protocol ${protocolNames.join(' or ')}. A proxy must pass on the header Upgrade.`;
       throw new BrokerError('invalid_request', { detail });
     }
-    const { WebSocketServer } = await import('ws');
     if (edge.waiting.ended || socket.destroyed) throw new BrokerError('shutting_down');
     const memory = edge.router.memory.connections.hold(identity!.user, socketBytes, 'too_many_requests');
     socket.once('close', () => memory[Symbol.dispose]());
-    this.#routes ??= new Map(this.#carried.map((route) => [route.options.url, withValidators(route, request)]));
-    // The response ends here, so that it does not count as an open request.
-    reply.hijack().raw.detachSocket(socket);
-    reply.raw.emit('close');
-    const options = { noServer: true, clientTracking: false, autoPong: false, maxPayload: callSocket.messageBytesMax };
-    const server = new WebSocketServer({ ...options, handleProtocols: () => callSocket.protocol });
-    server.handleUpgrade(raw, socket, Buffer.alloc(0), (webSocket) => {
-      const calls = new SocketCalls(webSocket, request, { edge, routes: this.#routes!, idleMs: this.#idleMs });
-      this.#open.add(calls);
-      webSocket.once('close', () => this.#open.delete(calls));
-    });
+    const protocol = protocolOf(raw)!;
+    this.#schemas ??= compileSchemas(request);
+    acceptWebSocket(reply, protocol);
+    const options = { edge, schemas: this.#schemas, protocol: socketProtocols.get(protocol)!(), idleMs: this.#idleMs };
+    const calls = new SocketCalls(request, options);
+    this.#open.add(calls);
+    socket.once('close', () => this.#open.delete(calls));
   }
-}
-
-function withValidators(route: Route, request: FastifyRequest): SocketRoute {
-  const schemas = route.options.schema as Partial<Record<(typeof parts)[number], Record<string, unknown>>>;
-  const used = parts.filter((part) => schemas[part] !== undefined);
-  const validators = used.map((part) => [part, request.compileValidationSchema(schemas[part]!, part)]);
-  return { ...route, validators: Object.fromEntries(validators) };
 }

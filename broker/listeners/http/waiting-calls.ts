@@ -17,6 +17,8 @@ const callBytes = 16_000;
 interface WaitingCall extends Disposable {
   /** Aborts with an `EndReason` when the call must stop waiting. The call then returns an empty answer. */
   readonly signal: AbortSignal;
+  /** Ends the wait, because the client has left. */
+  readonly leave: () => void;
 }
 
 interface WaitingCallsOptions {
@@ -52,32 +54,41 @@ export class WaitingCalls {
     return this.closing.aborted;
   }
 
+  /** Registers the long-poll of a REST request. It ends when the connection closes. */
+  begin({ raw }: FastifyReply, identity: Identity, waitMs: number): WaitingCall {
+    const call = this.open(identity, waitMs);
+    raw.once('close', call.leave);
+    const dispose = () => {
+      raw.off('close', call.leave);
+      call[Symbol.dispose]();
+    };
+    return { ...call, [Symbol.dispose]: dispose };
+  }
+
   /**
    * Registers a long-poll so that it can be ended early, with an `id` also by its caller. Throws `too_many_requests` if
    * too many are open.
    */
-  begin(reply: FastifyReply, identity: Identity, waitMs: number, id?: string): WaitingCall {
+  open(identity: Identity, waitMs: number, id?: string): WaitingCall {
     const { auth, now } = this.#options;
     const uncount = this.#count(identity.user);
     const controller = new AbortController();
     const end = (code: ErrorCode) => controller.abort(code);
-    const leave = () => controller.abort(clientGone);
     const untilExpiry = identity.expiresAt - now();
     const expires = untilExpiry < Math.min(waitMs, longestTimerMs);
     const timer = expires ? setTimeout(end, Math.max(0, untilExpiry), 'token_expired') : undefined;
     const unsubscribe = auth.onSessionEnd(identity.sessionId, () => end('invalid_token'), identity);
-    reply.raw.once('close', leave);
     this.#open.add(controller);
     const key = id && keyOf(identity, id);
     if (key) this.#named.set(key, controller);
     if (this.ended) end('shutting_down');
     return {
       signal: controller.signal,
+      leave: () => controller.abort(clientGone),
       [Symbol.dispose]: () => {
         uncount();
         clearTimeout(timer);
         unsubscribe();
-        reply.raw.off('close', leave);
         this.#open.delete(controller);
         if (key && this.#named.get(key) === controller) this.#named.delete(key);
       },

@@ -34,10 +34,10 @@ export interface OutgoingMessage extends MessageContent, DeliveryOptions {
 }
 
 export interface SendIdentity {
-  readonly producerId?: string;
-  readonly idempotencyKey?: string;
+  readonly producerId?: string | undefined;
+  readonly idempotencyKey?: string | undefined;
   /** By partition: the producer has final answers for all lower sequence numbers. Allows several open requests. */
-  readonly decidedBelow?: Readonly<Record<number, number>>;
+  readonly decidedBelow?: Readonly<Record<number, number>> | undefined;
   /** Asks for the `uuid` of each receipt. */
   readonly withUuids?: boolean;
 }

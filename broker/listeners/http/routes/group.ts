@@ -1,4 +1,3 @@
-import type { IncomingHttpHeaders } from 'node:http';
 import type { FastifyReply } from 'fastify';
 import { Type } from 'typebox';
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
@@ -8,17 +7,14 @@ import { pollHeader } from '../../../../proto/http/paths.ts';
 import { ConsumerList, PurgeRequest, PurgeResult, Verdict } from '../../../../proto/http/queues.ts';
 import { exact, QueueName } from '../../../../proto/http/shared.ts';
 import { limits } from '../../../../proto/limits.ts';
-import type { Identity } from '../../../auth/auth.ts';
-import { GroupConsumer, leasesOf } from '../../../router/group-consumer.ts';
-import { checkSettle } from '../../../router/input-checks.ts';
-import type { SettleRequest, SettleResult } from '../../../router/messages/message-types.ts';
 import { apiExamples } from '../api-examples.ts';
 import { MessageId, routesOf } from '../describe-route.ts';
 import { streamHeaders } from '../events/event-format.ts';
 import type { StreamOptions } from '../events/event-stream.ts';
 import { withInstants } from '../instant.ts';
 import { messageLimit } from '../list-query.ts';
-import { browsePageJson, deliveriesJson } from '../message-json.ts';
+import { consumerOf, type ReceiveCall, receive, settle } from '../message-calls.ts';
+import { browsePageJson } from '../message-json.ts';
 import type { HttpEdge, Route } from '../request-handling.ts';
 
 /** The names with which each shared REST route is generated twice: for queues and for subscriptions. */
@@ -56,8 +52,12 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): Route[] {
       answers: { 200: { description: 'At most `max` messages, leased to the caller', schema: schemas.Deliveries } },
       errors: ['limit_reached'],
       writes: false,
-      handle: (edge, request, reply) =>
-        receive(edge, request, reply, consumerOf(edge, tag, request.identity, request.params.name)),
+      handle: async (edge, { identity, params, headers, body }, reply) => {
+        const pollId = (headers[pollHeader] ?? headers['x-request-id'])?.toString();
+        const call: ReceiveCall = { identity, body, groups: tag, name: params.name, pollId };
+        onUnsent(reply, () => call.onLeave?.());
+        return (await receive(edge, call)).body;
+      },
     }),
 
     route(`POST /v1/${tag}/:name/settle`, `settle${Noun}`, {
@@ -68,13 +68,8 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): Route[] {
       body: schemas.SettleRequest,
       answers: { 200: { description: 'A result per lease', schema: schemas.SettleResults } },
       errors: noun === 'queue' ? ['result_too_large', 'batch_too_large'] : [],
-      handle: async ({ router, streams, metrics }, { identity, params, body }) => {
-        const request = checkSettle(body);
-        const results = await router[tag].settle(identity, params.name, request);
-        streams.settled(request, results);
-        for (const result of results) if ('error' in result) metrics.refusedItems(result.error.code, 1);
-        return { results: toSettleResults(request, results) };
-      },
+      handle: async (edge, { identity, params, body }) =>
+        (await settle(edge, { identity, body, groups: tag, name: params.name })).body,
     }),
 
     route(`GET /v1/${tag}/:name/events`, `follow${Noun}`, {
@@ -194,42 +189,9 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): Route[] {
   ];
 }
 
-function consumerOf({ router, log, clock, waiting }: HttpEdge, tag: GroupKind['tag'], actor: Identity, group: string) {
-  return new GroupConsumer(actor, group, { calls: router[tag], log, steady: clock.steady, stopping: waiting.closing });
-}
-
-/** Handles a consumer's long-poll: leases messages and returns them as JSON. Releases them if they cannot be sent. */
-async function receive(
-  edge: HttpEdge,
-  { identity, headers, body }: { identity: Identity; headers: IncomingHttpHeaders; body: schemas.ReceiveRequest },
-  reply: FastifyReply,
-  source: GroupConsumer,
-) {
-  const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, payloadText } = body;
-  const id = headers[pollHeader] ?? headers['x-request-id'];
-  using call = edge.waiting.begin(reply, identity, waitMs, id?.toString());
-  const deliveries = await source.receive({ max, waitMs, leaseMs, consumer, outlivesNode: true }, call.signal);
-  if (deliveries.length > 0) onUnsent(reply, releaser(source, deliveries));
-  return deliveriesJson(deliveries, payloadText);
-}
-
-/** Returns a function that releases the messages. It keeps only their leases in memory. */
-function releaser(source: GroupConsumer, deliveries: readonly { readonly lease: string }[]): () => void {
-  const leases = deliveries.map(({ lease }) => lease);
-  return () => void source.settle({ release: leases });
-}
-
-/** Calls `callback` if the connection closes before the whole HTTP response was flushed, or a socket's call is cancelled. */
+/** Calls `callback` if the connection closes before the whole HTTP response was flushed. */
 function onUnsent({ raw }: FastifyReply, callback: () => void): void {
   raw.once('close', callback).once('finish', () => raw.off('close', callback));
-}
-
-function toSettleResults(request: SettleRequest, results: readonly SettleResult[]) {
-  const leases = leasesOf(request);
-  return results.map((result, index) => {
-    if ('error' in result) return { lease: leases[index], error: result.error };
-    return result.outcome === 'extended' ? withInstants(result) : result;
-  });
 }
 
 /** Pushes messages to a consumer as server-sent events, resuming after `lastEventId`. Resolves when the stream ends. */

@@ -6,7 +6,7 @@ import type { ScheduleMessage, ScheduleView } from '../../../router/schedules/sc
 import { routesOf } from '../describe-route.ts';
 import { toInstant, withInstants } from '../instant.ts';
 import { toListQuery } from '../list-query.ts';
-import { type IncomingMessage, toOutgoing } from './send.ts';
+import { type IncomingMessage, toOutgoing } from '../outgoing-messages.ts';
 
 const route = routesOf('schedules');
 const fullErrors = ['queue_full', 'limit_reached', 'quota_exceeded'] as const;

@@ -1,0 +1,120 @@
+import { isUtf8 } from 'node:buffer';
+import { createHash } from 'node:crypto';
+import type { Socket } from 'node:net';
+import { clearInterval, setInterval } from 'node:timers';
+import type { FastifyReply } from 'fastify';
+import { callSocket, FrameError, frameOf, MessageReader, opcodes } from '../../../proto/call-socket.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+
+/** How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it. */
+const heartbeatMs = 3_000;
+const closeStatus = { normal: 1000, goingAway: 1001, notText: 1007 };
+
+/** Answers an upgrade request with status 101, and takes its socket from Fastify. Throws `invalid_request`. */
+export function acceptWebSocket(reply: FastifyReply, protocol: string): void {
+  const { headers, socket } = reply.request;
+  const { upgrade = '', 'sec-websocket-key': key = '', 'sec-websocket-version': version } = headers;
+  if (upgrade.toLowerCase() !== 'websocket' || version !== '13' || !/^[+/0-9A-Za-z]{22}==$/.test(key)) {
+    reply.header('sec-websocket-version', '13');
+    throw new BrokerError('invalid_request', { detail: 'This is not a WebSocket handshake of version 13.' });
+  }
+  // The response ends here, so that it does not count as an open request.
+  reply.hijack().raw.detachSocket(socket);
+  reply.raw.emit('close');
+  const accept = createHash('sha1').update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`).digest('base64');
+  const lines = ['HTTP/1.1 101 Switching Protocols', 'Upgrade: websocket', 'Connection: Upgrade'];
+  lines.push(`Sec-WebSocket-Accept: ${accept}`, `Sec-WebSocket-Protocol: ${protocol}`);
+  socket.setTimeout(0).setNoDelay();
+  socket.write(`${lines.join('\r\n')}\r\n\r\n`);
+}
+
+interface WebSocketOptions {
+  /** How long the client may write nothing, in ms. */
+  readonly idleMs: number;
+  /** Takes a message. A `FrameError` closes the socket. */
+  onMessage(message: Buffer): void;
+  /** Whether the client waits for an answer, and so needs heartbeats. */
+  isAwaited(): boolean;
+}
+
+/** The node's end of a WebSocket. It answers control frames, sends heartbeats and closes a silent socket. */
+export class WebSocketEnd {
+  readonly #socket: Socket;
+  readonly #options: WebSocketOptions;
+
+  constructor(socket: Socket, options: WebSocketOptions) {
+    this.#socket = socket;
+    this.#options = options;
+    const reader = new MessageReader('client', callSocket.messageBytesMax, (opcode, data) => this.#take(opcode, data));
+    socket.on('end', () => socket.destroy());
+    socket.on('data', (chunk: Buffer) => {
+      try {
+        if (socket.writable) reader.read(chunk);
+      } catch (error) {
+        if (!(error instanceof FrameError)) throw error;
+        this.#break(error.status, error.message);
+      }
+    });
+    this.#watchSilence();
+  }
+
+  /** Writes a whole frame. `done` gets the error of a closed socket. */
+  write(frame: Buffer, done?: (error?: Error | null) => void): void {
+    if (this.#socket.writable) this.#socket.write(frame, done);
+    else done?.(new Error('The socket is closed.'));
+  }
+
+  /** Holds back the writes of this turn of the event loop, so that they leave together. */
+  gatherWrites(): void {
+    if (this.#socket.writableCorked) return;
+    this.#socket.cork();
+    process.nextTick(() => this.#socket.uncork());
+  }
+
+  /** Closes the socket after its pending writes, for a clean stop of the node. */
+  close(): void {
+    this.#writeClose(closeStatus.goingAway, '');
+    this.#socket.destroySoon();
+  }
+
+  terminate(): void {
+    this.#socket.destroy();
+  }
+
+  #take(opcode: number, payload: Buffer): void {
+    if (!this.#socket.writable || opcode === opcodes.pong) return;
+    if (opcode === opcodes.text && !isUtf8(payload)) throw new FrameError('a text is not UTF-8', closeStatus.notText);
+    if (opcode === opcodes.close) this.#break(closeStatus.normal, '');
+    else if (opcode !== opcodes.ping) this.#options.onMessage(payload);
+    // Pongs for a client that does not read would pile up.
+    else if (!this.#socket.writableNeedDrain) this.write(frameOf('node', opcodes.pong, '', payload));
+  }
+
+  /** Closes the socket at once. A client that does not read must not keep it open. */
+  #break(status: number, reason: string): void {
+    this.#writeClose(status, reason);
+    this.#socket.end().destroy();
+  }
+
+  #writeClose(status: number, reason: string): void {
+    const payload = Buffer.from(`00${reason}`);
+    payload.writeUInt16BE(status);
+    this.write(frameOf('node', opcodes.close, '', payload));
+  }
+
+  /** The socket's own timeout would cost time in each read and write. */
+  #watchSilence(): void {
+    const socket = this.#socket;
+    const { idleMs, isAwaited } = this.#options;
+    let position = socket.bytesRead;
+    let movedAt = performance.now();
+    const look = () => {
+      if (socket.bytesRead !== position) movedAt = performance.now();
+      position = socket.bytesRead;
+      if (performance.now() - movedAt >= idleMs) this.terminate();
+      else if (isAwaited() && socket.writableLength === 0) this.write(frameOf('node', opcodes.pong, '', ''));
+    };
+    const timer = setInterval(look, Math.min(heartbeatMs, idleMs / 2)).unref();
+    socket.once('close', () => clearInterval(timer));
+  }
+}

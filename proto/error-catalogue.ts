@@ -87,6 +87,7 @@ export const errorCatalogue = {
   not_in_sync: kind(409, 6, 'The node cannot lead the partition: it is draining, or its copy is not in sync.'),
   upgrade_needed: kind(409, 6, 'This needs a higher feature level than the cluster has; upgrade all its nodes first.'),
   queue_not_empty: kind(409, 6, 'The queue still holds messages.'),
+  user_in_use: kind(409, 6, 'The user still owns something; hand it over or delete it first.'),
   user_exists: kind(409, 6, 'A user of this name exists already.'),
   stale_lease: kind(409, 6, 'The lease has ended: the message was settled, or given to someone else.'),
   not_dead: kind(409, 6, 'The message is not a dead letter.'),

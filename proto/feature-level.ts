@@ -43,6 +43,8 @@ export const latestFeatureLevel = 6;
 export const sharesFeatureLevel = 6;
 /** The feature level from which every leader keeps a consumer's progress with its lease. */
 export const progressFeatureLevel = 6;
+/** The feature level from which users can be deleted. */
+export const userRemovalFeatureLevel = 6;
 /** The feature level of passwords from Mosquitto, and of user names with a colon. */
 export const importFeatureLevel = 6;
 /** The feature level from which a quota can refuse MQTT 5 messages. */
@@ -58,6 +60,7 @@ export const firstFeatureLevel = 1;
 
 /** The log format version that the cluster must have enabled before this entry may enter its catalog. */
 export function levelNeededBy(entry: IEntry): number {
+  if (entry.userRemoved) return userRemovalFeatureLevel;
   if (entry.userDefined?.quotas?.mqtt5WhenFull) return quotaRefusalFeatureLevel;
   const user = entry.userDefined;
   if (user?.name?.includes(':') || user?.passwordHash?.startsWith(wrappedHashPrefix)) return importFeatureLevel;

@@ -166,8 +166,10 @@ export class Accounts {
     const passwordHash = password === undefined ? undefined : await hasher.hash(password);
     return perUser.run(name, async () => {
       // Quotas have an entry of their own, so that they neither undo nor lose against a change at another node.
+      const known = env.catalog.fold.user(name);
+      if (known === undefined || known.deleted) throw deletedError(name);
       if (Object.keys(quotaSettings).some((setting) => setting in settings)) {
-        const quotas = withDefaultRefusal(settings, env.catalog.fold.user(name)!, env.catalog.fold.featureLevel);
+        const quotas = withDefaultRefusal(settings, known, env.catalog.fold.featureLevel);
         await env.catalog.append({ userDefined: { id, name, quotas } });
       }
       const user = env.catalog.fold.user(name)!;
@@ -192,7 +194,8 @@ export class Accounts {
     }
     if (admin) return admin.name;
     // Admins may have disabled each other at the same moment.
-    if (local) return (await this.alter(local, { admin: true, disabled: false, password })).name;
+    if (local?.deleted) await env.catalog.append({ userRemoved: { id: local.id, name: local.name, freesName: true } });
+    else if (local) return (await this.alter(local, { admin: true, disabled: false, password })).name;
     const passwordHash = await hasher.hash(password ?? randomText(env, 32));
     return (await this.#create({ name: localAdmin, passwordHash, admin: true })).name;
   }
@@ -204,7 +207,7 @@ export class Accounts {
       assertFree(fold, user.name);
       if (fold.users.size >= limits.usersMax) {
         throw new BrokerError('limit_reached', {
-          detail: `There are ${limits.usersMax} users, which is the limit.`,
+          detail: `There are ${limits.usersMax} users, which is the limit. Deleted users count until their names are freed: chasqui user ls --deleted`,
         });
       }
       const id = await env.catalog.append({ userDefined: { ...user, createdAt: env.clock.now() } });
@@ -232,8 +235,16 @@ function isTooWeak({ passwordHash }: UserRecord, { password, isDevice }: Credent
 
 function assertFree(fold: CatalogFold, name: string): void {
   const taken = fold.users.taken(name);
-  if (taken !== undefined) throw new BrokerError('user_exists', { detail: `There is a user named ${taken}.` });
+  if (taken === undefined) return;
+  const detail = fold.user(taken)?.deleted ? reservedText(taken) : `There is a user named ${taken}.`;
+  throw new BrokerError('user_exists', { detail });
 }
+
+const reservedText = (name: string) =>
+  `The user ${name} is deleted, and the name stays reserved. An admin frees it with: chasqui user free ${name}`;
+
+/** The refusal of a change to a deleted user. */
+export const deletedError = (name: string) => new BrokerError('user_not_found', { detail: reservedText(name) });
 
 function assertName(name: string): void {
   if (!namePattern.test(name)) {

@@ -1,5 +1,5 @@
 import type { KeyReplacement } from '../../proto/http/cluster.ts';
-import type { Affected, Handover, HandoverCounts } from '../../proto/http/users.ts';
+import type { Affected, Handover, HandoverCounts, RemovedUser } from '../../proto/http/users.ts';
 import type { QuotaSettings } from '../../proto/quotas.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
@@ -8,6 +8,7 @@ import type { UserChange } from './accounts.ts';
 import type { FeedTickets } from './feed-tickets.ts';
 import type { Grants } from './grants.ts';
 import type { Identity } from './known-user.ts';
+import type { EndClient } from './remove-user.ts';
 import type { ServiceTokens } from './service-tokens.ts';
 import type { IssuedTokens } from './sessions.ts';
 
@@ -18,6 +19,7 @@ export interface UserView extends QuotaSettings {
   readonly admin: boolean;
   /** A disabled user cannot log in. */
   readonly disabled: boolean;
+  readonly deleted?: true;
   readonly createdAt: number;
 }
 
@@ -58,13 +60,17 @@ export interface Auth {
    */
   verifyAnew(accessToken: string): Promise<Identity>;
   user(identity: Identity): UserView;
-  /** Lists users by name. Only admins may call it. */
-  listUsers(by: Actor, query: ListNames): ListPage<UserView>;
+  /** Lists users by name: the deleted ones, or else the others. Only admins may call it. */
+  listUsers(by: Actor, query: ListNames, deleted?: boolean): ListPage<UserView>;
   /**
    * Changes a user. Only admins may call it, and they cannot demote or disable themselves. Disabling another user or
    * resetting the password ends that user's sessions and tokens.
    */
   alterUser(by: Actor, username: string, change: UserChange): Promise<AlteredUser>;
+  /** Deletes another user, who must own nothing. The name stays reserved. Only admins may call it. */
+  removeUser(by: Actor, username: string, endClient: EndClient): Promise<RemovedUser>;
+  /** Lets the name of a deleted user be taken again. Only admins may call it. */
+  freeName(by: Actor, username: string): Promise<void>;
   /** Gives a user's queues, topics and subscriptions to another user. Only admins may call it. */
   handOver(by: Actor, username: string, handover: Handover): Promise<HandoverCounts>;
   /** Replaces the key that signs tokens. All log-in sessions and signed tokens end. Only admins may call it. */

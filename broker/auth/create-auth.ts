@@ -1,12 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import type { KeyReplacement } from '../../proto/http/cluster.ts';
-import type { Handover, HandoverCounts } from '../../proto/http/users.ts';
+import type { Handover, HandoverCounts, RemovedUser } from '../../proto/http/users.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { isNamedBy, may, mustBeAllowed } from '../core/catalog/may.ts';
 import { userView as viewOf } from '../core/catalog/quotas.ts';
+import { ownedBy } from '../core/catalog/removed-user.ts';
 import { ownerAsSetter } from '../core/catalog/webhook-rights.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/lists/page-of-names.ts';
@@ -35,6 +36,7 @@ import { KnownUser } from './known-user.ts';
 import { isUnrecorded, LiveSessions, passwordMarkOf, unrecordedSessionId } from './live-sessions.ts';
 import { NeededTokens } from './needed-tokens.ts';
 import { argon2id, type DeriveKey, type HashCost, PasswordHasher } from './password-hasher.ts';
+import { type EndClient, freeName, removeUser } from './remove-user.ts';
 import { replaceSigningKey } from './replace-signing-key.ts';
 import { ServiceTokens } from './service-tokens.ts';
 import { Sessions } from './sessions.ts';
@@ -234,9 +236,10 @@ export class NodeAuth implements Auth {
     return viewOf(this.#userOf(identity));
   }
 
-  listUsers(by: Actor, query: ListNames): ListPage<UserView> {
+  listUsers(by: Actor, query: ListNames, deleted = false): ListPage<UserView> {
     mustBeAllowed(by, 'manageUsers');
-    const { items, ...page } = pageOfNames<UserRecord>(this.#env.catalog.fold.users, query);
+    const isWanted = (user: UserRecord) => (user.deleted ?? false) === deleted;
+    const { items, ...page } = pageOfNames<UserRecord>(this.#env.catalog.fold.users, query, isWanted);
     return { ...page, items: items.map(viewOf) };
   }
 
@@ -244,9 +247,7 @@ export class NodeAuth implements Auth {
     mustBeAllowed(by, 'manageUsers');
     const user = await this.#accounts.find(username);
     const { name } = user;
-    if (by.user === name && (change.disabled || change.admin === false)) {
-      throw new BrokerError('forbidden', { detail: 'Another admin must do this: nobody locks themselves out.' });
-    }
+    if (change.disabled || change.admin === false) mustBeAnother(by, user);
     const { catalog, clock } = this.#env;
     const tokens = this.#tokensOf(name);
     const depending = dependingOn(catalog.fold, name);
@@ -260,6 +261,20 @@ export class NodeAuth implements Auth {
     return { ...viewOf(altered), endedTokens: tokens - this.#tokensOf(name), ...(affected.length > 0 && { affected }) };
   }
 
+  async removeUser(by: Actor, username: string, endClient: EndClient): Promise<RemovedUser> {
+    mustBeAllowed(by, 'manageUsers');
+    const user = await this.#accounts.find(username);
+    mustBeAnother(by, user);
+    const removed = await removeUser(this.#env, user, endClient);
+    this.catalogChanged();
+    return removed;
+  }
+
+  async freeName(by: Actor, username: string): Promise<void> {
+    mustBeAllowed(by, 'manageUsers');
+    await freeName(this.#env, await this.#accounts.find(username));
+  }
+
   async handOver(by: Actor, username: string, { to, pattern = '*', kind: only }: Handover): Promise<HandoverCounts> {
     mustBeAllowed(by, 'manageUsers');
     const { catalog, clock } = this.#env;
@@ -269,9 +284,9 @@ export class NodeAuth implements Auth {
         detail: `${successor.name} is disabled: choose an enabled user as the new owner.`,
       });
     }
-    const owned = [...catalog.fold.definitions()]
-      .filter((record) => ('firstUser' in record ? record.firstUser : record.owner) === from.name)
-      .filter(({ name, kind }) => isNamedBy(pattern, name) && kind === (only ?? kind));
+    const owned = ownedBy(catalog.fold, from.name).filter(
+      ({ name, kind }) => isNamedBy(pattern, name) && kind === (only ?? kind),
+    );
     const counts: HandoverCounts = { queues: 0, topics: 0, subscriptions: 0 };
     for (const { kind } of owned) counts[`${kind}s`] = (counts[`${kind}s`] ?? 0) + 1;
     for (let at = 0; at < owned.length; at += handoverBatchSize) {
@@ -359,6 +374,11 @@ export class NodeAuth implements Auth {
     if (!record || record.disabled) throw new BrokerError('invalid_token');
     return record;
   }
+}
+
+function mustBeAnother(by: Actor, { name }: UserRecord): void {
+  if (by.user !== name) return;
+  throw new BrokerError('forbidden', { detail: 'Another admin must do this: nobody locks themselves out.' });
 }
 
 /** A rate limit that allows a burst of one second's calls. */

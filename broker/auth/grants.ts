@@ -18,6 +18,7 @@ import { explainAccess } from '../core/catalog/explain-access.ts';
 import { type Actor, type Grant, isNamedBy, may, type Right, refusalOf } from '../core/catalog/may.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/lists/page-of-names.ts';
+import { deletedError } from './accounts.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 
 export interface GrantView extends Grant {
@@ -115,6 +116,7 @@ export function checkPattern(pattern: string, rights: readonly Right[]): void {
 function nameOfUser(fold: CatalogFold, wanted: string): string {
   const user = fold.users.find(wanted);
   if (user === undefined) throw new BrokerError('user_not_found');
+  if (user.deleted) throw deletedError(user.name);
   return user.name;
 }
 

@@ -69,6 +69,7 @@ export class LiveSessions {
   }
 
   whyEnded(sessionId: string, user: UserRecord | undefined): string {
+    if (user?.deleted) return 'The user is deleted.';
     return user?.disabled ? disabled : (this.#reasons.get(sessionId) ?? unknownReason);
   }
 

@@ -6,6 +6,7 @@ export const userPaths = {
   user: (username: string) => `/v1/users/${segment(username)}`,
   handover: (username: string) => `/v1/users/${segment(username)}/handover`,
   import: '/v1/imported-users',
+  reservation: (username: string) => `/v1/users/${segment(username)}/reservation`,
   sessions: '/v1/sessions',
   refresh: '/v1/sessions/refresh',
   me: '/v1/me',

@@ -35,6 +35,7 @@ const user = {
   username: Type.String(),
   admin: Type.Boolean(),
   disabled: Type.Boolean({ description: 'The user cannot log in or use tokens' }),
+  deleted: optionalBoolean({ description: 'true: the user is deleted, and only the name is reserved' }),
   createdAt: Instant,
   ...quotas,
 };
@@ -60,6 +61,18 @@ export const AlteredUser = component('AlteredUser', {
 });
 export type AlteredUser = Static<typeof AlteredUser>;
 
+export const RemovedUser = Type.Object(
+  {
+    username: Type.String(),
+    endedTokens: Type.Integer({ minimum: 0 }),
+    endedGrants: Type.Integer({ minimum: 0 }),
+    endedClients: Type.Integer({ minimum: 0, description: 'MQTT sessions that were persistent or had a will' }),
+    affected: affected('The webhooks and schedules that stopped with the user. Absent if there are none'),
+  },
+  { additionalProperties: false, examples: [{ username: 'ann', endedTokens: 1, endedGrants: 2, endedClients: 0 }] },
+);
+export type RemovedUser = Static<typeof RemovedUser>;
+
 export const Tokens = component('Tokens', {
   accessToken: Type.String(),
   /** Absent only while the catalog cannot commit. */
@@ -81,6 +94,7 @@ export type UserPage = { users: User[] } & ListPlace;
 export const ListUsersQuery = exact({
   prefix: optionalString({ maxLength: 64 }),
   used: optionalBoolean({ description: 'Adds the use of each quota' }),
+  deleted: optionalBoolean({ description: 'Lists the deleted users, whose names are reserved, instead of the others' }),
   ...ListQuery,
 });
 export type ListUsersQuery = Static<typeof ListUsersQuery>;

@@ -87,6 +87,7 @@ export type {
   AlteredUser,
   Credentials,
   PasswordChange,
+  RemovedUser,
   Rights,
   Tokens,
   User,

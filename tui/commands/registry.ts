@@ -91,7 +91,7 @@ const registry: Readonly<Loaders> = {
   'storage renew': async () => (await import('./storage/renew.ts')).renew,
   'cert dev': async () => (await import('./cert/dev.ts')).dev,
   ...from('user', users, 'ls', 'create', 'disable', 'enable', 'handover', 'promote', 'demote', 'passwd'),
-  ...from('user', users, 'info', 'quota'),
+  ...from('user', users, 'info', 'quota', 'rm', 'free'),
   ...from('grant', () => import('./grant/grant-commands.ts'), 'ls', 'add', 'rm'),
   ...from('access', () => import('./grant/grant-commands.ts'), 'explain'),
   ...from('token', () => import('./token/token-commands.ts'), 'ls', 'create', 'rm'),

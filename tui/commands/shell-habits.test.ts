@@ -13,8 +13,7 @@ test('the words of other tools lead to the command that does their job', async (
     ['stop', '(Did you mean down?)'],
     ['topic subscribe orders', '(Did you mean sub create, topic tail?)'],
     ['unsubscribe audit', '(Did you mean sub rm?)'],
-    ['user delete bob', '(A user cannot be deleted. user disable locks one out)'],
-    ['user rm bob', '(A user cannot be deleted. user disable locks one out)'],
+    ['user delete bob', '(Did you mean rm?)'],
   ] as const) {
     const { exitCode, err } = await runCommandLine(typed);
     assert.is(exitCode, 2);

@@ -35,7 +35,6 @@ const hints: readonly (readonly [typed: RegExp, hint: string])[] = [
   [/^(?:(?:cluster|node) )?stop\b/, 'Did you mean down?'],
   [/^(?:topic )?subscribe\b/, 'Did you mean sub create, topic tail?'],
   [/^(?:topic |sub )?unsubscribe\b/, 'Did you mean sub rm?'],
-  [/^user (?:delete|remove|rm)\b/, 'A user cannot be deleted. user disable locks one out'],
 ];
 
 /** Suggests a command for words that name none, such as `queue send` for `send`, or `rm` for `queue delete orders`. */

@@ -10,6 +10,7 @@ export function isClientEntry({ clientAttached, clientDetached, clientSubscribed
 /** Whether an entry can take a right away. */
 export function mayTakeRights(entry: IEntry): boolean {
   const { userDefined, sessionRemoved, grantDefined, groupDefined, ownerChanged, topicDefined, topicRemoved } = entry;
+  if (entry.userRemoved) return true;
   if (userDefined?.id || sessionRemoved || grantDefined || groupDefined?.id || ownerChanged) return true;
   // MQTT clients also have rights to topics that do not exist.
   return Boolean(topicDefined?.options?.private || topicDefined?.owner || topicRemoved || entry.settingsDefined);
@@ -33,6 +34,7 @@ const kinds = [
   'scheduleRemoved',
   'ownerChanged',
   'userDefined',
+  'userRemoved',
   'sessionDefined',
   'sessionRemoved',
   'grantDefined',

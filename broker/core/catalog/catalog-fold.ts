@@ -46,6 +46,7 @@ import { clientChangeOf, placementsFor } from './client-changes.ts';
 import { GrantRecords, IndexedRecords, NamedRecords, SessionRecords, UserRecords } from './named-records.ts';
 import { changedUser, QuotaIndex } from './quotas.ts';
 import { type RecentChange, RecentChanges } from './recent-changes.ts';
+import { clientsOf, isLastAdmin, reservedName, rightsOf } from './removed-user.ts';
 
 /** How many recent changes of queues, topics and subscriptions are cached, so that partitions catch up cheaply. */
 const recentChangesMax = 8_192;
@@ -224,6 +225,7 @@ export class CatalogFold implements Fold {
 
   #applyOther(offset: number, entry: IEntry): void {
     if (isClientEntry(entry)) this.#replaceClient(offset, clientChangeOf(this, offset, entry));
+    else if (entry.userRemoved) this.#removeUser(offset, entry.userRemoved);
     else if (entry.scheduleDefined) this.#applySchedule(offset, entry.scheduleDefined);
     else if (entry.scheduleRemoved) this.#removeSchedule(offset, entry.scheduleRemoved.id ?? 0);
     else if (entry.settingsDefined)
@@ -362,9 +364,19 @@ export class CatalogFold implements Fold {
     const id = definition.id || offset;
     if (id === offset) {
       if (existing === undefined) this.#put(userOf(definition, id));
-    } else if (existing?.id === id) {
+    } else if (existing?.id === id && !existing.deleted) {
       this.#put(changedUser(existing, definition));
     }
+  }
+
+  #removeUser(offset: number, { id, name, freesName }: NonNullable<IEntry['userRemoved']>): void {
+    const user = this.users.get(name ?? '');
+    if (user === undefined || user.id !== id || isLastAdmin(this, user)) return;
+    // Freeing the name does this again, for what a racing writer added after the deletion.
+    for (const record of rightsOf(this, user.name)) this.#remove(record);
+    for (const client of clientsOf(this, user.name)) this.#replaceClient(offset, [client, undefined]);
+    if (freesName && user.deleted) this.#remove(user);
+    else this.#put(reservedName(user));
   }
 
   #applySession(offset: number, definition: NonNullable<IEntry['sessionDefined']>): void {

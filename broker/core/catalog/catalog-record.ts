@@ -62,6 +62,8 @@ export interface UserRecord {
   readonly passwordHash: string;
   readonly admin: boolean;
   readonly disabled: boolean;
+  /** The user is deleted, and this record only keeps the name reserved. A deleted user is also disabled. */
+  readonly deleted?: true;
   readonly createdAt: number;
   readonly quotas?: QuotaSettings;
 }
@@ -196,6 +198,7 @@ export function userOf(definition: Definition<'userDefined'>, id: number): UserR
     passwordHash: definition.passwordHash ?? '',
     admin: definition.admin ?? false,
     disabled: definition.disabled ?? false,
+    ...(definition.deleted && { deleted: true }),
     createdAt: definition.createdAt ?? 0,
     ...(definition.quotas && { quotas: decodeOptions(quotaSettings, definition.quotas) }),
   };

@@ -29,8 +29,9 @@ export function explainAccess(catalog: CatalogFold, by: Actor, query: AccessQuer
   if (!isOpen && records.length === 0) throw refusalOf(by, 'manageUsers');
   if (user === undefined) throw new BrokerError('user_not_found');
   const actor = storedActor(catalog, user, user === by.user ? by.token?.id : undefined, query.client);
+  const lockedOut = catalog.user(user)?.deleted ? 'deleted' : 'disabled';
   const decide = (record?: GroupRecord | TopicRecord): Verdict => {
-    if (actor === undefined) return no('disabled', `${user} is disabled.`);
+    if (actor === undefined) return no('disabled', `${user} is ${lockedOut}.`);
     if (action === 'create') return creation(catalog, actor, name);
     if (record === undefined && !address) return no('not_found', `There is no queue, topic or subscription ${name}.`);
     const verdict = verdictOf(

@@ -43,10 +43,11 @@ export function withDefaultRefusal(change: QuotaSettings, { quotas }: UserRecord
 }
 
 /** A user as clients see it. */
-export const userView = ({ name, admin, disabled, createdAt, quotas }: UserRecord) => ({
+export const userView = ({ name, admin, disabled, deleted, createdAt, quotas }: UserRecord) => ({
   username: name,
   admin,
   disabled,
+  ...(deleted && { deleted }),
   createdAt,
   ...quotas,
   ...(quotas?.maxBytes && { mqtt5WhenFull: quotas.mqtt5WhenFull ?? 'wait' }),

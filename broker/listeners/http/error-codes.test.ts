@@ -89,6 +89,7 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
     return alice('POST', '/v1/schedules', { json: nightly });
   },
   user_not_found: async ({ edge }) => (await edge.as('admin'))('PATCH', '/v1/users/nobody', { json: {} }),
+  user_in_use: async ({ edge }) => (await edge.as('admin'))('DELETE', '/v1/users/alice'),
   client_not_found: ({ alice }) => alice('GET', '/v1/clients/alice/none'),
   token_not_found: ({ alice }) => alice('DELETE', '/v1/tokens/none'),
   subscription_exists: async ({ alice }) => {

@@ -127,6 +127,8 @@ const table: Readonly<Record<string, Row>> = {
   listUsers: { needs: 'to be an admin' },
   getUser: { needs: 'to be an admin', answer: 'user_not_found' },
   updateUser: { needs: 'to be an admin', json: () => ({ disabled: true }), answer: 'user_not_found' },
+  deleteUser: { needs: 'to be an admin', answer: 'user_not_found' },
+  freeUserName: { needs: 'to be an admin', answer: 'user_not_found' },
   handOver: { needs: 'to be an admin', json: () => ({ to: 'admin' }), answer: 'user_not_found' },
   explainAccess: {
     needs: 'to be an admin',

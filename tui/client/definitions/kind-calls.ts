@@ -151,7 +151,8 @@ function accessCalls({ users, grants }: Api, call: CallOptions): Record<'user' |
             ? users.import({ username, passwordHash }, call)
             : users.register({ username, password: crypto.randomUUID() }, call);
         await repeatIfLost(create).catch(ignoring('user_exists'));
-        if (Object.keys(fields).length > 0) await users.update(username, fields, call);
+        // Even without fields, this call refuses the reserved name of a deleted user.
+        await users.update(username, fields, call);
       },
       update: (name, fields) => users.update(name, fields, call),
     },

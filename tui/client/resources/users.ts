@@ -7,6 +7,7 @@ import type {
   ImportedUser,
   ListUsersQuery,
   PasswordChange,
+  RemovedUser,
   Rights,
   RightsQuery,
   Tokens,
@@ -76,6 +77,23 @@ export class Users extends RestCalls {
   update(username: string, patch: UserPatch, options: CallOptions = {}): Promise<AlteredUser> {
     const body = encodeJson(patch);
     return this.calls.ask({ ...options, method: 'PATCH', path: userPaths.user(username), body, repeatable: true });
+  }
+
+  /**
+   * Deletes a user with their tokens, grants and MQTT sessions; for admins. The name stays reserved.
+   * @throws ChasquiError `user_not_found`, `user_in_use`, `forbidden`
+   */
+  delete(username: string, options: CallOptions = {}): Promise<RemovedUser> {
+    return this.calls.ask({ ...options, method: 'DELETE', path: userPaths.user(username), repeatable: false });
+  }
+
+  /**
+   * Lets the name of a deleted user be taken again; for admins. A new user of this name gets the data at addresses that
+   * `%u` grants, and certificates with this name log in as that user.
+   * @throws ChasquiError `user_not_found`, `user_exists`, `user_in_use`
+   */
+  async freeName(username: string, options: CallOptions = {}): Promise<void> {
+    await this.calls.call({ ...options, method: 'DELETE', path: userPaths.reservation(username), repeatable: false });
   }
 }
 

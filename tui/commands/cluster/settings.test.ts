@@ -21,11 +21,21 @@ test('an admin closes the broker, sees what stays public, and grants a prefix', 
       const [queue] = (await run('queue create team.a --if-not-exists --context bob')).rows;
       assert.equal([queue.created, queue.options.private], [created, true]);
     }
-    await run(['grant', 'rm', 'bob', 'team.*']);
+    await run('grant add bob other --admin');
+    await run('queue create other --context bob');
+    const revoked = await run(['grant', 'rm', 'bob', 'team.*'], { terminal: { stdout: true } });
+    assert.match(revoked.out, 'bob still owns, and may use and share: queue team.a. An admin');
     assert.match((await run('topic create team.b --context bob')).err, 'This broker is closed.');
     assert.is((await run('topic create @mqtt')).rows[0].options.private, true);
     assert.is((await run('topic publish /a/b 1')).exitCode, 0);
     assert.match((await run('topic publish /a/b 1 --context bob')).err, 'forbidden');
+    assert.match((await run('user rm bob --yes')).err, 'bob owns the queue team.a, the queue other.');
+    await run('user handover bob admin');
+    assert.match((await run('user rm bob')).err, 'this needs --yes');
+    assert.is((await run('user rm bob --yes')).rows[0].endedGrants, 1);
+    assert.is((await run('user ls --deleted')).rows[0].username, 'bob');
+    assert.match((await run('user free bob')).err, 'this needs --yes');
+    assert.is((await run('user free bob --yes')).exitCode, 0);
   }));
 
 test('definitions keep the privacy that they omit on a closed broker, and an export states it', () =>

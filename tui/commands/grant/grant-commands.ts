@@ -1,6 +1,6 @@
 import { rights as allRights, explainedActions, type Right } from '../../../proto/access-table.ts';
 import { everyUser, isAddressPattern, topicOfPattern } from '../../../proto/address-pattern.ts';
-import type { AccessDecision, Grant } from '../../client/client.ts';
+import type { AccessDecision, CallOptions, Chasqui, Grant } from '../../client/client.ts';
 import { defineCommand, type Need } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
@@ -124,20 +124,52 @@ function decisionText({ allowed, kind, name, sentence }: AccessDecision): string
 interface Revoked {
   readonly username: string;
   readonly pattern: string;
+  /** The names that match the pattern and that the user owns. An owner needs no grant. Absent if there are none. */
+  readonly stillOwns?: readonly string[];
+}
+
+/** The most names of each kind that `grant rm` lists. */
+const ownedMax = 20;
+
+/** Lists the user's queues, topics and subscriptions that a grant's pattern names. */
+async function ownedUnder(
+  client: Chasqui,
+  { username: owner, pattern }: Revoked,
+  call: CallOptions,
+): Promise<string[]> {
+  const names = isAddressPattern(pattern) ? (topicOfPattern(pattern) ?? '*') : pattern;
+  const query = { owner, prefix: names.replace(/\*$/, ''), limit: ownedMax };
+  const lists = {
+    queue: (await client.queues.list(query, call)).queues,
+    topic: (await client.topics.list(query, call)).topics,
+    subscription: (await client.subscriptions.list(query, call)).subscriptions,
+  };
+  return Object.entries(lists).flatMap(([kind, list]) =>
+    list.filter(({ name }) => names.endsWith('*') || name === names).map(({ name }) => `${kind} ${name}`),
+  );
+}
+
+function revokedText({ username, pattern, stillOwns }: Revoked): string {
+  const revoked = `Nothing is granted to ${username} for ${pattern}.`;
+  if (stillOwns === undefined) return revoked;
+  const cure = `chasqui user handover ${username} SUCCESSOR`;
+  return `${revoked}\n${username} still owns, and may use and share: ${stillOwns.join(', ')}. An admin ends that with: ${cure}`;
 }
 
 export const rm = defineCommand({
   name: 'grant rm',
   summary: 'Remove a grant',
+  details: 'An owner needs no grant. So the answer lists what the user still owns among these names.',
   arguments: { username: one('Name of the user'), pattern: one('The pattern of the grant') },
   options: {},
   examples: ["chasqui grant rm ana 'orders.*'"],
   client: true,
   needs,
   question: ({ args }) => `Remove the rights of ${args.username} to ${args.pattern}?`,
-  view: () => textView(({ username, pattern }: Revoked) => `Nothing is granted to ${username} for ${pattern}.`),
+  view: () => textView(revokedText),
   async run({ args, context: { client, call } }): Promise<Revoked> {
     await (await client()).grants.remove(args.username, args.pattern, call);
-    return args;
+    const stillOwns = args.username === everyUser ? [] : await ownedUnder(await client(), args, call);
+    return { ...args, ...(stillOwns.length > 0 && { stillOwns }) };
   },
 });

@@ -1,9 +1,10 @@
-import type { HandoverCounts } from '../../../proto/http/users.ts';
+import type { HandoverCounts, RemovedUser } from '../../../proto/http/users.ts';
 import { quotaNames, quotaOptions, quotaSettings } from '../../../proto/quotas.ts';
 import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
 import { type AnyCommand, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
+import { confirmFlag } from '../confirm.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
 import { flag, integer, one, optional } from '../option.ts';
 import { flagsOf, forUpdate, optionSummary, readFlags, typedValues } from '../option-flags.ts';
@@ -14,7 +15,8 @@ import { details, type TableView, table, text } from '../print/view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 import { isFull, useText } from './quota-text.ts';
 
-const rightsText = ({ admin, disabled }: User) => (disabled ? 'disabled' : admin ? 'admin' : '');
+const rightsText = ({ admin, disabled, deleted }: User) =>
+  deleted ? 'deleted' : disabled ? 'disabled' : admin ? 'admin' : '';
 
 const userTable: TableView<User> = table('There are no users.', [
   { title: 'NAME', cell: ({ username }) => username },
@@ -26,14 +28,19 @@ export const ls = defineCommand({
   name: 'user ls',
   summary: 'List users; for admins',
   arguments: {},
-  options: { ...namesOptions, count: integer('Maximum number to list') },
+  options: {
+    ...namesOptions,
+    count: integer('Maximum number to list'),
+    deleted: flag('List the deleted users, whose names are reserved'),
+  },
   examples: ['chasqui user ls', "chasqui user ls --json | jq -r 'select(.admin).username'"],
   client: true,
   stopsWithReader: true,
   view: () => userTable,
-  async *run({ options: { count = Number.POSITIVE_INFINITY, ...query }, context: { client, call } }) {
+  async *run({ options: { count = Number.POSITIVE_INFINITY, deleted, ...names }, context: { client, call } }) {
     const { users } = await client();
-    yield* pageByPage(count, 'users', (page) => users.list({ ...defined(query), ...page }, call));
+    const query = { ...defined(names), ...(deleted && { deleted }) };
+    yield* pageByPage(count, 'users', (page) => users.list({ ...query, ...page }, call));
   },
 });
 
@@ -143,6 +150,49 @@ export const enable = patchCommand({
   summary: 'Let a disabled user in again; for admins',
   patch: { disabled: false },
   done: 'may log in',
+});
+
+export const rm = defineCommand({
+  name: 'user rm',
+  summary: 'Delete a user who owns nothing; for admins',
+  details:
+    'The tokens, grants and MQTT sessions of the user end, and their wills are published. Webhooks and schedules that the user set up stop. The name stays reserved: see chasqui user free.',
+  arguments: { username: one('Name of the user', 'user') },
+  options: { yes: confirmFlag },
+  examples: ['chasqui user rm ana'],
+  client: true,
+  needs: () => ({ action: 'manageUsers' }),
+  question: ({ args }) => `Delete ${args.username}? All their tokens, grants and MQTT sessions end.`,
+  view: () =>
+    text(
+      ({ username, endedTokens, endedGrants, endedClients, affected }: RemovedUser) =>
+        `${username} is deleted, with ${countText(endedTokens, 'token')}, ${countText(endedGrants, 'grant')} and ${countText(endedClients, 'MQTT session')}. The name stays reserved.${affectedText(affected)}`,
+    ),
+  async run({ args, context: { client, call, confirm } }) {
+    await confirm();
+    return (await client()).users.delete(args.username, call);
+  },
+});
+
+const inheritance =
+  'A new user of this name gets the data at addresses that %u grants, and old certificates with this name log in as that user.';
+
+export const free = defineCommand({
+  name: 'user free',
+  summary: 'Let the name of a deleted user be taken again; for admins',
+  details: inheritance,
+  arguments: { username: one('Name of the deleted user') },
+  options: { yes: confirmFlag },
+  examples: ['chasqui user free ana'],
+  client: true,
+  needs: () => ({ action: 'manageUsers' }),
+  question: ({ args }) => `Free the name ${args.username}? ${inheritance}`,
+  view: () => text(({ username }: { readonly username: string }) => `The name ${username} is free.`),
+  async run({ args, context: { client, call, confirm } }) {
+    await confirm();
+    await (await client()).users.freeName(args.username, call);
+    return args;
+  },
 });
 
 export const handover = defineCommand({

@@ -95,8 +95,8 @@ export const userRoutes = [
     querystring: schemas.ListUsersQuery,
     answers: { 200: { description: 'A page', schema: schemas.UserPage } },
     errors: ['invalid_cursor'],
-    handle: async ({ auth, router }, { identity, query: { used, ...query } }) => {
-      const page = auth.listUsers(identity, toListQuery(query, identity));
+    handle: async ({ auth, router }, { identity, query: { used, deleted, ...query } }) => {
+      const page = auth.listUsers(identity, toListQuery(query, identity), deleted);
       return toListJson('users', used ? { ...page, items: await router.quotas.withUse(page.items) } : page);
     },
   }),
@@ -121,6 +121,29 @@ export const userRoutes = [
     errors: ['user_not_found'],
     options: smallBody,
     handle: ({ auth }, { identity, params, body }) => auth.handOver(identity, params.name, body),
+  }),
+
+  route('DELETE /v1/users/:name', 'deleteUser', {
+    summary: 'Delete a user',
+    description:
+      "The user's sessions, tokens, grants and MQTT sessions end, and their wills are published. The name stays reserved.",
+    permission: 'an admin; admins cannot delete themselves',
+    params: schemas.UserParams,
+    answers: { 200: { description: 'What ended with the user', schema: schemas.RemovedUser } },
+    errors: ['user_not_found', 'user_in_use', 'upgrade_needed'],
+    handle: ({ auth, router }, { identity, params }) =>
+      auth.removeUser(identity, params.name, (user, client) => router.clients.remove(identity, user, client)),
+  }),
+
+  route('DELETE /v1/users/:name/reservation', 'freeUserName', {
+    summary: 'Free the name of a deleted user',
+    description:
+      'A new user of this name gets the data at addresses that `%u` grants, and certificates with this name log in as that user.',
+    permission: 'an admin',
+    params: schemas.UserParams,
+    answers: { 204: { description: 'The name is free' } },
+    errors: ['user_not_found', 'user_exists', 'user_in_use'],
+    handle: ({ auth }, { identity, params }) => auth.freeName(identity, params.name),
   }),
 
   route('PATCH /v1/users/:name', 'updateUser', {

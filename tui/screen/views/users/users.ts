@@ -133,5 +133,6 @@ function userActions(screen: Screen, { username, admin, disabled }: User, me: Us
     change('user enable', 'enable', !disabled && `${username} is not disabled.`),
     change('user quota', 'set quotas', false, { form: { title: `Quotas of ${username}` } }),
     change('user handover', 'hand over', false, { form: {} }),
+    change('user rm', 'delete', username === me.username && 'Another admin must do this.', { key: 'delete' }),
   ];
 }

@@ -1,0 +1,72 @@
+import { userRemovalFeatureLevel } from '../../proto/feature-level.ts';
+import type { RemovedUser } from '../../proto/http/users.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
+import { clientsOf, ownedBy, setUpBy } from '../core/catalog/removed-user.ts';
+import { affectedOf, dependingOn } from './affected.ts';
+import type { AuthEnvironment } from './auth-environment.ts';
+
+/** Ends an MQTT session and publishes its will. */
+export type EndClient = (user: string, client: string) => Promise<void>;
+
+/** The most MQTT sessions that a deletion ends at a time. */
+const endingMax = 200;
+/** The most names that a refusal lists. */
+const listedMax = 5;
+
+/** Deletes a user who owns nothing. The name stays reserved. */
+export async function removeUser(env: AuthEnvironment, user: UserRecord, endClient: EndClient): Promise<RemovedUser> {
+  const { catalog, clock } = env;
+  const { fold } = catalog;
+  const { id, name } = user;
+  mustOwnNothing(env, name);
+  // The append would refuse this too, but only after the MQTT sessions have ended.
+  if (fold.featureLevel < userRemovalFeatureLevel) throw new BrokerError('upgrade_needed');
+  const depending = dependingOn(fold, name);
+  const clients = clientsOf(fold, name);
+  const ended = {
+    endedTokens: fold.sessions.of(name).filter(({ token }) => token !== undefined).length,
+    endedGrants: fold.grants.givenTo(name).length,
+    endedClients: clients.length,
+  };
+  // The wills go first, while the user still has the right to publish them.
+  for (let at = 0; at < clients.length; at += endingMax) {
+    await Promise.all(clients.slice(at, at + endingMax).map(({ client }) => endClient(name, client).catch(ignoreGone)));
+  }
+  await catalog.append({ userRemoved: { id, name } });
+  if (fold.user(name)?.disabled === false)
+    throw new BrokerError('forbidden', { detail: `${name} is the last admin. Promote another user first.` });
+  await catalog.propagate?.();
+  const affected = affectedOf(fold, depending, clock.now());
+  return { username: name, ...ended, ...(affected.length > 0 && { affected }) };
+}
+
+/** Makes the name of a deleted user free. Nothing may still name the user, because a new user would inherit it. */
+export async function freeName(env: AuthEnvironment, { id, name, deleted }: UserRecord): Promise<void> {
+  if (!deleted)
+    throw new BrokerError('user_exists', { detail: `${name} is not deleted. First run: chasqui user rm ${name}` });
+  mustOwnNothing(env, name);
+  const setUp = setUpBy(env.catalog.fold, name);
+  if (setUp.length > 0) {
+    const detail = `${name} set the webhook or the dead-letter target of ${listOf(setUp)}. Set it again, or remove it.`;
+    throw new BrokerError('user_in_use', { detail });
+  }
+  await env.catalog.append({ userRemoved: { id, name, freesName: true } });
+}
+
+function mustOwnNothing({ catalog }: AuthEnvironment, name: string): void {
+  const owned = ownedBy(catalog.fold, name);
+  if (owned.length === 0) return;
+  const detail = `${name} owns ${listOf(owned)}. Delete that first, or run: chasqui user handover ${name} SUCCESSOR`;
+  throw new BrokerError('user_in_use', { detail });
+}
+
+function listOf(records: readonly DefinitionRecord[]): string {
+  const listed = records.slice(0, listedMax).map(({ kind, name }) => `the ${kind} ${name}`);
+  return listed.join(', ') + (records.length > listedMax ? ` and ${records.length - listedMax} more` : '');
+}
+
+/** Ignores the refusal for a session that has just ended by itself. */
+function ignoreGone(error: unknown): void {
+  if (!(error instanceof BrokerError && error.code === 'client_not_found')) throw error;
+}

@@ -57,6 +57,16 @@ test('the commit of an entry appended after the request confirms the leader', ()
   assert.equal(of(rig.hear('b', ackFrom('b', 2)), 'confirmed'), [{ type: 'confirmed', id: 9, isLeader: true }]);
 });
 
+test('a request that has waited needs no round if an entry appended after its arrival is committed', () => {
+  const rig = leadingRig();
+  rig.tell({ type: 'append', batch: batch(1) });
+  rig.disk();
+  rig.hear('b', ackFrom('b', 2));
+  assert.equal(rig.tell({ type: 'confirm', id: 8, logEnd: 1 }), [{ type: 'confirmed', id: 8, isLeader: true }]);
+  const later = rig.tell({ type: 'confirm', id: 9, logEnd: 2 });
+  assert.equal([of(later, 'confirmed'), sent(later)], [[], [['b', 'confirm']]]);
+});
+
 test('a single replica commits and confirms by itself', () => {
   const rig = new ReplicaRig('a');
   rig.read({ inSync: [member('a')], replicas: ['a'], minInSync: 1, minInSyncWanted: 1 });

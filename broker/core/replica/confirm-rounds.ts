@@ -3,7 +3,7 @@ import type { ReplicaContext } from './replica-context.ts';
 
 interface Request {
   readonly id: number;
-  /** The log's end when the leadership check was requested. Committing any later entry proves leadership. */
+  /** The log's end when the request arrived. Committing any later entry proves leadership. */
   readonly logEnd: number;
   /** The first round of leadership checks that began after this request, and so can answer it. */
   readonly round: number;
@@ -29,9 +29,11 @@ export class ConfirmRounds {
     this.#others = others;
   }
 
-  request(id: number): void {
-    this.#requests.push({ id, logEnd: this.#context.log.writeEnd, round: this.#round + 1 });
-    if (this.#begunAt === undefined) this.#begin();
+  /** Asks for a proof. `logEnd` is the log's end when the client's request arrived, by default now. */
+  request(id: number, logEnd = this.#context.log.writeEnd): void {
+    this.#requests.push({ id, logEnd, round: this.#round + 1 });
+    if (logEnd < this.#context.log.committed) this.committed();
+    else if (this.#begunAt === undefined) this.#begin();
   }
 
   confirmed(round: number, member: Member): void {

@@ -42,8 +42,11 @@ export type ReplicaInput =
    * The result of installing a snapshot: the log that replaces the old one, or undefined if the old one is untouched.
    */
   | { readonly type: 'installed'; readonly log: PartitionLog | undefined }
-  /** Asks whether this replica still leads and may deliver messages. Answered with `confirmed`. */
-  | { readonly type: 'confirm'; readonly id: number }
+  /**
+   * Asks whether this replica still leads and may deliver messages. Answered with `confirmed`. `logEnd` is the log's end
+   * when a waiting request arrived, in this leader's term.
+   */
+  | { readonly type: 'confirm'; readonly id: number; readonly logEnd?: number | undefined }
   | { readonly type: 'tick' };
 
 /** The actions that the runtime must perform, in order. Each write is answered with `written` or `notWritten`. */

@@ -110,7 +110,7 @@ export class ReplicaMachine {
         this.#following.installed(input.log);
         return;
       case 'confirm':
-        if (this.leading?.isServing) this.leading.confirms.request(input.id);
+        if (this.leading?.isServing) this.leading.confirms.request(input.id, input.logEnd);
         else this.#context.emit({ type: 'confirmed', id: input.id, isLeader: false });
         return;
       case 'tick':

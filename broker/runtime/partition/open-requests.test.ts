@@ -11,7 +11,7 @@ const [committed, lost, unknown] = [said(1), said(2), said(3)];
 function decide(highWatermark: number, starts: Record<number, number>, now = 0): ReplyValue | undefined {
   const requests = new OpenRequests();
   let answer: ReplyValue | undefined;
-  const id = requests.add({ type: 'publish' }, 0, (value) => {
+  const id = requests.add({ type: 'publish' }, 0, 10, (value) => {
     answer = value;
   });
   requests.addUndecided({ type: 'undecided', id, leaderEpoch: 3, first: 10, last: 11, committed, lost, unknown }, 0);

@@ -6,6 +6,8 @@ interface OpenRequest {
   readonly resolve: (value: ReplyValue) => void;
   /** When the request arrived, in monotonic ms. */
   readonly at: number;
+  /** The end of the partition's log when the request arrived. */
+  readonly logEnd: number;
   /** Whether the request may take long even while commits succeed, as a long poll does. */
   readonly mayWait: boolean;
 }
@@ -34,10 +36,19 @@ export class OpenRequests {
   }
 
   /** Tracks a client request until it is answered through `resolve`. Returns the request's id. */
-  add({ type }: { readonly type?: unknown }, now: number, resolve: (value: ReplyValue) => void): number {
+  add(
+    { type }: { readonly type?: unknown },
+    now: number,
+    logEnd: number,
+    resolve: (value: ReplyValue) => void,
+  ): number {
     const mayWait = type === 'receive' || type === 'pollInboxes' || type === 'seek' || type === 'applyDefinitions';
-    this.#requests.set(this.#nextId, { resolve, at: now, mayWait });
+    this.#requests.set(this.#nextId, { resolve, at: now, logEnd, mayWait });
     return this.#nextId++;
+  }
+
+  logEndOf(id: number): number | undefined {
+    return this.#requests.get(id)?.logEnd;
   }
 
   /** Answers a request, unless it is answered already. */

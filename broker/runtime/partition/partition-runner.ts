@@ -57,6 +57,8 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   #refusal: ErrorCode | undefined;
   #isClosed = false;
   #isReplaying = false;
+  /** Whether the leader's state machine is handling a commit. */
+  #isCommitting = false;
   #hasEnoughReplicas = true;
   #nextConfirm = 1;
   #replicaTickedAt = 0;
@@ -111,7 +113,7 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     const refused = this.#refusal ?? (this.isServing ? undefined : 'partition_unavailable');
     if (refused !== undefined) return Promise.resolve({ type: 'refused', refused });
     return new Promise((resolve) => {
-      const id = this.#requests.add(input, this.#tools.clock.steady(), resolve);
+      const id = this.#requests.add(input, this.#tools.clock.steady(), this.log.writeEnd, resolve);
       begun?.(id);
       if (this.#gathered.hold(input, id, this.log.writeEnd > this.log.durableEnd)) return;
       this.#gathered.passOn();
@@ -134,11 +136,11 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.tellReplica({ type: 'peer', from, message });
   }
 
-  /** Finds out whether this node still leads (docs/replication.md, rule 20). */
-  confirm(callback: (isLeader: boolean) => void): void {
+  /** Finds out whether this node still leads (docs/replication.md, rule 20). A commit beyond `logEnd` proves it. */
+  confirm(callback: (isLeader: boolean) => void, logEnd?: number): void {
     const id = this.#nextConfirm++;
     this.#confirms.set(id, callback);
-    this.tellReplica({ type: 'confirm', id });
+    this.tellReplica({ type: 'confirm', id, logEnd });
   }
 
   /** Reads the partition's current leader and replicas from the coordinator, and passes them to the replica. */
@@ -282,8 +284,13 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
       const again = value.grants.reduce((count, { lease }) => count + Number(lease.attempt > 1), 0);
       if (again > 0) this.redelivered.add(again, this.#tools.clock.now());
     }
-    if (!grantsLease(value)) this.#requests.answer(id, value);
-    else this.confirm((isLeader) => this.#requests.answer(id, isLeader ? value : withoutLeases(value)));
+    if (!grantsLease(value)) {
+      this.#requests.answer(id, value);
+      return;
+    }
+    // Only the commit that wakes a request counts as its proof. An older one may be as old as a long poll.
+    const logEnd = this.#isCommitting ? this.#requests.logEndOf(id) : undefined;
+    this.confirm((isLeader) => this.#requests.answer(id, isLeader ? value : withoutLeases(value)), logEnd);
   }
 
   #read(effect: ReadEffect): void {
@@ -393,7 +400,9 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     // Set before serving begins: a retry of a send that an earlier leader committed is answered at once.
     if (leading !== undefined) log.copies = leading.view.maximal.length;
     if (this.isServing) {
+      this.#isCommitting = true;
       this.tell({ type: 'committed', end: log.committed });
+      this.#isCommitting = false;
       return;
     }
     log.advance(log.committed);

@@ -80,6 +80,20 @@ export class ReplicaCluster {
     return this.#fresh;
   }
 
+  /** Acts like a long poll: arrives now, and asks for its proof after `waitMs`, if the same leader still serves. */
+  confirmLater(node: ReplicaNode, waitMs: number): void {
+    const leading = node.machine?.leading;
+    if (!leading?.isServing) return;
+    const logEnd = node.machine!.log.writeEnd;
+    const before = this.checker.committed.length;
+    this.time.plan(waitMs, () => {
+      if (node.machine?.leading !== leading) return;
+      this.#fresh += 1;
+      this.#confirms.set(this.#fresh, before);
+      node.confirm(this.#fresh, logEnd);
+    });
+  }
+
   isAsked(confirm: number): boolean {
     return this.#confirms.has(confirm);
   }

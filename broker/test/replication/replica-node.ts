@@ -203,8 +203,8 @@ export class ReplicaNode implements CheckedNode, NetworkEnd<NodeMessage> {
     this.#tell(life, { type: 'append', batch: batchOf(this.#row(log.writeEnd, log.leaderEpoch)) });
   }
 
-  confirm(id: number): void {
-    if (this.#life !== undefined) this.#tell(this.#life, { type: 'confirm', id });
+  confirm(id: number, logEnd?: number): void {
+    if (this.#life !== undefined) this.#tell(this.#life, { type: 'confirm', id, logEnd });
   }
 
   prune(): void {

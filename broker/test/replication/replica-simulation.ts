@@ -70,7 +70,9 @@ export class ReplicaSimulation {
     this.#repeat(profile.writeEveryMs, () => this.#someNode()?.write());
     this.#repeat(profile.confirmEveryMs, () => {
       const node = this.#someNode();
-      if (node !== undefined) this.#cluster.confirm(node);
+      if (node === undefined) return;
+      this.#cluster.confirm(node);
+      this.#cluster.confirmLater(node, this.#cluster.steps % 500);
     });
     this.#repeat(profile.faultEveryMs, () => this.#injectFault());
     this.#cluster.runUntil(profile.durationMs);

@@ -55,7 +55,7 @@ test('a node starts with a damaged file, or with the file of another store', () 
     assert.equal(await run(folder, { ...newNode(), clock: node.clock }, 3), [null, 1, 1]);
   }));
 
-test('the replicas of a lane ask their leaders for the history one at a time, until each has an answer', async () => {
+test('the replicas of a lane ask their leaders for the history one at a time, once a leader is known', async () => {
   const [asked, open] = [[] as number[], { now: 0, most: 0 }];
   const fold = { adopt: (_end: number, fetch: () => Promise<unknown>) => fetch() };
   const askLeader = async (partition: number) => {
@@ -70,10 +70,12 @@ test('the replicas of a lane ask their leaders for the history one at a time, un
     if (ms < 1_000) setImmediate(callback); // Pauses end at once, and timeouts never.
     return () => {};
   };
-  const runtime = { runner: () => ({ log: { fold } }), membership: { calls: { askLeader } }, after };
+  const leaderless = new Set([2]);
+  const leaders = { of: (partition: number) => (leaderless.delete(partition) ? undefined : 'n2') };
+  const runtime = { runner: () => ({ log: { fold } }), membership: { calls: { askLeader }, leaders }, after };
   const fetchHistory = historyFetcher(runtime as never, new AbortController().signal, 1);
   await Promise.all([1, 2, 3].map((partition) => fetchHistory(partition, fold as never)));
-  assert.equal([asked, open.most], [[1, 2, 3, 1], 1]);
+  assert.equal([asked, open.most], [[1, 3, 1, 2], 1]);
 });
 
 test.run();

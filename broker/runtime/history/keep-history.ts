@@ -14,8 +14,8 @@ const bytesMax = 48_000_000;
 const asking = { times: 120, pauseMs: 250, timeoutMs: 5_000 };
 
 /**
- * Keeps the history of a node's replicas across restarts. `close` saves it in the data folder. A replica in a cluster
- * also fetches its leader's, which covers a crash and a new node. The node works without either, and shows a gap.
+ * Keeps the history of a node's replicas across restarts. `close` saves it in the data folder. After a crash or a snapshot,
+ * a replica in a cluster fetches its leader's. The node works without either, and shows a gap.
  */
 export async function keepHistory(runtime: NodeRuntime, clock: Clock, data: string) {
   const file = join(data, 'history.bin');
@@ -40,12 +40,15 @@ export async function keepHistory(runtime: NodeRuntime, clock: Clock, data: stri
     const key = `${clusterId()} ${partition}`;
     const history = decodeHistory(saved.get(key) ?? new Uint8Array());
     // The store may have been replaced by a backup.
-    if (history && history.end >= log.highWatermark && history.end <= log.logEnd) log.fold.history = history;
+    const fits = history !== undefined && history.end >= log.highWatermark && history.end <= log.logEnd;
+    if (fits) log.fold.history = history;
     // After a crash the file would be outdated.
     removed ??= rm(file, { force: true }).catch(() => {});
     saved.delete(key);
     folds.set(key, log.fold);
-    if (!runtime.membership.isAlone) void fetchHistory(partition, log.fold);
+    // Without a checkpoint the replica replays, and so counts, the whole log.
+    const isWhole = fits || log.highWatermark === 0;
+    if (!isWhole && !runtime.membership.isAlone) void fetchHistory(partition, log.fold);
   };
   runtime.addHooks({ partitionLoaded });
 
@@ -84,6 +87,8 @@ export function historyFetcher(runtime: NodeRuntime, signal: AbortSignal, lanes 
   const ask = async (partition: number, fold: RecordingFold): Promise<boolean> => {
     const runner = runtime.runner(partition);
     if (signal.aborted || runner?.isServing || runner?.log.fold !== fold) return true;
+    // A call without a known leader would ask the coordinator, which is busy while a cluster starts.
+    if (runtime.membership.leaders.of(partition) === undefined) return false;
     const call = { type: 'query', partition, query: { type: 'totals', copy: true } } as const;
     let answer: Answers['totals'] | undefined;
     await fold.adopt(runner.log.highWatermark, async () => {

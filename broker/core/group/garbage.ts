@@ -51,7 +51,8 @@ export class Garbage implements EndObserver {
    * A topic and its subscriptions share one stored copy of a message. When one of them releases it, another may still
    * need it. So releases are only counted, and a sweep checks the stored messages once
    *   sharedEnded ≥ max(sweepOffsets, sharedRows)
-   * or its timer is due. The count is not stored. It starts infinite, which forces a sweep after a restart.
+   * or its timer is due. The count is not stored. It starts infinite, which forces a sweep after a restart, unless
+   * the checkpoint shows that the partition has only queues.
    */
   sharedEnded = Number.POSITIVE_INFINITY;
   /** The number of topic messages that the last garbage sweep kept because they were still needed. */

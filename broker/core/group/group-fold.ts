@@ -175,6 +175,11 @@ export class GroupFold implements Fold {
     return address === undefined ? undefined : this.subscriptionsOf(address).some((group) => group.isRetained(offset));
   }
 
+  /** Whether the partition has a topic, a subscription or an MQTT inbox. These share their stored messages. */
+  get sharesMessages(): boolean {
+    return this.topics.size + this.#subscriptions.size + this.inboxes.bySession.size > 0;
+  }
+
   /** The lowest log offset that this queue, subscription or topic still needs in its message index. */
   firstNeeded(id: number): number | undefined {
     return this.groups.get(id)?.cursor ?? this.topics.get(id)?.trimmed;

@@ -13,11 +13,13 @@ const message = { queue: 'orders', payload: new Uint8Array(1), contentType: 'tex
 class StubbornStorage extends MemoryStorageAdapter {
   keepsFloor = false;
   looks: Promise<void> = Promise.resolve();
+  readonly scannedFrom: number[] = [];
   /** If set, collects a copy of the store before each checkpoint write, as a crash there would leave it. */
   ends: MemoryStorageAdapter[] | undefined;
 
   override async readStreams(...asked: Parameters<MemoryStorageAdapter['readStreams']>) {
     await this.looks;
+    this.scannedFrom.push(asked[1]);
     return super.readStreams(...asked);
   }
 
@@ -238,6 +240,40 @@ test('the space of a deleted queue is free within a minute, or in the next run a
     await storage.open();
     assert.ok((await bytesOf(storage, partition)) < 2_000_000);
   }
+});
+
+test("a deleted topic's space is free after a crash at any point, and later starts do not scan the backlog", async () => {
+  const storage = new StubbornStorage();
+  const maintenance = { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 1_000, ms: 1_000 } };
+  let partition = 0;
+  await withRuntime(
+    async ({ router, clock }) => {
+      partition = (await router.createQueue(ann, 'orders', {})).partition;
+      await router.topics.create(ann, 'orders', {});
+      await router.send(ann, Array(3).fill({ ...large, queue: '', topic: { name: 'orders', path: '' } }), {});
+      await router.send(ann, [{ ...message, dueAt: 0, sequence: undefined }], {});
+      await passMinute(clock);
+      assert.ok((await bytesOf(storage, partition)) > 2_000_000);
+      await router.topics.delete(ann, 'orders');
+      storage.ends = [];
+      await passMinute(clock);
+    },
+    { storage, maintenance },
+  );
+  for (const end of storage.ends!.splice(0)) {
+    await runForAMinute(end, maintenance);
+    await end.open();
+    assert.ok((await bytesOf(end, partition)) < 900_000);
+  }
+  storage.scannedFrom.length = 0;
+  await withRuntime(
+    async ({ router, clock }) => {
+      await router.send(ann, [{ ...message, dueAt: 0, sequence: undefined }], {});
+      await passMinute(clock);
+    },
+    { storage, maintenance },
+  );
+  assert.ok(storage.scannedFrom.length > 0 && !storage.scannedFrom.includes(0));
 });
 
 async function bytesOf(storage: MemoryStorageAdapter, partition: number): Promise<number> {

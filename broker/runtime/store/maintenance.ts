@@ -100,7 +100,10 @@ export class Maintenance {
         return storage.readBlocks(...asked);
       },
       readOffsets: (...asked) => storage.readOffsets(...asked),
-      readStreams: (...asked) => storage.readStreams(...asked),
+      readStreams: async (...asked) => {
+        this.#checkDeadline();
+        return storage.readStreams(...asked);
+      },
       prune: async (...asked) => {
         if (this.#finishBy !== undefined) throw new PruningAborted();
         await storage.prune(...asked);
@@ -120,6 +123,9 @@ export class Maintenance {
   }
 
   add(partition: MaintainedPartition, checkpointOffset: number): void {
+    const { fold } = partition.log;
+    // A sweep reads the whole backlog. A checkpoint without topics leaves none of their messages behind.
+    if (fold instanceof GroupFold && !fold.sharesMessages) fold.garbage.sharedEnded = 0;
     const checkpointAt = this.#clock.steady();
     const checkpointBytes = partition.log.span.totalBytes;
     const checkpoint = { checkpointOffset, checkpointBytes, checkpointAt };
@@ -234,6 +240,7 @@ export class Maintenance {
     const plan = { offset: log.highWatermark, header: log.checkpointHeader(), parts, blocks };
     // Take the cursors now too. Later cursors would delete index blocks that later garbage still needs.
     const cursors = groups ? cursorsOf(plan, groups) : new Map();
+    const needsLastSweep = groups !== undefined && !groups.sharesMessages && groups.garbage.sharedEnded > 0;
     const pruner = new Pruner(this.#pruned, partition.partition);
     try {
       if (groups) {
@@ -242,6 +249,7 @@ export class Maintenance {
         // Prune before the checkpoint is written. After a crash in between, replay finds the same garbage again.
         for (const round of progress.unpruned) await pruner.deleteGarbage(round);
         await pruner.deletePassedBlocks(groups, cursors);
+        if (needsLastSweep) await this.#sweep(partition, progress, groups);
       }
       await writeCheckpoint(this.#storage, partition.partition, plan);
       progress.unpruned.length = 0;

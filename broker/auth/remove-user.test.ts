@@ -23,7 +23,8 @@ test("a deleted user's tokens and grants end, and the name is reserved until an 
   withBrokerEdge(async ({ as, call }) => {
     const [alice, boss] = [await as('alice'), await as('admin')];
     const register = () => call('POST', '/v1/users', { json: { username: 'Alice', password } });
-    const names = async (query: string) => (await boss('GET', `/v1/users${query}`)).body.users.map((u) => u.username);
+    const names = async (query: string) =>
+      (await boss('GET', `/v1/users${query}`)).body.users.map((user: { username: string }) => user.username);
     await boss('PUT', '/v1/grants/alice/bills', { json: { rights: ['consume'] } });
     const { token } = (await alice('POST', '/v1/tokens', { json: { name: 'ci', pattern: '*', rights: ['publish'] } }))
       .body;

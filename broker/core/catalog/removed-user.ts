@@ -11,12 +11,13 @@ export function reservedName({ id, name, createdAt }: UserRecord): UserRecord {
 /** Whether no other enabled admin exists. Two admins may try to delete each other at the same moment. */
 export function isLastAdmin({ users }: CatalogFold, user: UserRecord): boolean {
   const isAdmin = ({ admin, disabled }: UserRecord) => admin && !disabled;
-  return isAdmin(user) && !users.values().some((other) => other !== user && isAdmin(other));
+  return isAdmin(user) && ![...users.values()].some((other) => other !== user && isAdmin(other));
 }
 
 /** The log-in sessions, tokens and grants that end with a user. */
 export function rightsOf({ sessions, grants }: CatalogFold, user: string): (SessionRecord | GrantRecord)[] {
-  return [...sessions.of(user), ...grants.values().filter((grant) => grant.user === user || grant.owner === user)];
+  const ended = [...grants.values()].filter((grant) => grant.user === user || grant.owner === user);
+  return [...sessions.of(user), ...ended];
 }
 
 export function clientsOf({ clients }: CatalogFold, user: string): ClientRecord[] {

@@ -1,8 +1,9 @@
 import { userRemovalFeatureLevel } from '../../proto/feature-level.ts';
 import type { RemovedUser } from '../../proto/http/users.ts';
 import { BrokerError } from '../core/broker-error.ts';
+import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
-import { clientsOf, ownedBy, setUpBy } from '../core/catalog/removed-user.ts';
+import { clientsOf } from '../core/catalog/removed-user.ts';
 import { affectedOf, dependingOn } from './affected.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 
@@ -52,6 +53,19 @@ export async function freeName(env: AuthEnvironment, { id, name, deleted }: User
     throw new BrokerError('user_in_use', { detail });
   }
   await env.catalog.append({ userRemoved: { id, name, freesName: true } });
+}
+
+/** The definitions that a user owns. An automatic topic counts for its first user. */
+export function ownedBy(catalog: CatalogFold, user: string): DefinitionRecord[] {
+  return [...catalog.definitions()].filter((one) => ('firstUser' in one ? one.firstUser : one.owner) === user);
+}
+
+/** The queues and subscriptions whose webhook or dead-letter target runs on this user's rights. */
+function setUpBy(catalog: CatalogFold, user: string): DefinitionRecord[] {
+  const groups = [...catalog.queues.values(), ...catalog.subscriptions.values()];
+  return groups.filter(
+    ({ options }) => options.webhook?.setBy === user || (options.deadTo && options.deadRoute?.setBy === user),
+  );
 }
 
 function mustOwnNothing({ catalog }: AuthEnvironment, name: string): void {

@@ -79,16 +79,16 @@ export class PasswordHasher {
     return formatPhc({ cost: this.#cost, salt, key });
   }
 
-  /** Whether the password matches the PHC string. `undefined` (unknown user) takes as long and never matches. */
+  /** Whether the password matches the PHC string. An unknown or deleted user has none: that takes as long, and never matches. */
   async matches(password: string, phc: string | undefined, { from, check }: Attempt): Promise<boolean> {
-    const [, recipe, own = phc ?? this.#nobody] = wrappedPattern.exec(phc ?? '') ?? [];
+    const [, recipe, own = phc || this.#nobody] = wrappedPattern.exec(phc ?? '') ?? [];
     const stored = parsePhc(own);
     const key = await this.#work.run(from, async () => {
       check();
       const bytes = recipe === undefined ? bytesOf(password) : await mosquittoDigest(password, recipe);
       return this.#derive(bytes, stored.salt, stored.cost);
     });
-    return timingSafeEqual(key, stored.key) && phc !== undefined;
+    return timingSafeEqual(key, stored.key) && Boolean(phc);
   }
 }
 

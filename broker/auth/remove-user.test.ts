@@ -5,6 +5,7 @@ import { admin, ana, withMqttNode } from '../test/mqtt/mqtt-node.ts';
 import { withBrokerEdge } from '../test/rig/with-broker-edge.ts';
 
 const password = 'a new long password';
+const badUserNameOrPassword = 0x86;
 
 test('a user who owns something, and the caller, cannot be deleted', () =>
   withBrokerEdge(async ({ as }) => {
@@ -33,6 +34,8 @@ test("a deleted user's tokens and grants end, and the name is reserved until an 
     const { body } = await boss('DELETE', '/v1/users/alice');
     assert.equal(body, { username: 'alice', endedTokens: 1, endedGrants: 1, endedClients: 0 });
     assert.is((await alice('GET', '/v1/me')).body.detail, 'The user is deleted.');
+    const logIn = await call('POST', '/v1/sessions', { json: { username: 'alice', password } });
+    assert.is(logIn.body.code, 'invalid_credentials');
     assert.equal([await names(''), await names('?deleted=true')], [['admin'], ['alice']]);
     for (const refused of [
       await register(),
@@ -74,7 +77,7 @@ test("deleting a device's user publishes its will and ends its session", () =>
     await (await node.connect({ ...lamp, will })).subscribe('home/commands');
     assert.is((await node.call('DELETE', '/users/ana')).endedClients, 1);
     assert.equal(await reader.payloads(1), ['offline']);
-    assert.ok((await node.connect(lamp)).connack?.reasonCode);
+    assert.is((await node.connect(lamp)).connack?.reasonCode, badUserNameOrPassword);
     await node.call('DELETE', '/users/ana/reservation');
     await node.call('POST', '/users', { username: 'ana', password: String(ana.password) });
     assert.is((await node.connect(lamp)).connack?.sessionPresent, false);

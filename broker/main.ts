@@ -380,6 +380,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
     connectionsMax: settings.webhookConnections,
   });
   metrics.webhooks = webhooks;
+  metrics.quotas = router.quotas;
   node.expiries.tokens = () => auth.neededTokens();
   node.expiries.check();
   log.info({ addresses }, 'serving');

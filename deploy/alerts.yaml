@@ -48,6 +48,12 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has {{ $value | humanize1024 }}B of disk space left. A full disk refuses sends.'
           runbook: docs/troubleshooting.md#the-disk-is-full
+      - alert: ChasquiQuotaIsFull
+        expr: max(sum by (instance) (chasqui_quotas_full)) > 0
+        for: 5m
+        annotations:
+          summary: '{{ $value }} users have a full quota, and get no new messages. chasqui cluster events names them.'
+          runbook: docs/troubleshooting.md#a-quota-is-full
       - alert: ChasquiDeadLetters
         expr: sum(increase(chasqui_messages_failed_total{outcome="dead"}[15m])) > 0
         annotations:

@@ -90,6 +90,15 @@ export const eventTable = {
     text: 'The disk is full: {freeMiB} MiB are free. This node takes no more messages, and copies with free space take over as leaders. Receiving still works.',
   },
   disk_has_room: { level: 'info', text: 'The disk has space again: {freeMiB} MiB are free.' },
+  quota_full: {
+    level: 'warn',
+    text: 'The quota of {user} is full at {limit} bytes. Their queues and topics take no new messages. Largest part: {filler}.',
+  },
+  quota_has_room: { level: 'info', text: 'The quota of {user} has room again.' },
+  wills_dropped: {
+    level: 'warn',
+    text: 'This node has stored 16 MiB of MQTT wills beyond the full quota of {user}. It drops further ones until the quota has room.',
+  },
   dead_letters: { level: 'warn', text: '{count} new dead letters in the {kind} {name}.' },
   moved_letters_wait: {
     level: 'warn',
@@ -156,6 +165,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'webhooks-wait': ['webhooks_limited', 'webhooks_out_of_files'],
   'leaders-change': ['leaders_changed', 'controller_changed'],
   'the-disk-is-full': ['disk_full', 'disk_has_room'],
+  'a-quota-is-full': ['quota_full', 'quota_has_room', 'wills_dropped'],
   'the-store-is-slow-or-away': ['store_away', 'store_back'],
   'the-clock-is-wrong': ['clock_set', 'clock_followed', 'clock_restored', 'clock_off', 'clock_right'],
   'a-certificate-is-refused': ['certificate_renewed', 'certificate_refused'],

@@ -32,3 +32,28 @@ export const quotaSettings = {
 export type QuotaSettings = OptionPatch<typeof quotaSettings>;
 
 export const quotaNames = Object.keys(quotaOptions) as QuotaName[];
+
+/** The kinds of bytes that count for `maxBytes`, each with its words and the way to free some. */
+export const storedKinds = {
+  messages: { words: 'the backlog', wayOut: 'Ack, purge or delete messages' },
+  dead: { words: 'the dead letters', wayOut: 'Redrive or purge them' },
+  retention: { words: 'the retention', wayOut: 'Acks do not free it. Lower its --retention or --retention-bytes' },
+  retained: { words: 'the retained messages', wayOut: 'Clear some with an empty retained message' },
+} as const;
+export type StoredKind = keyof typeof storedKinds;
+
+/** A user's stored bytes of one kind. `kind` and `name` say where the most of them are. */
+export interface Filler {
+  readonly stored: StoredKind;
+  readonly bytes: number;
+  readonly kind: 'queue' | 'subscription' | 'topic';
+  /** Absent if the reader may not see it. */
+  readonly name?: string;
+}
+
+/** Names what fills a quota: `the retention of the topic cam`. */
+export function fillerText(filler: Filler | undefined): string {
+  if (filler === undefined) return 'stored messages';
+  const { stored, kind, name } = filler;
+  return `${storedKinds[stored].words} of ${name === undefined ? `a private ${kind}` : `the ${kind} ${name}`}`;
+}

@@ -1,5 +1,6 @@
 // The rules that say why a queue or subscription is stuck. Causes and the names of facts are the contract.
 import { commonestError } from './error-pattern.ts';
+import { type Filler, fillerText } from './quotas.ts';
 
 /** One finding about a queue or subscription. */
 export interface Reason {
@@ -18,6 +19,8 @@ export interface Symptoms {
   lacksCopies?: { readonly partition: number; readonly since: number };
   diskFull?: { readonly since: number };
   full?: Fullness & { readonly since?: number | undefined };
+  /** The full quota of the owner, or of the owner of a subscription's topic. The asked node adds it. */
+  quotaFull?: FullQuota | undefined;
   webhookStopped?: WebhookStop;
   /** The webhook's target fails. `error` describes the latest failure. */
   webhookDown?: { readonly host: string; readonly error: string; readonly since: number };
@@ -54,6 +57,18 @@ export function webhookStopText({ owner, setBy, endedToken }: WebhookStop): stri
     ? ' with a token that was deleted or has expired'
     : ', and is disabled or has lost the right';
   return `${setBy} set its URL${cause}. Check the URL, and set it again with --webhook.`;
+}
+
+/** A user's full quota of bytes. */
+export interface FullQuota {
+  readonly user: string;
+  readonly max: number;
+  readonly since: number;
+  readonly filler: Filler | undefined;
+}
+
+export function fullQuotaText({ user, filler }: FullQuota): string {
+  return `Full quota: the queues and topics of ${user} take no new messages. Largest part: ${fillerText(filler)}.`;
 }
 
 interface Fullness {
@@ -153,6 +168,18 @@ const failures = [
       const amount = `${count(used)} of ${count(max)}${limit === 'maxBytes' ? ' bytes' : ''}`;
       const effect = overflow === 'reject' ? 'refuses new messages' : 'drops the oldest messages';
       return { since, facts: { limit, used, max, overflow }, sentence: `Full: ${amount}, ${effect}.` };
+    },
+  },
+  {
+    cause: 'quota_full',
+    applies: ({ symptoms }) => symptoms.quotaFull !== undefined,
+    explain({ symptoms: { quotaFull } }) {
+      const { since, user, max, filler } = quotaFull!;
+      return {
+        since,
+        facts: { user, max, ...(filler && { stored: filler.stored }) },
+        sentence: fullQuotaText(quotaFull!),
+      };
     },
   },
   {

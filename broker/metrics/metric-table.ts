@@ -28,6 +28,11 @@ export const nodeMetricTable = {
     help: 'Partitions that refuse sends, by cause: too few live replicas (copies), no disk space (room) or no leader (reported by the controller).',
     labels: ['lack'],
   },
+  chasqui_quotas_full: {
+    type: 'gauge',
+    help: 'Users whose quota of bytes is full, by its largest part: messages, dead, retention or retained. Each node counts the whole cluster.',
+    labels: ['stored'],
+  },
   chasqui_messages: { type: 'gauge', help: 'Unsettled messages and dead letters.', labels: ['state'] },
   chasqui_messages_accepted_total: {
     type: 'counter',

@@ -46,6 +46,8 @@ export class NodeMetrics {
   readonly mqtt = new MqttCounts();
   /** The node's webhooks. Undefined until the node serves. */
   webhooks: WebhookFigures | undefined;
+  /** The quotas of users. Undefined until the node serves. */
+  quotas: { readonly fullCounts: object } | undefined;
   /** The node's log output, and its watch over certificates and tokens. Undefined until the node is assembled. */
   health: HealthFigures | undefined;
   readonly #registry = new MetricRegistry();
@@ -101,6 +103,7 @@ export class NodeMetrics {
     setByLabel(metrics.chasqui_partitions, 'role', { leader: figures.led, follower: figures.followed });
     metrics.chasqui_partitions_lacking_copies.set(figures.lackingCopies);
     setByLabel(metrics.chasqui_partitions_refusing_sends, 'lack', figures.refusingSends);
+    setByLabel(metrics.chasqui_quotas_full, 'stored', this.quotas?.fullCounts ?? {});
     setByLabel(metrics.chasqui_messages, 'state', messages);
     setTotal(metrics.chasqui_messages_accepted_total, figures.accepted);
     setTotal(metrics.chasqui_messages_delivered_total, figures.delivered);

@@ -89,11 +89,12 @@ function toPartitionRequest(partition: number, input: Input): IPartitionRequest 
 function toPublish({ messages, producer }: InputOf<'publish'>): IPublish {
   const encoded = encodeEach(messages, ({ message }, writer) => Message.encode(message, writer));
   return {
-    messages: messages.map(({ sequence, ttlMs, replace }, index) => ({
+    messages: messages.map(({ sequence, ttlMs, replace, passesQuota }, index) => ({
       message: encoded[index]!,
       sequence,
       ...(ttlMs !== undefined && { ttlMs }),
       ...(replace && { replace }),
+      ...(passesQuota && { passesQuota }),
     })),
     ...(producer !== undefined && { producer }),
   };
@@ -172,11 +173,12 @@ function fromPublish({ messages, producer }: IPublish): InputOf<'publish'> {
   return {
     type: 'publish',
     messages: (messages ?? []).map(
-      ({ message, sequence, ttlMs, replace }): PublishMessage => ({
+      ({ message, sequence, ttlMs, replace, passesQuota }): PublishMessage => ({
         message: Message.decode(message ?? new Uint8Array()),
         sequence: numberOf(sequence),
         ...(ttlMs !== null && ttlMs !== undefined && { ttlMs: numberOf(ttlMs) }),
         ...((replace === 'own' || replace === 'any') && { replace }),
+        ...(passesQuota && { passesQuota }),
       }),
     ),
     producer: producer

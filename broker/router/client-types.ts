@@ -22,6 +22,8 @@ export interface ConnectionFacts {
   readonly sent: number;
   readonly inFlight: number;
   readonly waiting: number;
+  /** The number of messages from the client that wait for room in a quota. Absent if there are none. */
+  readonly waitingForQuota?: number;
   readonly dropped: number;
   /** The MQTT client's recent problems, for diagnosis: refused packets, dropped messages and session takeovers. */
   readonly problems: readonly { readonly at: number; readonly count: number; readonly text: string }[];

@@ -280,6 +280,20 @@ test('letters that an older target lacks are sent again, once and before new one
   );
 });
 
+test('letters that are sent again pass a full quota, so that the moves of the partition go on', async () => {
+  const storage = await withOlderTarget();
+  await withRuntime(
+    async (rig) => {
+      const { sharedCatalog, catalog } = rig.runtime;
+      const id = await sharedCatalog.append({ userDefined: { name: 'ana', quotas: { maxBytes: 1 } } });
+      await rig.router.quotas.countBytes();
+      assert.equal([catalog.log.fold.user('ana')?.id, await texts(rig)], [id, ['a']]);
+      await tickUntil(rig, 'the letters are back', async () => (await texts(rig)).length === 3);
+    },
+    { storage },
+  );
+});
+
 test('the history waits for a full target that lacks letters, and the operator is told', async () => {
   const storage = await withOlderTarget({ maxLength: 1 });
   const maintenance = { history: { bytes: 1, ms: 1 }, checkpointEntries: 1 };

@@ -104,11 +104,15 @@ async function copyLetter(directory: Directory, partition: number, group: number
 }
 
 /** Sends the copy of a letter. Returns the letter with the id of its copy, or the code of the refusal. */
-async function sendCopy({ ports }: Directory, letter: IMovedLetter): Promise<IMovedLetter | string> {
+async function sendCopy(
+  { ports }: Directory,
+  letter: IMovedLetter,
+  passesQuota = false,
+): Promise<IMovedLetter | string> {
   const message = letter.copy!;
   const port = ports.ofName(letter.queue!);
   const producer = { id: message.producer!, oneShot: true, fingerprint: 0 };
-  const reply = await port.request({ type: 'publish', messages: [{ message, sequence: 0 }], producer });
+  const reply = await port.request({ type: 'publish', messages: [{ message, sequence: 0, passesQuota }], producer });
   const outcome = reply.type === 'refused' ? reply : expectReply('published', reply).outcomes[0]!;
   return 'refused' in outcome ? outcome.refused : { ...letter, id: formatMessageId(port.partition, outcome.offset) };
 }
@@ -160,7 +164,8 @@ async function sendAgain(directory: Directory, letters: readonly IMovedLetter[])
   const sendInOrder = async (ofOneKey: readonly IMovedLetter[]) => {
     for (const letter of ofOneKey) {
       if (refusal !== undefined) return;
-      const sent = await sendCopy(directory, letter);
+      // The target had accepted this copy. A wait for its quota would hold up all moves of the partition.
+      const sent = await sendCopy(directory, letter, true);
       if (typeof sent === 'string' && sent !== 'queue_not_found') refusal = { name: letter.queue!, reason: sent };
     }
   };

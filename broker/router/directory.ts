@@ -16,6 +16,7 @@ import { AddressGuard } from '../webhooks/address-guard.ts';
 import { checkName } from './input-checks.ts';
 import type { ListNames } from './lists/list-types.ts';
 import { expectReply, type PartitionPort, PartitionPorts } from './partition-ports.ts';
+import { FullQuotas } from './quotas/full-quotas.ts';
 import { seenBy } from './webhook-options.ts';
 
 interface Records {
@@ -50,10 +51,12 @@ export class Directory {
   webhookGuard = new AddressGuard();
   /** The result of this node's last count of the stored bytes. */
   overQuota: OverQuota = new Map();
+  readonly fullQuotas: FullQuotas;
 
   constructor(runtime: NodeRuntime) {
     this.runtime = runtime;
     this.ports = new PartitionPorts(runtime);
+    this.fullQuotas = new FullQuotas(runtime);
   }
 
   get catalog(): CatalogFold {

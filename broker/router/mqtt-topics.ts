@@ -3,17 +3,19 @@ import { limits } from '../../proto/limits.ts';
 import { addressOfName, firstLevel, topicOfMqttFilter, topicOfName } from '../../proto/mqtt-names.ts';
 import { hashText } from '../../proto/partition-hash.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { TopicRecord } from '../core/catalog/catalog-record.ts';
+import { payerOf, type TopicRecord } from '../core/catalog/catalog-record.ts';
 import { type Actor, may, publicTopics, type Thing } from '../core/catalog/may.ts';
 import { mustReadPart, type ReadablePart, readableParts, routesOf } from '../core/catalog/readers.ts';
+import { messageSize } from '../core/group/group-fold.ts';
 import { coreFilters, isAddress, markPrivate } from '../core/routing/filter.ts';
+import { messageOverheadBytes } from '../runtime/queries/stored-bytes.ts';
 import type { Directory } from './directory.ts';
 import { contentFault } from './input-checks.ts';
 import type { Refusal, SendResult } from './messages/message-types.ts';
 import { refusal } from './messages/send-messages.ts';
 import type { AutomaticTopics, Use } from './topics/automatic-topics.ts';
 import { type LiveListener, LiveReader } from './topics/live-reader.ts';
-import { PublishQueue } from './topics/publish-queue.ts';
+import { PublishQueue, type Sender } from './topics/publish-queue.ts';
 import { asBrokerError, isTemporary, retrying } from './topics/retry.ts';
 
 export type { LiveMessage, LiveReader, Positions } from './topics/live-reader.ts';
@@ -35,12 +37,16 @@ export interface MqttMessage {
   readonly exactlyOnce?: Readonly<Record<'session' | 'sessionEpoch' | 'packetId', number>> | undefined;
 }
 
+/** The result of a publish. If the message waits for room in a quota, `later` resolves with its final result. */
+export type MqttResult = SendResult & { readonly later?: Promise<SendResult> };
+
 /** A published message that has no result yet. */
 interface Unanswered {
   readonly actor: Actor;
   readonly message: MqttMessage;
   readonly signal: AbortSignal | undefined;
-  readonly finish: (result: SendResult) => void;
+  readonly sender: Sender | undefined;
+  readonly finish: (result: SendResult, isWaiting?: true) => void;
 }
 
 const defaultContentType = 'application/octet-stream';
@@ -80,20 +86,31 @@ export class MqttTopics {
   /**
    * Publishes MQTT messages, in order per topic name, and retries temporary failures without duplicates. A refusal is
    * therefore permanent, except `shutting_down`, and `outcome_unknown` after `signal` aborts. Rejects with
-   * `too_many_requests` while the user has no memory left.
+   * `too_many_requests` while the user has no memory left. Without a `sender`, a full quota refuses the messages.
    */
-  publish(actor: Actor, messages: readonly MqttMessage[], signal?: AbortSignal): Promise<SendResult[]> {
+  publish(
+    actor: Actor,
+    messages: readonly MqttMessage[],
+    signal?: AbortSignal,
+    sender?: Sender,
+  ): Promise<MqttResult[]> {
     return new Promise((resolve) => {
       this.#directory.runtime.memory.mustHaveRoom(actor.user, 'send');
-      const results = new Array<SendResult>(messages.length);
+      const results = new Array<MqttResult>(messages.length);
       let left = messages.length;
       if (left === 0) resolve(results);
+      const answer = (index: number, result: SendResult, later: Promise<SendResult> | undefined) => {
+        results[index] = later ? { ...result, later } : result;
+        if (--left === 0) resolve(results);
+      };
       for (const [index, message] of messages.entries()) {
-        const finish = (result: SendResult) => {
-          results[index] = result;
-          if (--left === 0) resolve(results);
+        let later: PromiseWithResolvers<SendResult> | undefined;
+        const finish: Unanswered['finish'] = (result, isWaiting) => {
+          if (later) return isWaiting ? undefined : later.resolve(result);
+          later = isWaiting && Promise.withResolvers();
+          answer(index, result, later?.promise);
         };
-        this.#route({ actor, message, signal, finish });
+        this.#route({ actor, message, signal, sender, finish });
       }
     });
   }
@@ -175,7 +192,7 @@ export class MqttTopics {
   }
 
   #enqueue(unanswered: Unanswered, topic: TopicRecord, address: string): void {
-    const { actor, message: given, signal } = unanswered;
+    const { actor, message: given, signal, sender } = unanswered;
     const message = {
       stream: topic.id,
       address: topic.options.private ? markPrivate(address) : address,
@@ -189,14 +206,17 @@ export class MqttTopics {
       qos: given.qos + 1,
       ...given.exactlyOnce,
     };
-    const finish = (result: SendResult) => {
+    const finish: Unanswered['finish'] = (result, isWaiting) => {
       const code = 'error' in result ? result.error.code : undefined;
       // The topic was deleted while the message waited.
       if (code === 'topic_not_found') this.#route(unanswered);
       else if (code === 'partition_unavailable') this.#holdForDeletion(topic.name, unanswered);
-      else unanswered.finish(result);
+      else unanswered.finish(result, isWaiting);
     };
-    this.#queueFor(topic, address).add({ message, ttlMs: given.ttlMs, signal, finish });
+    const passesQuota =
+      sender === 'will' &&
+      this.#directory.fullQuotas.admitWill(payerOf(topic), messageSize(message) + messageOverheadBytes);
+    this.#queueFor(topic, address).add({ message, ttlMs: given.ttlMs, sender, passesQuota, signal, finish });
   }
 
   /** Returns the publish buffer of a message's partition, chosen by a hash of the address after the topic name. */

@@ -62,6 +62,7 @@ export const MqttClient = component('MqttClient', {
   sent: optionalInteger({ description: 'Messages to the client on this connection' }),
   inFlight: { ...Counter, description: 'Messages that were sent to the client and are not acknowledged' },
   waiting: { ...Counter, description: 'Messages that wait to be sent' },
+  waitingForQuota: Type.Optional({ ...Counter, description: 'Its own messages that wait for room in a quota' }),
   dropped: Counter,
   problems: Type.Array(exact({ at: Instant, count: Counter, text: Type.String() }), {
     description: 'The latest refusals, drops and takeovers on this connection',

@@ -43,7 +43,7 @@ export const Verdict = Type.Array(
   exact({
     cause: Type.String({
       description:
-        'no_leader, not_enough_copies, full, paused, webhook_stopped, webhook_down, webhook_waiting, dead_not_moved, no_consumers, deadlock, held_too_long, blocked_key, failing, rate_limited, falling_behind, dedup_full, dead_letters or keeping_up. More may be added',
+        'no_leader, not_enough_copies, full, quota_full, paused, webhook_stopped, webhook_down, webhook_waiting, dead_not_moved, no_consumers, deadlock, held_too_long, blocked_key, failing, rate_limited, falling_behind, dedup_full, dead_letters or keeping_up. More may be added',
     }),
     since: Type.Unsafe<string | null>({ type: ['string', 'null'], description: 'An instant, or null if unknown' }),
     facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()])),
@@ -168,6 +168,11 @@ export const Stats = component('Stats', {
     topics: optionalInteger({ description: 'With `seconds`' }),
     subscriptions: optionalInteger({ description: 'With `seconds`' }),
     missingPartitions: optionalInteger({ description: 'With `seconds`: leaderless partitions, which the totals omit' }),
+    fullQuotas: Type.Optional(
+      Type.Array(exact({ user: Type.String(), sentence: Type.String() }), {
+        description: 'Full quotas of bytes: your own, and for an admin up to 100. Absent if there are none',
+      }),
+    ),
     traffic: Type.Optional(Traffic),
     programs: optionalInteger({ minimum: 0, description: 'Programs that use this node, besides the caller' }),
   }),

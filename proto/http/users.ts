@@ -42,7 +42,16 @@ const user = {
 const used = exact(optionInputs(quotaOptions), {
   description: 'The use of each quota. `maxBytes` is absent while it is unknown',
 });
-export const User = component('User', { ...user, used: Type.Optional(used) });
+const filledBy = Type.Array(
+  exact({
+    stored: oneOf(['messages', 'dead', 'retention', 'retained']),
+    bytes: Type.Integer(),
+    kind: oneOf(['queue', 'subscription', 'topic']),
+    name: Type.String({ description: 'The queue, subscription or topic that has the most of these bytes' }),
+  }),
+  { description: 'With `used`, if the user has a quota of bytes: its use by kind, the largest first' },
+);
+export const User = component('User', { ...user, used: Type.Optional(used), filledBy: Type.Optional(filledBy) });
 export type User = Static<typeof User>;
 
 const Affected = exact({

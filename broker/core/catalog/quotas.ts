@@ -2,7 +2,14 @@
 import { quotaRefusalFeatureLevel } from '../../../proto/feature-level.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { mapOptions } from '../../../proto/options.ts';
-import { type QuotaName, type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
+import {
+  type Filler,
+  fillerText,
+  type QuotaName,
+  type QuotaSettings,
+  quotaSettings,
+  storedKinds,
+} from '../../../proto/quotas.ts';
 import { concurrencyOf } from '../group/group-options.ts';
 import { scheduleOf } from '../schedule/schedule-record.ts';
 import {
@@ -16,7 +23,7 @@ import {
 } from './catalog-record.ts';
 
 const waysOut: Record<QuotaName, string> = {
-  maxBytes: 'Ack, purge or delete messages',
+  maxBytes: storedKinds.messages.wayOut,
   maxQueues: 'Delete a queue, topic or subscription',
   maxSchedules: 'Delete a schedule',
   maxWebhookRequests: 'Lower the concurrency of a webhook',
@@ -24,8 +31,9 @@ const waysOut: Record<QuotaName, string> = {
 };
 
 /** Builds the refusal of a request that a user's quota does not allow. */
-export function quotaRefusal(user: string, quota: QuotaName, limit: number) {
-  const detail = `The quota ${quota} of ${user} allows ${limit}. ${waysOut[quota]}, or ask an admin to raise it with: chasqui user quota ${user}`;
+export function quotaRefusal(user: string, quota: QuotaName, limit: number, filler?: Filler) {
+  const wayOut = filler ? `Largest part: ${fillerText(filler)}. ${storedKinds[filler.stored].wayOut}` : waysOut[quota];
+  const detail = `The quota ${quota} of ${user} allows ${limit}. ${wayOut}, or ask an admin to raise the quota with: chasqui user quota ${user}`;
   return { refused: 'quota_exceeded', detail } as const;
 }
 

@@ -31,6 +31,8 @@ export interface PublishMessage {
   readonly ttlMs?: number | undefined;
   /** The message replaces the waiting one with its dedup id: only one of the same user, or that of any user. */
   readonly replace?: 'own' | 'any';
+  /** The message is stored even at a full quota. Leaders of release 0.2.0 ignore this. */
+  readonly passesQuota?: boolean;
   /** Set by the leader: the message waits for an earlier one with its dedup id. */
   readonly isBehind?: boolean;
 }

@@ -351,7 +351,7 @@ export class Publishing extends PartitionPart {
     const forNow = this.#refusalForNow();
     if (forNow !== undefined) return forNow;
     const overQuota = refuseOverQuota(this.overQuota, this.leader.fold, message);
-    if (overQuota !== undefined) return overQuota;
+    if (overQuota !== undefined && !item.passesQuota) return overQuota;
     if (message.retain && !this.leader.fold.retained.hasRoomFor(message)) return tooManyRetained;
     return message.address ? this.#topicRefusal(message, message.address, ttlMs) : this.#queueRefusal(message, ttlMs);
   }

@@ -164,6 +164,7 @@ export class Client implements ClientState, ConnectionHandler {
       filters: [...(this.#subscriptions?.active ?? [])].map(([filter, { qos }]) => ({ filter, qos })),
       inFlight: this.outbox.inFlight,
       waiting: this.#subscriptions?.subscriber.waiting ?? 0,
+      ...(this.incoming?.waitingForQuota && { waitingForQuota: this.incoming.waitingForQuota }),
       received,
       sent,
       dropped,

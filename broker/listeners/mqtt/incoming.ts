@@ -1,6 +1,6 @@
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';
-import type { MqttMessage } from '../../router/mqtt-topics.ts';
+import type { MqttMessage, MqttResult } from '../../router/mqtt-topics.ts';
 import { type BridgeStates, bridgeStateName } from './bridge-states.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
@@ -25,21 +25,26 @@ const finalReasons: ReadonlySet<MqttError['reason']> = new Set([
   'implementationSpecificError',
 ]);
 
-/** Stores the messages that one client publishes, and acknowledges them in order after their commit. */
+/**
+ * Stores the messages that one client publishes, and acknowledges them in order after their commit. A message that waits
+ * for room in a quota leaves that order, so that nothing waits behind it.
+ */
 export class Incoming {
   readonly #client: ClientState;
   readonly #bridges: BridgeStates;
   readonly #aliases: string[] = [];
-  /** The packet ids of QoS 2 messages that wait for PUBREL, each with the partition that stored the message. */
-  readonly #unreleased = new Map<number, number | 'storing' | 'dropped'>();
+  /** The packet ids of QoS 2 messages that wait for PUBREL, each with its partition or its wait for a quota. */
+  readonly #unreleased = new Map<number, number | 'storing' | 'dropped' | Promise<void>>();
   readonly #retries = new AbortController();
   /** The number of entries of `#unreleased` for which the client has memory. */
   #unreleasedPeak = 16;
   #batch: Received[] = [];
   #batchBytes = 0;
   #uncommittedBytes = 0;
-  /** Resolves when every PUBLISH so far has been answered. It never rejects. */
+  /** Resolves when every PUBLISH so far has been answered, or waits for a quota. It never rejects. */
   answered: Promise<unknown> = Promise.resolve();
+  /** The number of messages that wait for room in a quota. */
+  waitingForQuota = 0;
 
   constructor(client: ClientState, bridges: BridgeStates) {
     this.#client = client;
@@ -61,8 +66,9 @@ export class Incoming {
     const { connection, session } = this.#client;
     const complete = () => connection.reply(encodeAck('pubcomp', packetId));
     const partition = this.#unreleased.get(packetId);
-    if (partition === 'storing') {
-      connection.holdUntil(this.answered.then(() => connection.isClosed || this.onRelease(packetId)));
+    if (partition === 'storing' || partition instanceof Promise) {
+      const stored = partition === 'storing' ? this.answered : partition;
+      connection.holdUntil(stored.then(() => connection.isClosed || this.onRelease(packetId)));
       return;
     }
     this.#unreleased.delete(packetId);
@@ -146,23 +152,50 @@ export class Incoming {
 
   /** Stores the packets of one read from the socket. Answers them once the `earlier` batches are answered. */
   async #storeBatch(earlier: Promise<unknown>): Promise<void> {
-    const { context, actor, login } = this.#client;
+    const { context, actor, login, connection } = this.#client;
     // Awaiting also lets the other packets of this read join the batch. The wait ends with the connection, so the
     // last batch is stored before the will and before the messages of the client's next connection.
     await login.waitForTurn('publish');
     const [batch, bytes] = [this.#batch, this.#batchBytes];
     this.#batch = [];
     this.#batchBytes = 0;
+    const messages = batch.map(({ message }) => message).filter((message) => message !== undefined);
+    const sender = connection.version === 5 ? 'mqtt5' : 'mqtt3';
+    let results: MqttResult[];
     try {
-      const messages = batch.map(({ message }) => message).filter((message) => message !== undefined);
-      const results = await context.router.mqttTopics.publish(actor, messages, this.#retries.signal);
+      results = await context.router.mqttTopics.publish(actor, messages, this.#retries.signal, sender);
       await earlier;
-      let next = 0;
-      for (const { packet, message, refusal } of batch)
-        this.#answer(packet, message ? this.#takeResult(packet, results[next++]!) : refusal);
     } finally {
       this.#count(-bytes);
     }
+    let next = 0;
+    for (const { packet, message, refusal } of batch) {
+      const result = message && results[next++]!;
+      if (result?.later) this.#answerLater(packet, result, result.later);
+      else if (result) this.#answer(packet, this.#takeResult(packet, result));
+      else if (!this.#repeatsWaiting(packet)) this.#answer(packet, refusal);
+    }
+  }
+
+  /** Whether the packet repeats a QoS 2 message that waits for a quota. A PUBREC would confirm that message. */
+  #repeatsWaiting({ qos, packetId }: Publish): boolean {
+    return qos === 2 && this.#unreleased.get(packetId) instanceof Promise;
+  }
+
+  /** Answers a message that waits for room in a quota, when it has its final result. */
+  #answerLater(packet: Publish, first: SendResult, later: Promise<SendResult>): void {
+    const { connection, counts } = this.#client;
+    const bytes = packet.size + messageOverheadBytes;
+    if ('error' in first) counts.noteProblem(`A message to ${packet.topic} waits: ${first.error.detail}`);
+    this.waitingForQuota += 1;
+    const answer = (result: SendResult) => {
+      this.waitingForQuota -= 1;
+      this.#count(-bytes);
+      this.#answer(packet, this.#takeResult(packet, result));
+    };
+    const answered = later.then(answer).catch((error) => connection.close(error));
+    if (packet.qos === 2) this.#unreleased.set(packet.packetId, answered);
+    this.#waitFor(answered, bytes);
   }
 
   /** Notes where a QoS 2 message was stored. Returns the refusal if the message was not stored. */

@@ -22,12 +22,13 @@ export function explainClient(
   view: Omit<ClientView, 'why'>,
   { isNodeDown, isUncounted, hasLiveFilter }: Record<'isNodeDown' | 'isUncounted' | 'hasLiveFilter', boolean>,
 ): string[] {
-  const { connected, node, filters, inFlight, waiting, dropped } = view;
+  const { connected, node, filters, inFlight, waiting, waitingForQuota = 0, dropped } = view;
   const isBehind = connected && waiting > 0;
   const reasons: [holds: boolean, sentence: string][] = [
     [isNodeDown, `Its node ${node} is down.`],
     [!connected && !isNodeDown, 'It is not connected.'],
     [isUncounted, 'A partition is unavailable, so its stored messages are not counted.'],
+    [waitingForQuota > 0, `A quota is full. Its messages wait for room: ${waitingForQuota}.`],
     [filters.length === 0, 'It has no subscriptions.'],
     [!connected && hasLiveFilter, 'Filters that have always had QoS 0 collect nothing while it is away.'],
     [isBehind && inFlight > 0, `It is behind: ${inFlight} not acknowledged, ${waiting} waiting.`],

@@ -81,6 +81,7 @@ export interface StatsView {
     readonly topics?: number;
     readonly subscriptions?: number;
     readonly missingPartitions?: number;
+    readonly fullQuotas?: readonly { readonly user: string; readonly sentence: string }[];
     readonly traffic?: Traffic | undefined;
   };
   readonly queues: readonly QueueView[];

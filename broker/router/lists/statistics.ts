@@ -1,6 +1,7 @@
+import { fullQuotaText } from '../../../proto/verdict.ts';
 import { isShownTo, withTopicPrivacy } from '../../core/catalog/allowed.ts';
 import type { GroupRecord, QueueRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
-import type { Actor } from '../../core/catalog/may.ts';
+import { type Actor, may } from '../../core/catalog/may.ts';
 import { deletedId } from '../../runtime/history/partition-history.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import { formatCursor, parseNumberCursor } from '../cursor.ts';
@@ -10,6 +11,8 @@ import type { StatsQuery, StatsView } from './list-types.ts';
 import { Listing } from './listing.ts';
 import { Survey } from './survey.ts';
 import { groupViews, sumFields } from './views.ts';
+
+const fullQuotasMax = 100;
 
 /** Returns message rates and queue depths from memory. Given the previous cursor, it first long-polls for a change. */
 export async function statistics(
@@ -59,12 +62,23 @@ async function nodeTotals(directory: Directory, actor: Actor, seconds: number | 
   });
   const totals = (await Promise.all(answers)).filter((answer) => answer !== undefined);
   const traffic = survey.traffic(totals, ports.all.length);
+  const fullQuotas = fullQuotasFor(directory, actor);
   return {
     queues,
     ...sumFields(totals, ['messages', 'dead', 'inPerSecond', 'outPerSecond', 'redeliveredPerSecond']),
     rssBytes: process.memoryUsage.rss(),
+    ...(fullQuotas.length > 0 && { fullQuotas }),
     ...(seconds !== undefined && { topics, subscriptions, traffic, missingPartitions: survey.missing.size }),
   };
+}
+
+/** The full quotas of bytes that the caller may know of. */
+function fullQuotasFor({ catalog, fullQuotas }: Directory, actor: Actor) {
+  const users = [...fullQuotas.users].filter((user) => user === actor.user || may(actor, 'manageUsers'));
+  return users.slice(0, fullQuotasMax).map((user) => ({
+    user,
+    sentence: fullQuotaText(fullQuotas.describe(user, isShownTo(catalog, actor))!),
+  }));
 }
 
 /** The ids in each partition that the caller may not see, and the number of things that they may see. */

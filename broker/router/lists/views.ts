@@ -1,9 +1,15 @@
 // Builds the views of queues, subscriptions and topics from their definitions and the figures of their partitions.
 
+import { firstLevel } from '../../../proto/mqtt-names.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { verdict } from '../../../proto/verdict.ts';
-import { isAllowed } from '../../core/catalog/allowed.ts';
-import type { GroupRecord, SubscriptionStart as LoggedStart, TopicRecord } from '../../core/catalog/catalog-record.ts';
+import { isAllowed, isShownTo } from '../../core/catalog/allowed.ts';
+import {
+  type GroupRecord,
+  type SubscriptionStart as LoggedStart,
+  payerOf,
+  type TopicRecord,
+} from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { ackPercentiles } from '../../core/dispatch/ack-times.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/group/group-options.ts';
@@ -15,6 +21,7 @@ import type {
   TopicPart,
   TrafficSpan,
 } from '../../runtime/queries/partition-query.ts';
+import type { Directory } from '../directory.ts';
 import type { PartitionPorts } from '../partition-ports.ts';
 import { shownWebhook, webhookState } from '../webhook-options.ts';
 import type { Survey } from './survey.ts';
@@ -41,6 +48,7 @@ export async function diagnosedViews(survey: Survey, actor: Actor, records: read
     const own = parts.get(record.id) ?? [];
     const view = groupView(directory.ports, record, own, oldest.get(record.id));
     const health = survey.health(record, view, own);
+    health.symptoms.quotaFull = fullQuotaOf(directory, actor, record);
     const { lastDead, tries = [] } = health.symptoms;
     // A key is part of a message, and a consumer's error may quote one.
     const blank = { keys: {}, tries: tries.map((one) => ({ ...one, errors: [] })) };
@@ -48,6 +56,13 @@ export async function diagnosedViews(survey: Survey, actor: Actor, records: read
       Object.assign(health.symptoms, blank, lastDead && { lastDead: { ...lastDead, error: '' } });
     return { ...view, why: verdict(health), traffic: survey.traffic(own, directory.ports.ofRecord(record).length) };
   });
+}
+
+/** The full quota of a group's owner, or else the one that keeps new messages out of a subscription's topic. */
+function fullQuotaOf({ catalog, fullQuotas }: Directory, actor: Actor, record: GroupRecord) {
+  const isShown = isShownTo(catalog, actor);
+  const topic = catalog.topics.get(firstLevel(record.filter));
+  return fullQuotas.describe(payerOf(record), isShown) ?? fullQuotas.describe(payerOf(topic), isShown);
 }
 
 /** Returns the settings and statistics of topics. With a survey, `span` adds their traffic. */

@@ -108,6 +108,50 @@ test('dead letters, subscriptions, and the kept and retained messages of a topic
     assert.is((await teams.used()).maxBytes, 600);
   }));
 
+test('a full quota shows with what fills it, and a private name only to those who may see it', () =>
+  withTeams(async (teams) => {
+    const { admin, ana, ben } = teams;
+    await ana('POST', '/v1/topics', { json: { name: 'cam', private: true } });
+    await ana('POST', '/v1/topics', { json: { name: 'news' } });
+    await ben('PUT', '/v1/subscriptions/reader', { json: { filter: 'news/#' } });
+    await ana('POST', '/v1/topics/cam/messages', { json: { messages: [message, message] } });
+    await teams.send('queues/jobs');
+    await teams.limit({ maxBytes: 1_500 });
+    assert.equal((await ana('GET', '/v1/users/me')).body.filledBy, [
+      { stored: 'retention', bytes: 1_000, kind: 'topic', name: 'cam' },
+      { stored: 'messages', bytes: 500, kind: 'queue', name: 'jobs' },
+    ]);
+    const why = async (call: Call, path: string) => (await call('GET', `/v1/${path}/why`)).body[0];
+    const { cause, facts, sentence } = await why(ana, 'queues/jobs');
+    assert.equal([cause, facts], ['quota_full', { user: 'ana', max: 1_500, stored: 'retention' }]);
+    assert.match(sentence, 'Largest part: the retention of the topic cam.');
+    assert.match((await why(ben, 'subscriptions/reader')).sentence, /of ana .*the retention of a private topic/);
+    const { body } = await ben('POST', '/v1/queues/jobs/messages', { json: { messages: [message] } });
+    assert.match(JSON.stringify(body), /the retention of a private topic\. Acks do not free it/);
+    const listed = async (call: Call) => (await call('GET', '/v1/stats')).body.node.fullQuotas;
+    const own = [{ user: 'ana', sentence }];
+    assert.equal(await Promise.all([admin, ana, ben].map(listed)), [own, own, undefined]);
+  }));
+
+test('a quota that fills again and again is one event, and its end is another', () =>
+  withTeams(async (teams) => {
+    const { admin, ana, edge } = teams;
+    const events = async () => {
+      const all: { code: string; text: string }[] = (await admin('GET', '/v1/cluster/events')).body.events;
+      return all.filter(({ code }) => code.startsWith('quota_')).map(({ text }) => text);
+    };
+    await teams.limit({ maxBytes: 500 });
+    for (let round = 0; round < 3; round++) {
+      await teams.send('queues/jobs');
+      assert.is((await teams.used()).maxBytes, 500);
+      await ana('POST', '/v1/queues/jobs/purge', { json: {} });
+      assert.is((await teams.used()).maxBytes, 0);
+    }
+    assert.match((await events()).join('|'), /^The quota of ana is full[^|]*the backlog of the queue jobs\.$/);
+    edge.clock.tick(60_000);
+    await teams.until('the end is reported', async () => (await events())[1] === 'The quota of ana has room again.');
+  }));
+
 test('the bytes of an automatic topic count for its first user', () =>
   withTeams(async (teams) => {
     const { router } = teams.edge;

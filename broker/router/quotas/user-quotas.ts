@@ -1,20 +1,26 @@
 import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
-import type { Quotas } from '../../../proto/quotas.ts';
+import type { Filler, Quotas } from '../../../proto/quotas.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { payerOf } from '../../core/catalog/catalog-record.ts';
 import { type Actor, mustBeAllowed } from '../../core/catalog/may.ts';
 import { quotaRefusal, type UserView, userView } from '../../core/catalog/quotas.ts';
 import type { Payer } from '../../core/partition/over-quota.ts';
 import type { Refused } from '../../core/partition/partition-input.ts';
 import { Coalesced } from '../../runtime/coalesced.ts';
+import type { StoredPart } from '../../runtime/queries/partition-query.ts';
 import type { RoutedClients } from '../clients/routed-clients.ts';
 import type { Directory } from '../directory.ts';
 import { Survey } from '../lists/survey.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
+import { fillerOf, type Use } from './full-quotas.ts';
 
 /** The pause between two counts of the stored bytes. */
 const countPauseMs = 500;
+
+type PartsByUser = ReadonlyMap<string, readonly StoredPart[]>;
+type UserWithUse = UserView & { readonly used: Quotas; readonly filledBy?: readonly Filler[] };
 
 export type QuotaCalls = Pick<UserQuotas, 'user' | 'withUse' | 'countBytes'>;
 
@@ -26,7 +32,7 @@ export class UserQuotas {
   readonly #directory: Directory;
   readonly #clients: RoutedClients;
   /** The last answer of each partition. It stands in for a partition that does not answer. */
-  readonly #sums = new Map<PartitionPort, ReadonlyMap<Payer, number>>();
+  readonly #sums = new Map<PartitionPort, readonly StoredPart[]>();
   readonly #counting = new Coalesced(() => this.#count());
   /** The number of each user's MQTT connections on this node. */
   readonly #connections = new Map<string, number>();
@@ -41,9 +47,14 @@ export class UserQuotas {
     this.tick();
   }
 
+  /** The number of full quotas of bytes, by what fills them. */
+  get fullCounts(): object {
+    return this.#directory.fullQuotas.counts;
+  }
+
   tick(): void {
-    const { runtime, catalog, overQuota } = this.#directory;
-    if (catalog.quotaIndex.byteLimits.size === 0 && overQuota.size === 0) return;
+    const { runtime, catalog, fullQuotas } = this.#directory;
+    if (catalog.quotaIndex.byteLimits.size === 0 && fullQuotas.isEmpty) return;
     this.#informLeaders();
     if (runtime.steadyNow < this.#countAt) return;
     this.#countAt = Number.POSITIVE_INFINITY;
@@ -54,7 +65,7 @@ export class UserQuotas {
   }
 
   /** Counts the stored bytes of all users now, and applies their quotas on this node. */
-  countBytes(): Promise<ReadonlyMap<string, number>> {
+  countBytes(): Promise<PartsByUser> {
     return this.#counting.run();
   }
 
@@ -69,19 +80,26 @@ export class UserQuotas {
   }
 
   /** Adds the use of each quota to these users. The caller checks the rights. */
-  async withUse(users: readonly UserView[]): Promise<(UserView & { readonly used: Quotas })[]> {
+  async withUse(users: readonly UserView[]): Promise<UserWithUse[]> {
     const { catalog, runtime, ports } = this.#directory;
     // Nodes of an older release cannot count bytes.
     const canCount = runtime.featureLevel.current >= teamsFeatureLevel;
-    const [bytes, namesByNode] = await Promise.all([
+    const [partsByUser, namesByNode] = await Promise.all([
       canCount && this.countBytes(),
       this.#clients.connectedByNode(users.length === 1 ? users[0]!.username : undefined),
     ]);
     const byNode = namesByNode.map((names) => Map.groupBy(names, (name) => name.split('/', 1)[0]));
     return users.map((user) => {
-      const maxBytes = bytes && this.#sums.size === ports.all.length && { maxBytes: bytes.get(user.username) ?? 0 };
+      const parts = partsByUser && this.#sums.size === ports.all.length && (partsByUser.get(user.username) ?? []);
+      const maxBytes = parts && { maxBytes: sumOf(parts) };
+      const filledBy = parts &&
+        user.maxBytes && { filledBy: usesOf(catalog, parts).map((use) => fillerOf(use, () => true)) };
       const maxConnections = Math.max(0, ...byNode.map((byUser) => byUser.get(user.username)?.length ?? 0));
-      return { ...user, used: { ...maxBytes, ...catalog.quotaIndex.ownedBy(user.username), maxConnections } };
+      return {
+        ...user,
+        ...filledBy,
+        used: { ...maxBytes, ...catalog.quotaIndex.ownedBy(user.username), maxConnections },
+      };
     });
   }
 
@@ -97,27 +115,32 @@ export class UserQuotas {
     this.#connections.set(user, this.#connections.get(user)! - 1);
   }
 
-  async #count(): Promise<ReadonlyMap<string, number>> {
+  async #count(): Promise<PartsByUser> {
     const directory = this.#directory;
     const survey = new Survey(directory);
     const ask = async (port: PartitionPort) => {
-      const sums = await survey.ask(port, { type: 'storedBytes' });
-      if (sums !== undefined) this.#sums.set(port, sums);
+      const sums = await survey.ask(port, { type: 'storedBytes', inParts: true });
+      if (sums !== undefined) this.#sums.set(port, 'get' in sums ? Array.from(sums, toPart) : sums);
     };
     await Promise.all(directory.ports.all.map(ask));
     const { catalog } = directory;
     const userOf = (payer: Payer) => (typeof payer === 'string' ? payer : payerOf(catalog.topicById(payer)));
-    const parts = [...this.#sums.values()].flatMap((sums) => [...sums]);
-    const bytes = new Map<string, number>();
-    for (const [payer, sum] of parts) bytes.set(userOf(payer), (bytes.get(userOf(payer)) ?? 0) + sum);
+    const partsByUser = Map.groupBy([...this.#sums.values()].flat(), ({ payer }) => userOf(payer));
+    const largestUses = new Map<string, Use | undefined>();
+    for (const [user, limit] of catalog.quotaIndex.byteLimits) {
+      const parts = partsByUser.get(user) ?? [];
+      if (sumOf(parts) >= limit) largestUses.set(user, usesOf(catalog, parts)[0]);
+    }
+    directory.fullQuotas.update(largestUses);
     const full = new Map<Payer, Refused>();
-    for (const [user, limit] of catalog.quotaIndex.byteLimits)
-      if ((bytes.get(user) ?? 0) >= limit) full.set(user, quotaRefusal(user, 'maxBytes', limit));
-    for (const [payer] of parts) if (full.has(userOf(payer))) full.set(payer, full.get(userOf(payer))!);
+    for (const user of largestUses.keys()) {
+      full.set(user, directory.fullQuotas.refusal(user));
+      for (const { payer } of partsByUser.get(user)!) full.set(payer, full.get(user)!);
+    }
     directory.overQuota = full;
     this.#informed = new WeakSet();
     this.#informLeaders();
-    return bytes;
+    return partsByUser;
   }
 
   #informLeaders(): void {
@@ -128,4 +151,26 @@ export class UserQuotas {
       runner.tell({ type: 'overQuota', overQuota });
     }
   }
+}
+
+const sumOf = (parts: readonly { readonly bytes: number }[]) => parts.reduce((sum, { bytes }) => sum + bytes, 0);
+
+/** Converts a sum from a leader of an older release. It names no queue or topic, so it is part of no `Use`. */
+function toPart([payer, bytes]: readonly [Payer, number]): StoredPart {
+  return { payer, stored: 'messages', bytes, largest: { id: 0, bytes: 0 } };
+}
+
+/** Sums a user's parts for each kind of bytes. The largest sum comes first. */
+function usesOf(catalog: CatalogFold, parts: readonly StoredPart[]): Use[] {
+  const known = parts.filter(({ largest }) => largest.bytes > 0);
+  const uses = [...Map.groupBy(known, ({ stored }) => stored)].flatMap(([stored, ofKind]) => {
+    const byId = Map.groupBy(
+      ofKind.map(({ largest }) => largest),
+      ({ id }) => id,
+    );
+    const [id] = [...byId].reduce((most, one) => (sumOf(one[1]) > sumOf(most[1]) ? one : most));
+    const largest = catalog.groupById(id) ?? catalog.topicById(id);
+    return largest ? [{ stored, bytes: sumOf(ofKind), largest }] : [];
+  });
+  return uses.sort((a, b) => b.bytes - a.bytes);
 }

@@ -89,8 +89,9 @@ export class ClientLog {
     };
     const attempt = new AbortController();
     const stopTimer = this.runtime.after(willAttemptMs, () => attempt.abort());
-    const [result] = await this.#topics.publish(actor, [message], attempt.signal).finally(stopTimer);
-    const code = 'error' in result! ? result.error.code : undefined;
+    const publishing = this.#topics.publish(actor, [message], attempt.signal, 'will');
+    const result = await publishing.then(([first]) => first!.later ?? first!).finally(stopTimer);
+    const code = 'error' in result ? result.error.code : undefined;
     if (code === 'outcome_unknown' || code === 'shutting_down') throw new BrokerError(code);
   }
 }

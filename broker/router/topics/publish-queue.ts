@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IMessage } from '../../../proto/log-messages.ts';
+import { payerOf } from '../../core/catalog/catalog-record.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
 import { payerKey } from '../../core/partition/over-quota.ts';
 import type { Producer, PublishOutcome, Refused } from '../../core/partition/partition-input.ts';
@@ -11,17 +12,22 @@ import { refusal, resultOf } from '../messages/send-messages.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { asBrokerError, isTemporary, pauseAfter } from './retry.ts';
 
+/** The origin of an MQTT message. It decides what the message does at a full quota. */
+export type Sender = 'mqtt3' | 'mqtt5' | 'will';
+
 /** A message on its way to a partition. */
 export interface QueuedMessage {
   message: IMessage;
   readonly ttlMs: number | undefined;
+  readonly sender: Sender | undefined;
+  readonly passesQuota: boolean;
   /** Aborts when the publisher has gone. The message then does not wait for an unavailable partition. */
   readonly signal: AbortSignal | undefined;
   /**
    * Reports the result of publishing this message. `partition_unavailable` means that its topic is being deleted.
-   * Undefined once it has been called.
+   * With `isWaiting`, the message waits for room in a quota, and another call follows. Undefined after the last call.
    */
-  finish: ((result: SendResult) => void) | undefined;
+  finish: ((result: SendResult, isWaiting?: true) => void) | undefined;
 }
 
 const batchRules = { itemsMax: 2_000, bytesMax: 1024 * 1024, defer: (run: () => void) => setImmediate(run) };
@@ -32,6 +38,11 @@ const numberingCodes: readonly ErrorCode[] = ['sequence_stale', 'unknown_produce
 
 /** How often waiting messages look whether their owner's quota has room again. */
 const quotaCheckMs = 200;
+/** A stored message has its QoS plus one. */
+const storedQos0 = 1;
+
+/** The key of the messages that wait in one line: those of one client to one topic. */
+const lineOf = ({ message }: QueuedMessage) => `${message.stream} ${message.publishedBy}/${message.client}`;
 
 const newProducer = (): Producer => ({ id: randomBytes(12).toString('base64url'), oneShot: false, fingerprint: 0 });
 
@@ -44,8 +55,8 @@ export class PublishQueue {
   readonly #directory: Directory;
   readonly #port: PartitionPort;
   readonly #batches = new Batched<QueuedMessage, never>((batch) => this.#publish(batch), batchRules);
-  /** The messages that wait for room in a quota, in order, by topic id. Other topics do not wait for them. */
-  readonly #overQuota = new Map<number, QueuedMessage[]>();
+  /** The messages that wait for room in a quota, in order, by `lineOf`. Other messages do not wait for them. */
+  readonly #waiting = new Map<string, { readonly detail: string | undefined; readonly messages: QueuedMessage[] }>();
   #producer = newProducer();
   #sequence = 0;
 
@@ -55,9 +66,8 @@ export class PublishQueue {
   }
 
   add(queued: QueuedMessage): void {
-    const waiting = this.#overQuota.get(queued.message.stream!);
-    if (waiting === undefined) this.#batches.push(queued, messageSize(queued.message));
-    else waiting.push(queued);
+    if (this.#isBehindWaiting(queued)) this.#wait(queued);
+    else this.#batches.push(queued, messageSize(queued.message));
   }
 
   /** Publishes a batch. Messages whose sequence numbers are refused are sent again by a new producer. */
@@ -74,7 +84,12 @@ export class PublishQueue {
   /** Sends a batch and passes on the final results. Returns false if it must be sent again with the same numbers. */
   async #attempt(batch: readonly QueuedMessage[]): Promise<boolean> {
     if (this.#directory.runtime.notServing !== undefined) return refuseAll(batch, { refused: 'shutting_down' });
-    const messages = batch.map(({ message, ttlMs }, index) => ({ message, ttlMs, sequence: this.#sequence + index }));
+    const messages = batch.map(({ message, ttlMs, passesQuota }, index) => ({
+      message,
+      ttlMs,
+      passesQuota,
+      sequence: this.#sequence + index,
+    }));
     const reply = await this.#port
       .request({ type: 'publish', messages, producer: this.#producer })
       .catch((error) => ({ type: 'refused', refused: asBrokerError(error).code }) as const);
@@ -88,38 +103,62 @@ export class PublishQueue {
 
   #finishAll(batch: readonly QueuedMessage[], outcomes: readonly PublishOutcome[], copies: number): boolean {
     let isDecided = true;
-    const overQuota: QueuedMessage[] = [];
+    let waits = false;
     for (const [index, outcome] of outcomes.entries()) {
       if ('refused' in outcome && isTemporary(outcome.refused)) isDecided = false;
-      else if ('refused' in outcome && outcome.refused === 'quota_exceeded') {
-        overQuota.push({ ...batch[index]! });
+      else if ('refused' in outcome && outcome.refused === 'quota_exceeded' && this.#mayWait(batch[index]!)) {
+        waits = true;
+        this.#wait({ ...batch[index]! }, outcome.detail);
         forget(batch[index]!);
       } else if (!('refused' in outcome && numberingCodes.includes(outcome.refused))) {
         finish(batch[index]!, resultOf(this.#port.partition, outcome, copies));
       }
     }
-    for (const [topic, refused] of Map.groupBy(overQuota, ({ message }) => message.stream!)) {
-      const later = this.#batches.remove(({ message }) => message.stream === topic);
-      if (!this.#overQuota.has(topic)) this.#resumeLater(topic);
-      this.#overQuota.set(topic, [...refused, ...later, ...(this.#overQuota.get(topic) ?? [])]);
-    }
+    if (waits) for (const later of this.#batches.remove((one) => this.#isBehindWaiting(one))) this.#wait(later);
     return isDecided;
   }
 
-  /** Queues the waiting messages of a topic again when its quota has room. Drops them if their publisher has gone. */
-  #resumeLater(id: number): void {
+  /** Whether a message that meets a full quota waits for room. A will meets one only at a leader of an older release. */
+  #mayWait({ message, sender, passesQuota }: QueuedMessage): boolean {
+    if (passesQuota) return true;
+    if (message.qos === storedQos0) return false;
+    const { catalog } = this.#directory;
+    if (sender !== 'mqtt5') return sender === 'mqtt3';
+    return catalog.user(payerOf(catalog.topicById(message.stream!)))?.quotas?.mqtt5WhenFull !== 'refuse';
+  }
+
+  #isBehindWaiting(queued: QueuedMessage): boolean {
+    return this.#waiting.size > 0 && this.#waiting.has(lineOf(queued)) && !queued.passesQuota && this.#mayWait(queued);
+  }
+
+  /** Sets a message aside until its quota has room, and tells its publisher. */
+  #wait(queued: QueuedMessage, detail?: string): void {
+    if (this.#waiting.size === 0) this.#resumeLater();
+    const line = this.#waiting.get(lineOf(queued)) ?? { detail, messages: [] };
+    this.#waiting.set(lineOf(queued), line);
+    line.messages.push(queued);
+    queued.finish?.(refusal('quota_exceeded', line.detail), true);
+  }
+
+  /** Queues waiting messages again when their wait is over. Drops them if their publisher has gone. */
+  #resumeLater(): void {
     const { runtime } = this.#directory;
     runtime.after(quotaCheckMs, () => {
-      const topic = this.#directory.catalog.topicById(id);
-      const byState = ({ signal }: QueuedMessage) => (signal?.aborted ? 'abandoned' : 'wanted');
-      const { abandoned = [], wanted = [] } = Object.groupBy(this.#overQuota.get(id)!, byState);
-      this.#overQuota.delete(id);
-      if (wanted.length > 0 && topic && this.#directory.overQuota.has(payerKey(topic)) && !runtime.notServing) {
-        this.#overQuota.set(id, wanted);
-        this.#resumeLater(id);
-      } else for (const queued of wanted) this.add(queued);
-      refuseAll(abandoned, { refused: 'outcome_unknown' });
+      const ended = [...this.#waiting].filter(([, { messages }]) => !this.#stillWaits(messages[0]!));
+      for (const [key] of ended) this.#waiting.delete(key);
+      if (this.#waiting.size > 0) this.#resumeLater();
+      for (const queued of ended.flatMap(([, { messages }]) => messages)) {
+        if (queued.signal?.aborted) finish(queued, refusal('outcome_unknown'));
+        else this.add(queued);
+      }
     });
+  }
+
+  #stillWaits(queued: QueuedMessage): boolean {
+    const { catalog, overQuota, runtime } = this.#directory;
+    const topic = catalog.topicById(queued.message.stream!);
+    const isFull = topic !== undefined && overQuota.has(payerKey(topic));
+    return isFull && !queued.signal?.aborted && !runtime.notServing && this.#mayWait(queued);
   }
 
   /** Prepares the retry of a failed publish: backs off, and drops messages whose topic or publisher has gone. */

@@ -33,6 +33,9 @@ const maxByCode: Partial<Record<EventCode, number>> = {
   message_deleted: 50,
   topic_created: 20,
   token_expires: 50,
+  quota_full: 50,
+  quota_has_room: 50,
+  wills_dropped: 20,
 };
 
 /** Keeps this node's newest events for operators, such as a lost peer or a full disk, in memory. */

@@ -1,4 +1,5 @@
 import type { GroupSort } from '../../../proto/list-search.ts';
+import type { StoredKind } from '../../../proto/quotas.ts';
 import type { Symptoms } from '../../../proto/verdict.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
@@ -112,7 +113,7 @@ export type PartitionQuery =
       /** Asks for the partition's whole history, for another replica. */
       readonly copy?: true;
     }
-  | { readonly type: 'storedBytes' }
+  | { readonly type: 'storedBytes'; readonly inParts?: true }
   | { readonly type: 'inboxes'; readonly reads: readonly InboxRead[] }
   | { readonly type: 'inboxCounts'; readonly ids: readonly number[] }
   | { readonly type: 'schedules'; readonly ids: readonly number[] }
@@ -392,8 +393,8 @@ export interface Answers extends AddressAnswers {
     readonly history?: HistoryPart | undefined;
     readonly copy?: Uint8Array | undefined;
   };
-  /** The bytes that count for quotas, by owner or by the id of an automatic topic. */
-  readonly storedBytes: ReadonlyMap<string | number, number>;
+  /** The bytes that count for quotas, by owner or by the id of an automatic topic. Older leaders ignore `inParts`. */
+  readonly storedBytes: ReadonlyMap<string | number, number> | readonly StoredPart[];
   readonly consumers: readonly ConsumerPart[];
   readonly oldest: readonly OldestMessage[];
   readonly browse: PageOf<BrowsedRow>;
@@ -424,3 +425,12 @@ export interface Answers extends AddressAnswers {
 }
 
 export type AnswerOf<Q extends PartitionQuery> = Answers[Q['type']];
+
+/** The bytes of one kind that count for one payer in a partition. */
+export interface StoredPart {
+  readonly payer: string | number;
+  readonly stored: StoredKind;
+  bytes: number;
+  /** The queue, topic or subscription that has the most of them. */
+  largest: { readonly id: number; readonly bytes: number };
+}

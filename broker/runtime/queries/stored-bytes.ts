@@ -1,26 +1,59 @@
 import type { IRetainedBlock } from '../../../proto/log-messages.ts';
+import type { StoredKind } from '../../../proto/quotas.ts';
+import type { Identity } from '../../core/group/group-definition.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
 import { type Payer, payerKey } from '../../core/partition/over-quota.ts';
 import { activeGroups } from './partition-counts.ts';
+import type { Answers, QueryOf, StoredPart } from './partition-query.ts';
 import { type QuerySource, readEntries } from './query-source.ts';
 
 /** Each message counts this much besides its payload, key and headers. Otherwise empty messages could fill the disk. */
-const messageOverheadBytes = 100;
+export const messageOverheadBytes = 100;
 /** One count stops reading retained messages after about this many bytes. The next counts read the rest. */
 const readBytesMax = 1024 * 1024;
 
 /** The sizes of retained messages that are older than their topic's retention. The retained index has no sizes. */
 const knownSizes = new WeakMap<IRetainedBlock, { trimmed: number; offsets: number[]; sizes: number[] }>();
 
-/** Sums the bytes that count for quotas in this partition. It skips idle queues and subscriptions that are empty. */
-export async function storedBytes(source: QuerySource): Promise<ReadonlyMap<Payer, number>> {
-  const { topics, retained } = source.log.fold;
+/** Sums the bytes that count for quotas in this partition. Nodes of an older release ask for one sum for each payer. */
+export async function storedBytes(source: QuerySource, query: QueryOf<'storedBytes'>): Promise<Answers['storedBytes']> {
+  const parts = await storedParts(source);
+  if (query.inParts) return parts;
   const sums = new Map<Payer, number>();
-  const add = (payer: Payer, bytes: number, count: number) =>
-    sums.set(payer, (sums.get(payer) ?? 0) + bytes + count * messageOverheadBytes);
-  for (const { definition, live, liveBytes, dead } of activeGroups(source))
-    add(definition.owner, liveBytes + dead.bytes, live + dead.count);
-  for (const { definition, kept, keptBytes } of topics.values()) add(payerKey(definition), keptBytes, kept);
+  for (const { payer, bytes } of parts) sums.set(payer, (sums.get(payer) ?? 0) + bytes);
+  return sums;
+}
+
+/** Sums the bytes by payer and kind. It skips idle queues and subscriptions that are empty. */
+async function storedParts(source: QuerySource): Promise<StoredPart[]> {
+  const { topics } = source.log.fold;
+  const parts: Record<StoredKind, Map<Payer, StoredPart>> = {
+    messages: new Map(),
+    dead: new Map(),
+    retention: new Map(),
+    retained: new Map(),
+  };
+  const add = (definition: Identity, stored: StoredKind, size: number, count: number) => {
+    const payer = payerKey(definition);
+    const own = { id: definition.id, bytes: size + count * messageOverheadBytes };
+    const part = parts[stored].get(payer) ?? { payer, stored, bytes: 0, largest: own };
+    part.bytes += own.bytes;
+    if (own.bytes > part.largest.bytes) part.largest = own;
+    parts[stored].set(payer, part);
+  };
+  for (const { definition, live, liveBytes, dead } of activeGroups(source)) {
+    add(definition, 'messages', liveBytes, live);
+    if (dead.count > 0) add(definition, 'dead', dead.bytes, dead.count);
+  }
+  for (const { definition, kept, keptBytes } of topics.values()) add(definition, 'retention', keptBytes, kept);
+  for (const [definition, bytes] of await olderRetainedBytes(source)) add(definition, 'retained', bytes, 0);
+  return Object.values(parts).flatMap((byPayer) => [...byPayer.values()]);
+}
+
+/** Sums each topic's retained messages that are older than its retention, with their overhead. */
+async function olderRetainedBytes(source: QuerySource): Promise<ReadonlyMap<Identity, number>> {
+  const { topics, retained } = source.log.fold;
+  const sums = new Map<Identity, number>();
   let readBytes = 0;
   for (const block of [...retained.parts.values()]) {
     const topic = topics.get(block.topic!);
@@ -38,7 +71,8 @@ export async function storedBytes(source: QuerySource): Promise<ReadonlyMap<Paye
       }
       knownSizes.set(block, { trimmed, offsets, sizes: offsets.map((offset) => byOffset.get(offset) ?? 0) });
     }
-    add(payerKey(definition), knownSizes.get(block)?.sizes.reduce((sum, size) => sum + size, 0) ?? 0, offsets.length);
+    const bytes = knownSizes.get(block)?.sizes.reduce((sum, size) => sum + size, 0) ?? 0;
+    sums.set(definition, (sums.get(definition) ?? 0) + bytes + offsets.length * messageOverheadBytes);
   }
   return sums;
 }

@@ -53,6 +53,7 @@ function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]
     no_leader: status,
     not_enough_copies: status,
     full: facts.limit === 'disk' ? status : own('update', flagName(String(facts.limit)), String(doubled)),
+    quota_full: ['user', 'info', String(facts.user)],
     paused: own('resume'),
     webhook_stopped: own('info'),
     webhook_down: own('info'),

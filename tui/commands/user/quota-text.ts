@@ -1,4 +1,4 @@
-import { type QuotaName, quotaOptions } from '../../../proto/quotas.ts';
+import { type QuotaName, quotaOptions, storedKinds } from '../../../proto/quotas.ts';
 import type { User } from '../../client/client.ts';
 import { bytesText } from '../print/units.ts';
 
@@ -11,4 +11,11 @@ export function useText(user: User, name: QuotaName): string {
   const format = quotaOptions[name].type === 'size' ? bytesText : String;
   const [used, limit] = [user.used?.[name], user[name]];
   return `${used === undefined ? '?' : format(used)}${limit ? ` of ${format(limit)}` : ''}`;
+}
+
+/** Lists what fills a user's quota of bytes: `the retention: 1.0 GiB, most in the topic cam`. */
+export function fillerLines({ filledBy = [] }: User): string[] {
+  return filledBy.map(
+    ({ stored, bytes, kind, name }) => `${storedKinds[stored].words}: ${bytesText(bytes)}, most in the ${kind} ${name}`,
+  );
 }

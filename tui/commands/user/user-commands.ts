@@ -13,7 +13,7 @@ import { affectedText } from '../print/affected-text.ts';
 import { countText } from '../print/units.ts';
 import { details, type TableView, table, text } from '../print/view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
-import { isFull, useText } from './quota-text.ts';
+import { fillerLines, isFull, useText } from './quota-text.ts';
 
 const rightsText = ({ admin, disabled, deleted }: User) =>
   deleted ? 'deleted' : disabled ? 'disabled' : admin ? 'admin' : '';
@@ -63,6 +63,7 @@ export const info = defineCommand({
           return [quotaOptions[name].label, useText(user, name) + state] as const;
         }),
         [quotaSettings.mqtt5WhenFull.label, user.maxBytes ? user.mqtt5WhenFull : undefined],
+        ...fillerLines(user).map((line, index) => [index === 0 ? 'filled by' : '', line] as const),
       ]),
     ),
   run: async ({ args, context: { client, call } }) => (await client()).users.info(args.username, call),

@@ -22,8 +22,8 @@ interface Problem {
   readonly rank: number;
   readonly about: string;
   readonly text: string;
-  /** The queue or subscription, or else the row of the cluster view. */
-  readonly of: Group | string;
+  /** The queue or subscription, or else a function that opens the problem's row in another view. */
+  readonly of: Group | (() => void);
 }
 
 /** The most queues, and the most subscriptions, that are examined for trouble. */
@@ -60,8 +60,8 @@ export class TroubleList extends List<Problem> {
       actions: (problem) => {
         if (problem === undefined) return [];
         const { of } = problem;
-        if (typeof of !== 'string') return actionsOn(of);
-        return [{ key: 'open', label: 'go there', inFooter: true, run: () => screen.show('cluster', of) }];
+        if (typeof of !== 'function') return actionsOn(of);
+        return [{ key: 'open', label: 'go there', inFooter: true, run: of }];
       },
     });
     this.#screen = screen;
@@ -111,7 +111,8 @@ function problemLines({ isFailure, about, text }: Problem, width: number, nameWi
 function readProblems(screen: Screen): Reading<readonly Problem[]> {
   const readings = [worstGroups(screen, 'queue'), worstGroups(screen, 'sub')];
   const groups = readings.flatMap(({ value }) => value?.items ?? []).sort((a, b) => waitingIn(b) - waitingIn(a));
-  const problems = [...problemsOfCluster(screen), ...groups.flatMap(problemsOfGroup)];
+  const quotas = problemsOfQuotas(screen);
+  const problems = [...problemsOfCluster(screen), ...quotas, ...groups.flatMap((one) => problemsOfGroup(one, quotas))];
   problems.sort((a, b) => Number(b.isFailure) - Number(a.isFailure) || a.rank - b.rank);
   const isLoading = readings.some((reading) => reading.isLoading);
   const isMissing = readings.some((reading) => reading.isLoading && reading.value === undefined);
@@ -127,13 +128,28 @@ function problemsOfCluster(screen: Screen): Problem[] {
     rank: -1,
     about,
     text,
-    of: select,
+    of: () => screen.show('cluster', select),
   }));
 }
 
-/** The worst cause. Dead letters get their own row, because fixing another cause does not repair them. */
-const problemsOfGroup = (group: Group): Problem[] =>
+function problemsOfQuotas(screen: Screen): Problem[] {
+  return (screen.connection.totals().value?.fullQuotas ?? []).map(({ user, sentence }) => ({
+    id: `quota ${user}`,
+    isFailure: true,
+    rank: -1,
+    about: user,
+    text: sentence,
+    of: () => screen.show('users', user),
+  }));
+}
+
+/**
+ * The worst cause, besides a quota that is listed already. Dead letters get their own row, because fixing another cause
+ * does not repair them.
+ */
+const problemsOfGroup = (group: Group, quotas: readonly Problem[]): Problem[] =>
   troublesIn(group.why)
+    .filter(({ cause, facts }) => cause !== 'quota_full' || !quotas.some(({ about }) => about === facts.user))
     .filter(({ cause }, index) => index === 0 || cause === 'dead_letters')
     .map((reason, index) => ({
       id: `${nounOf(group)} ${group.name} ${index}`,

@@ -1,6 +1,6 @@
 import type { User } from '../../../../proto/http/users.ts';
 import { quotaNames, quotaOptions } from '../../../../proto/quotas.ts';
-import { isFull, useText } from '../../../commands/user/quota-text.ts';
+import { fillerLines, isFull, useText } from '../../../commands/user/quota-text.ts';
 import type { VerbName } from '../../../commands/verbs.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { type Column, nameColumn, plainTable } from '../../lists/columns.ts';
@@ -91,7 +91,8 @@ function userDetails(screen: Screen, user: User) {
     ({ pattern, rights }) => `${pattern}: ${rights.join(', ')}`,
   );
   const quotas = Object.fromEntries(quotaColumns.map(({ title, text }) => [title, text(user)]));
-  const facts = { role: roleOf(user), grants: grants?.length === 0 ? 'none' : grants, ...quotas };
+  const filledBy = isFull(user, 'maxBytes') && { 'full quota': fillerLines(user) };
+  const facts = { role: roleOf(user), ...filledBy, grants: grants?.length === 0 ? 'none' : grants, ...quotas };
   return { title: [span(user.username, 'accent')], facts };
 }
 

@@ -356,7 +356,13 @@ export class CatalogFold implements Fold {
     }
     if (after === undefined) return;
     this.#put(after);
-    this.clientChanges.add({ offset, id: after.id, removedBy: undefined });
+    this.clientChanges.add({
+      offset,
+      id: after.id,
+      removedBy: undefined,
+      process: after.process,
+      serial: after.serial,
+    });
   }
 
   #applyUser(offset: number, definition: NonNullable<IEntry['userDefined']>): void {

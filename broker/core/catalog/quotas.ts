@@ -1,7 +1,6 @@
 // The rules of quotas that need only the catalog. broker/router/quotas/ counts stored bytes and connections.
 import { quotaRefusalFeatureLevel } from '../../../proto/feature-level.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
-import { mapOptions } from '../../../proto/options.ts';
 import {
   type Filler,
   fillerText,
@@ -40,8 +39,9 @@ export function quotaRefusal(user: string, quota: QuotaName, limit: number, fill
 /** Applies a logged change to a user. It changes either some quotas or the rest, so racing changes keep each other. */
 export function changedUser(user: UserRecord, change: NonNullable<IEntry['userDefined']>): UserRecord {
   if (!change.quotas) return { ...user, ...userOf(change, user.id), createdAt: user.createdAt };
-  const quotas = mapOptions(quotaSettings, (_, name) => change.quotas![name] ?? user.quotas?.[name]);
-  return userOf({ ...user, quotas } as typeof change, user.id);
+  const names = Object.keys(quotaSettings) as (keyof QuotaSettings)[];
+  const quotas = Object.fromEntries(names.map((name) => [name, change.quotas![name] ?? user.quotas?.[name]]));
+  return userOf({ ...user, quotas }, user.id);
 }
 
 /** Completes a change of quotas: a new quota of bytes refuses MQTT 5 messages, unless an admin has chosen otherwise. */

@@ -8,6 +8,9 @@ export interface RecentChange {
   readonly removedBy: string | undefined;
   /** The last definition of a removed queue or subscription. */
   readonly removed?: GroupRecord;
+  /** The connection of a changed MQTT session: its node's process, and its number there. */
+  readonly process?: string;
+  readonly serial?: number;
 }
 
 /**

@@ -12,6 +12,8 @@ import type { MqttTopics } from '../mqtt-topics.ts';
 /** Options for an MQTT disconnect: whether to discard the last will, and a new expiry for the session. */
 export type Ending = Pick<NonNullable<IEntry['clientDetached']>, 'dropsWill' | 'setsExpiry' | 'expiryMs'>;
 
+type Connect = NonNullable<IEntry['clientAttached']>;
+
 /** Timeout of one attempt to publish an MQTT will. It is far below the deduplication window, so retries are safe. */
 const willAttemptMs = 5_000;
 
@@ -41,8 +43,11 @@ export class ClientLog {
     return this.#entries.add(bytes, bytes.length);
   }
 
-  /** Records an MQTT connect in the catalog. First publishes the will of the previous connection, if it is due. */
-  async attach(connection: NonNullable<IEntry['clientAttached']>): Promise<ClientRecord> {
+  /**
+   * Records an MQTT connect in the catalog. First publishes the will of the previous connection, if it is due.
+   * `wasRecorded` tells whether the catalog has had this connect, even if it has ended since.
+   */
+  async attach(connection: Connect, wasRecorded: () => boolean): Promise<ClientRecord> {
     const name = clientName(connection.user!, connection.client!);
     const known = this.catalog.clients.get(name);
     if (known === undefined && this.catalog.clients.size >= limits.clientSessionsMax)
@@ -52,15 +57,18 @@ export class ClientLog {
     using _growth = this.runtime.memory.definitions.hold(connection.user!, Math.max(0, growth));
     await this.append({ clientAttached: connection });
     const previous = this.catalog.clients.get(name);
-    if (previous?.isWillDue) {
+    if (previous?.isWillDue && !wasRecorded()) {
       await this.#publishWill(previous);
       await this.append({ clientAttached: { ...connection, willSent: previous.epoch } });
     }
-    const record = this.catalog.clients.get(name);
-    if (record?.isConnected && record.process === connection.process && record.serial === connection.serial)
-      return record;
-    const hasLost =
-      record?.isConnected || (record?.process === connection.process && record!.serial >= connection.serial!);
+    return this.sessionOf(connection, wasRecorded);
+  }
+
+  /** The session that a connect holds. Throws `stale_lease` if it has lost it, and a temporary error if it may try again. */
+  sessionOf({ user, client, process, serial }: Connect, wasRecorded: () => boolean): ClientRecord {
+    const record = this.catalog.clients.get(clientName(user!, client!));
+    if (record?.isConnected && record.process === process && record.serial === serial) return record;
+    const hasLost = record?.isConnected || (record?.process === process && record!.serial >= serial!) || wasRecorded();
     const detail = 'Another connection is using this client id.';
     throw new BrokerError(hasLost ? 'stale_lease' : 'too_many_requests', { detail });
   }

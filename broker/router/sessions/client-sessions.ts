@@ -14,7 +14,7 @@ import { ClientLog } from './client-log.ts';
 import { ClientSession, type OnEnded, type SessionHost } from './client-session.ts';
 import { InboxPort } from './inbox-port.ts';
 import { RouteUpdates } from './route-updates.ts';
-import { SessionSweeper } from './session-sweeper.ts';
+import { nodeGoneMs, SessionSweeper } from './session-sweeper.ts';
 import { claimantOf, type Holdings, mayTakeOver, type TopicRights } from './takeover-rights.ts';
 
 /** The session settings of a CONNECT packet. */
@@ -231,13 +231,36 @@ export class ClientSessions implements SessionHost {
     const origin = { node: runtime.name, process: runtime.membership.process, serial, from };
     const tokenId = (runtime.featureLevel.current >= teamsFeatureLevel && token?.id) || null;
     const stored = will && toWill(will, token?.id);
-    const attach = () =>
-      this.log.attach({ user, client, ...origin, token: tokenId, cleanStart, expiryMs, will: stored ?? null });
+    const connection = { user, client, ...origin, token: tokenId, cleanStart, expiryMs, will: stored ?? null };
+    const wasRecorded = this.#watchRecording(clientName(user, client), origin);
+    let attempts = 0;
+    const attach = async () => {
+      // A failed attempt may have been committed. A second record would have a new epoch, and so a second will.
+      if (attempts++ > 0) {
+        await runtime.sharedCatalog.catchUp();
+        if (wasRecorded()) return this.log.sessionOf(connection, wasRecorded);
+      }
+      return this.log.attach(connection, wasRecorded);
+    };
     // A clean client is let in even while the catalog is unavailable.
     const isOptional = isStateless && cleanStart;
     const deadline = runtime.steadyNow + (isOptional ? takeOverMs : attachMs);
     const recorded = retrying(runtime, () => runtime.steadyNow < deadline, attach);
     return isOptional ? recorded.catch(() => this.#discardLater(earlier!)) : recorded;
+  }
+
+  /** Returns a test of whether a connect that begins now has entered the catalog. */
+  #watchRecording(name: string, { process, serial }: Pick<ClientRecord, 'process' | 'serial'>): () => boolean {
+    const { runtime } = this.log;
+    const offset = runtime.catalog.log.highWatermark - 1;
+    const begunAt = runtime.steadyNow;
+    return () => {
+      const { clients, clientChanges } = this.log.catalog;
+      const changes = clientChanges.since(offset);
+      if (changes !== undefined) return changes.some((one) => one.serial === serial && one.process === process);
+      // The changes are forgotten. A later record, or enough time for the sweeper, must then count as a yes.
+      return (clients.get(name)?.epoch ?? 0) > offset || runtime.steadyNow - begunAt >= nodeGoneMs;
+    };
   }
 
   /** Ends a session once the catalog is available again, unless a connection has resumed it by then. */

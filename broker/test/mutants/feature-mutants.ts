@@ -242,8 +242,8 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'quotas: dead letters count nothing',
-    find: 'liveBytes + dead.bytes',
-    replace: 'liveBytes',
+    find: "'dead', dead.bytes, dead.count",
+    replace: "'dead', 0, 0",
     killer: { test: 'user-quotas.test' },
   },
   {

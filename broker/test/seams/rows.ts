@@ -27,21 +27,11 @@ export const rows: readonly Row[] = [
   sqs,
 ];
 
-/** A cell that does not run: the mishap cannot touch the row, or the product lacks something that the cell needs. */
-type SkippedCell = { readonly row: Row; readonly column: ColumnName } & (
-  | { readonly doesNotApply: string }
-  | { readonly waitsFor: string }
-);
+/** A cell that does not run, because the mishap cannot touch the row. */
+interface SkippedCell {
+  readonly row: Row;
+  readonly column: ColumnName;
+  readonly doesNotApply: string;
+}
 
-export const skippedCells: readonly SkippedCell[] = [
-  {
-    row: mqttSession,
-    column: 'full quota',
-    waitsFor: 'A refusal with 0x97. An MQTT publisher gets no answer at a full quota.',
-  },
-  {
-    row: mqttShare,
-    column: 'full quota',
-    waitsFor: 'That refusal, and a $share group that counts for the quota of its maker.',
-  },
-];
+export const skippedCells: readonly SkippedCell[] = [];

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import type { ClientSession } from '../../router/sessions/client-session.ts';
@@ -34,6 +35,34 @@ class Cluster extends Simulation {
     };
     const attachAll = (router: unknown) => Promise.all(clients.map((client) => attach(router as NodeRouter, client)));
     return this.wait('the CONNACKs', this.nodes.get(node)!.call(attachAll));
+  }
+
+  /** Begins a CONNECT whose entry is committed, and whose answer waits for `resume`. That resolves with the outcome. */
+  async stallAttach(node: string, client: string, answer: 'lost' | 'late') {
+    const gate = Promise.withResolvers<void>();
+    const message = { name: 'gone', payload: Buffer.from('stalled'), qos: 1, retain: false } as const;
+    let isCommitted = false;
+    const outcome = this.nodes.get(node)!.call((router) => {
+      const { sessions } = router as NodeRouter;
+      const append = sessions.log.append.bind(sessions.log);
+      sessions.log.append = async (entry) => {
+        sessions.log.append = append;
+        await append(entry);
+        isCommitted = true;
+        await gate.promise;
+        if (answer === 'lost') throw new BrokerError('outcome_unknown');
+      };
+      const attachment = { ...clean, client, from: node, will: { message, delayMs: 0 }, onEnded: () => {} };
+      return sessions.attach(this.world.actor, attachment).then(
+        () => 'accepted',
+        ({ code }) => code,
+      );
+    });
+    await this.pass('the CONNECT is committed', () => isCommitted);
+    return () => {
+      gate.resolve();
+      return this.wait('the CONNACK', outcome);
+    };
   }
 
   passMs(ms: number): Promise<void> {
@@ -106,6 +135,47 @@ testCluster('a node that was frozen for too long closes its connections, and rep
   cluster.nodes.get('n2')!.resume();
   await cluster.passMs(nodeGoneMs);
   assert.equal([cluster.wills, cluster.ends], [['frozen'], ['frozen detached']]);
+});
+
+testCluster('a CONNECT whose answer is lost is accepted by its retry', async (cluster) => {
+  const resume = await cluster.stallAttach('n2', 'lamp', 'lost');
+  assert.equal([await resume(), cluster.wills], ['accepted', []]);
+});
+
+for (const answer of ['lost', 'late'] as const) {
+  testCluster(`a replaced CONNECT whose answer is ${answer} is not recorded again`, async (cluster) => {
+    const resume = await cluster.stallAttach('n2', 'lamp', answer);
+    await cluster.attach('n1', ['lamp']);
+    assert.equal([await resume(), cluster.wills, cluster.ends], ['stale_lease', ['stalled'], []]);
+  });
+
+  testCluster(`a CONNECT whose answer is ${answer} is refused when its will has been sent`, async (cluster) => {
+    const resume = await cluster.stallAttach('n2', 'lamp', answer);
+    const judgeGone = (router: unknown) => {
+      const { log } = (router as NodeRouter).sessions;
+      return log.runtime.sharedCatalog.catchUp().then(() => log.detach([...log.catalog.clients.values()][0]!));
+    };
+    await cluster.wait('the will', cluster.nodes.get('n1')!.call(judgeGone));
+    await cluster.passMs(1_000);
+    assert.equal([await resume(), cluster.wills], ['stale_lease', ['stalled']]);
+  });
+}
+
+testCluster('a will passes a full quota through every node', async (cluster) => {
+  for (const node of cluster.nodes.keys()) await cluster.attach(node, [node]);
+  await cluster.attach('n1', ['n1']);
+  const fill = async (router: unknown) => {
+    const { runtime, catalog } = (router as NodeRouter).sessions.log;
+    const name = cluster.world.actor.user;
+    await runtime.sharedCatalog.append({
+      userDefined: { id: catalog.user(name)?.id ?? 0, name, quotas: { maxBytes: 1 } },
+    });
+  };
+  await cluster.wait('the quota', cluster.nodes.get('n1')!.call(fill));
+  await cluster.passMs(2_000);
+  const { length } = cluster.wills;
+  for (const node of cluster.nodes.keys()) await cluster.attach(node, [node]);
+  assert.equal(cluster.wills.slice(length), ['n1', 'n2', 'n3']);
 });
 
 testCluster('a clean client is taken over across nodes, and is let in without a majority', async (cluster) => {

@@ -38,6 +38,19 @@ test('moving in the feed pauses it, Enter opens the message, and g follows again
     assert.match(feedOf(await ui.press('<escape>g')), /▸ .*later/);
   }));
 
+test('a full quota is one problem however many queues it stops, and Enter shows what fills it', async () => {
+  const given = async (client: Chasqui) => {
+    await createTraffic(client);
+    await client.users.update('admin', { maxBytes: 1 });
+  };
+  await withScreen({ given }, async (ui) => {
+    const text = await ui.until(/Needs attention.*admin +Full quota.*retention.*shop/s);
+    assert.is(text.match(/admin +Full quota|(?:bills|orders) +Full quota/g)?.length, 1);
+    await ui.press('<shift-tab><enter>');
+    await ui.until(/Users.*full quota +the retention: \d+ B, most in the topic shop/s);
+  });
+});
+
 test('a red problem stands above four yellow ones, with its whole error, and R retries in place', async () => {
   const error = 'connect ECONNREFUSED: the database of the payment service is down';
   const given = async (client: Chasqui) => {

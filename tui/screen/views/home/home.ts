@@ -187,7 +187,7 @@ class Home implements Page {
 
   get #troubled(): Group | undefined {
     const of = this.#chosen === this.#trouble ? this.#trouble.selected?.of : undefined;
-    return typeof of === 'string' ? undefined : of;
+    return typeof of === 'function' ? undefined : of;
   }
 
   #goThere(group: Group): Action {

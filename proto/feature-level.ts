@@ -1,10 +1,9 @@
 import { everyUser, isAddressPattern } from './address-pattern.ts';
 import { limits } from './limits.ts';
-import type { IEntry } from './log-messages.ts';
+import type { IEntry, IGroupOptions } from './log-messages.ts';
 import { wrappedHashPrefix } from './mosquitto-hash.ts';
 import { groupOptions, type OptionTable, topicOptions } from './options.ts';
 import { hasFreePeriod } from './typed-rate.ts';
-
 /**
  * The highest feature level that this release understands. A level is a set of entry kinds and fields in the log. Nothing of
  * a level is written before the cluster is at that level: an older node would stop at a new kind, or drop a new field.
@@ -47,6 +46,8 @@ export const progressFeatureLevel = 6;
 export const userRemovalFeatureLevel = 6;
 /** The feature level of passwords from Mosquitto, and of user names with a colon. */
 export const importFeatureLevel = 6;
+/** The feature level from which SQS deletes count after any end of a lease, and redrive policies outlive their keys. */
+export const sqsRulesFeatureLevel = 6;
 /** The feature level from which a quota can refuse MQTT 5 messages. */
 export const quotaRefusalFeatureLevel = 6;
 
@@ -61,6 +62,7 @@ export const firstFeatureLevel = 1;
 /** The log format version that the cluster must have enabled before this entry may enter its catalog. */
 export function levelNeededBy(entry: IEntry): number {
   if (entry.userRemoved) return userRemovalFeatureLevel;
+  if (hasSqsRule(entry.groupDefined?.options)) return sqsRulesFeatureLevel;
   if (entry.userDefined?.quotas?.mqtt5WhenFull) return quotaRefusalFeatureLevel;
   const user = entry.userDefined;
   if (user?.name?.includes(':') || user?.passwordHash?.startsWith(wrappedHashPrefix)) return importFeatureLevel;
@@ -80,6 +82,8 @@ function releasedLevelOf(entry: IEntry): number {
   if (entry.topicDefined?.options) return levelOfOptions(topicOptions, entry.topicDefined.options);
   return firstFeatureLevel;
 }
+
+const hasSqsRule = (options?: IGroupOptions | null) => options?.hasDefaultAttempts || options?.deadRoute?.isSqsPolicy;
 
 function hasTeamsField(entry: IEntry): boolean {
   const { grantDefined, sessionDefined, topicDefined, scheduleDefined } = entry;

@@ -248,6 +248,8 @@ export function mergeLabels(labels: Labels | undefined, changes?: Labels): Label
 
 /** The beginning of the labels that keep SQS attributes without an effect, such as `Policy`. */
 export const noEffectPrefix = 'sqs.no-effect.';
+/** The label that keeps a RedrivePolicy's ARN as it was given, because Terraform waits until it reads that back. */
+export const arnLabel = 'sqs.deadLetterTargetArn';
 
 /** The beginning of the names of the headers that `deadTo` adds to a dead letter. */
 export const deadHeaderPrefix = 'chasqui-dead-';

@@ -31,7 +31,7 @@ export class NeededTokens {
       const named = session?.token && { name: session.token.name, user: session.user };
       needed.push({ id, use, dependent, named, endsAt: session?.expiresAt ?? 0 });
     };
-    for (const record of fold.definitions()) addTokensOf(record, add);
+    for (const record of fold.definitions()) addTokensOf(fold, record, add);
     for (const [id, usedAt] of this.#usedAt) {
       if (usedAt === 0) this.#usedAt.set(id, now);
       if (fold.sessions.get(id) !== undefined && now - (usedAt || now) < inUseMs) add(id, 'client', 'a client');
@@ -44,11 +44,13 @@ export class NeededTokens {
 type AddToken = (id: string, use: string, dependent: string) => void;
 
 /** Calls `add` for each token with whose rights a definition works. */
-function addTokensOf(record: DefinitionRecord, add: AddToken): void {
+function addTokensOf({ sessions }: CatalogFold, record: DefinitionRecord, add: AddToken): void {
   const { kind, name } = record;
   if (kind === 'schedule' && record.token && !record.paused) add(record.token, 'schedule', `the schedule ${name}`);
   if (kind === 'schedule' || kind === 'topic') return;
   const { webhook, deadTo, deadRoute } = record.options;
   if (webhook?.token) add(webhook.token, 'webhook', `the webhook of the ${kind} ${name}`);
+  // A RedrivePolicy needs its token only to exist.
+  if (deadRoute?.isSqsPolicy && sessions.get(deadRoute.token ?? '')) return;
   if (deadTo && deadRoute?.token) add(deadRoute.token, 'dead_to', `--dead-to of the ${kind} ${name}`);
 }

@@ -1,5 +1,6 @@
 import type { KeyReplacement } from '../../proto/http/cluster.ts';
 import { endsWithKey, type SessionRecord } from '../core/catalog/catalog-record.ts';
+import { tokensOfPolicies } from '../core/catalog/dead-to-rights.ts';
 import { mustBeAllowed } from '../core/catalog/may.ts';
 import { createSigningKey, keyIdInUse, keyReplacedError } from './access-tokens.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
@@ -14,7 +15,10 @@ export async function replaceSigningKey(env: AuthEnvironment, by: Identity): Pro
   const { catalog, clock } = env;
   await catalog.catchUp();
   if (by.isKeyReplaced) throw keyReplacedError();
-  const sessions = [...catalog.fold.sessions.values()].filter(({ expiresAt }) => expiresAt > clock.now());
+  const kept = tokensOfPolicies(catalog.fold);
+  const sessions = [...catalog.fold.sessions.values()].filter(
+    ({ id, expiresAt }) => expiresAt > clock.now() || kept.has(id),
+  );
   await createSigningKey(env, keyIdInUse(catalog));
   const tokens = (isListed: (session: SessionRecord) => boolean) =>
     sessions.filter(isListed).flatMap(({ id, user, token }) => (token ? { id, username: user, name: token.name } : []));

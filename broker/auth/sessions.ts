@@ -4,6 +4,7 @@ import { limits } from '../../proto/limits.ts';
 import type { IEntry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
+import { tokensOfPolicies } from '../core/catalog/dead-to-rights.ts';
 import { type AccessTokens, hashSecret, refreshKey } from './access-tokens.ts';
 import { assertUnchanged } from './accounts.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
@@ -138,7 +139,10 @@ export class Sessions {
     const { env, live } = this.#deps;
     const now = env.clock.now();
     await this.#prolongMachineSessions(now);
-    const expired = [...env.catalog.fold.sessions.values()].filter(({ expiresAt }) => expiresAt <= now);
+    const kept = tokensOfPolicies(env.catalog.fold);
+    const expired = [...env.catalog.fold.sessions.values()].filter(
+      ({ id, expiresAt }) => expiresAt <= now && !kept.has(id),
+    );
     expired.length = Math.min(expired.length, expiredPerSweep);
     await live.end(expired, 'expired');
     return expired.length;

@@ -78,23 +78,29 @@ function toPartitionRequest(partition: number, input: Input): IPartitionRequest 
     case 'publish':
       return { partition, publish: toPublish(input) };
     case 'receive':
-      return { partition, receive: { ...input, leaseMs: input.leaseMs ?? null, token: input.token ?? null } };
+      return {
+        partition,
+        receive: { ...input, leaseMs: input.leaseMs ?? null, token: input.token ?? null, ...limitOf(input) },
+      };
     case 'settle':
-      return { partition, settle: { ...input, items: input.items.map(toItem) } };
+      return { partition, settle: { ...input, items: input.items.map(toItem), ...limitOf(input) } };
     default:
       return { partition, other: encodePlain(input) };
   }
 }
 
+const limitOf = (input: InputOf<'receive' | 'settle'>) => ({ ignoresMaxAttempts: input.ignoresMaxAttempts || null });
+
 function toPublish({ messages, producer }: InputOf<'publish'>): IPublish {
   const encoded = encodeEach(messages, ({ message }, writer) => Message.encode(message, writer));
   return {
-    messages: messages.map(({ sequence, ttlMs, replace, passesQuota }, index) => ({
+    messages: messages.map(({ sequence, ttlMs, replace, passesQuota, keepsKeyOrder }, index) => ({
       message: encoded[index]!,
       sequence,
       ...(ttlMs !== undefined && { ttlMs }),
       ...(replace && { replace }),
       ...(passesQuota && { passesQuota }),
+      ...(keepsKeyOrder && { keepsKeyOrder }),
     })),
     ...(producer !== undefined && { producer }),
   };
@@ -173,12 +179,13 @@ function fromPublish({ messages, producer }: IPublish): InputOf<'publish'> {
   return {
     type: 'publish',
     messages: (messages ?? []).map(
-      ({ message, sequence, ttlMs, replace, passesQuota }): PublishMessage => ({
+      ({ message, sequence, ttlMs, replace, passesQuota, keepsKeyOrder }): PublishMessage => ({
         message: Message.decode(message ?? new Uint8Array()),
         sequence: numberOf(sequence),
         ...(ttlMs !== null && ttlMs !== undefined && { ttlMs: numberOf(ttlMs) }),
         ...((replace === 'own' || replace === 'any') && { replace }),
         ...(passesQuota && { passesQuota }),
+        ...(keepsKeyOrder && { keepsKeyOrder }),
       }),
     ),
     producer: producer
@@ -193,17 +200,18 @@ function fromPublish({ messages, producer }: IPublish): InputOf<'publish'> {
 }
 
 function fromReceive(receive: IReceive): InputOf<'receive'> {
-  const fields = scalarsOf(receive);
+  const fields = { ...scalarsOf(receive), ...(receive.ignoresMaxAttempts && { ignoresMaxAttempts: true }) };
   return { type: 'receive', ...fields, leaseMs: receive.leaseMs ?? undefined, token: receive.token || undefined };
 }
 
-function fromSettle({ group, items, by, late }: ISettle): InputOf<'settle'> {
+function fromSettle({ group, items, by, late, ignoresMaxAttempts }: ISettle): InputOf<'settle'> {
   return {
     type: 'settle',
     group: numberOf(group),
     items: (items ?? []).map(fromItem),
     by: by ?? '',
     ...(late && { late }),
+    ...(ignoresMaxAttempts && { ignoresMaxAttempts }),
   };
 }
 
@@ -253,6 +261,7 @@ type Check = (value: unknown) => boolean;
 const isNatural: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
 const isNumber: Check = (value) => typeof value === 'number' && !Number.isNaN(value);
 const isText: Check = (value) => typeof value === 'string';
+const isMaybeTrue: Check = (value) => value === undefined || typeof value === 'boolean';
 const areOffsets: Check = (value) => value === undefined || (Array.isArray(value) && value.every(isNatural));
 const isPacketId: Check = (value) => isNatural(value) && (value as number) <= 0xffff;
 
@@ -289,13 +298,18 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
   changeInboxes: { changes: listOf(isInboxChange) },
   pollInboxes: { from: isNatural },
   purge: { group: isNatural, scope: (value) => ['waiting', 'dead', 'all'].includes(value as string), by: isText },
-  redrive: { group: isNatural, offsets: areOffsets, by: isText },
+  redrive: { group: isNatural, offsets: areOffsets, by: isText, keepsAttempts: isMaybeTrue },
   retry: { group: isNatural, offsets: areOffsets, delayed: (value) => typeof value === 'boolean', by: isText },
   seek: { group: isNatural, from: isNatural, time: isNumber, by: isText },
-  deleteMessage: { group: isNatural, offset: isNatural, from: isNatural, size: isNatural, by: isText },
+  deleteMessage: {
+    group: isNatural,
+    offset: isNatural,
+    from: isNatural,
+    size: isNatural,
+    by: isText,
+    ackedAttempt: (value) => value === undefined || isNatural(value),
+  },
 };
-
-const isMaybeTrue: Check = (value) => value === undefined || typeof value === 'boolean';
 
 const reportFields: { readonly [K in keyof NodeReport]-?: Check } = {
   at: isNumber,

@@ -7,7 +7,7 @@ import { marksFeatureLevel } from '../../proto/feature-level.ts';
 import type { IMovedLetter } from '../../proto/log-messages.ts';
 import { sqsIdOf, toMessageUuid } from '../../proto/message-uuid.ts';
 import { deadHeaderPrefix } from '../../proto/options.ts';
-import { deadTargetOf } from '../core/catalog/dead-to-rights.ts';
+import { deadTargetOf, isDeadToStopped } from '../core/catalog/dead-to-rights.ts';
 import type { DeliveryGroup } from '../core/group/delivery-group.ts';
 import type { Exception } from '../core/group/exception-set.ts';
 import { moveKeyPrefix, mustMoveAgain } from '../core/group/moved-letters.ts';
@@ -57,10 +57,16 @@ async function sweep(directory: Directory, runner: QueueRunner, group: DeliveryG
   const begun = runner.log.highWatermark;
   const letters: CopiedLetter[] = [];
   let refused: string | undefined;
+  // A letter can be acked late until its copy begins. `copyLetter` begins none while the option is stopped.
+  const mayCopy = (letter: Exception) => letter.at < begun && (isStopped() || machine!.beginCopy(group, letter));
+  const isStopped = () => {
+    const record = directory.catalog.groupById(group.id);
+    return record === undefined || isDeadToStopped(directory.catalog, record, directory.runtime.now);
+  };
   const sendInOrder = async (ofOneKey: readonly BrowsedRow[]) => {
     for (const row of ofOneKey) {
       const letter = group.dead.get(row.offset);
-      if (refused !== undefined || letter === undefined || letter.at >= begun) continue;
+      if (refused !== undefined || letter === undefined || !mayCopy(letter)) continue;
       const sent = await copyLetter(directory, partition, group.id, { ...row, ...letter });
       if (typeof sent !== 'string') letters.push(sent);
       else if (sent === 'too_many_headers' || sent === 'payload_too_large') unfit.push(sent);

@@ -1,4 +1,5 @@
 // Checks the options of queues and subscriptions, and converts them to the form that the log stores.
+import { sqsRulesFeatureLevel } from '../../proto/feature-level.ts';
 import { QueueOptionsPatch } from '../../proto/http/queues.ts';
 import { limits } from '../../proto/limits.ts';
 import { type GroupOptions, groupOptions, type Labels, mergeLabels, type OptionSpec } from '../../proto/options.ts';
@@ -7,11 +8,13 @@ import { parseRate, rateRule } from '../../proto/typed-rate.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { type GroupRecord, groupOf } from '../core/catalog/catalog-record.ts';
 import { deadTargetOf } from '../core/catalog/dead-to-rights.ts';
+import type { Actor } from '../core/catalog/may.ts';
 import {
   decodeGroupOptions,
   defaultGroupOptions,
   type GroupOptions as LoggedOptions,
 } from '../core/group/group-options.ts';
+import type { Directory } from './directory.ts';
 import { checkFields, invalidField } from './input-checks.ts';
 import { toWebhook, withCheckedWebhook } from './webhook-options.ts';
 
@@ -36,6 +39,7 @@ export function toGroupOptions(
     ...same,
     ...(labels && { labels: toStoredLabels(before?.labels, labels) }),
     ...unsetBy(same),
+    ...(same.maxAttempts !== undefined && { hasDefaultAttempts: false }),
     ...(expiredTo !== undefined && { deadOnExpiry: expiredTo === 'dead' }),
     ...(overflow !== undefined && { dropOldest: overflow === 'drop-oldest' }),
     webhook: toWebhook({ webhook, webhookSecret, webhookConcurrency, webhookHeaders }, before?.webhook) ?? null,
@@ -77,20 +81,36 @@ function toStoredLabels(before: string | undefined, changes: Labels): string {
   return names.length === 0 ? '' : json;
 }
 
-/** Checks a new definition's webhook and `deadTo`, and records who set them. The same `deadTo` again takes it over. */
-export const withCheckedTargets: typeof withCheckedWebhook = (directory, actor, defined, patch, before) => {
-  const checked = withCheckedWebhook(directory, actor, defined, patch, before);
+/**
+ * Checks a new definition's webhook and `deadTo`, and records who set them. The same `deadTo` again takes it over. It
+ * also records that a new group has no chosen `maxAttempts`. `isSqs` means that `deadTo` comes from a RedrivePolicy.
+ */
+export function withCheckedTargets<D extends Pick<GroupRecord, 'name' | 'owner' | 'options'>>(
+  directory: Directory,
+  actor: Actor,
+  defined: D,
+  patch: GroupPatch,
+  { before, isSqs = false }: { readonly before?: LoggedOptions; readonly isSqs?: boolean | undefined } = {},
+): D {
+  const hasSqsRules = directory.catalog.featureLevel >= sqsRulesFeatureLevel;
+  const hasDefaultAttempts = hasSqsRules && before === undefined && patch?.maxAttempts === undefined;
+  const marked = hasDefaultAttempts ? { ...defined, options: { ...defined.options, hasDefaultAttempts } } : defined;
+  const checked = withCheckedWebhook(directory, actor, marked, patch, before?.webhook);
   if (!patch?.deadTo) return checked;
   const queueId = directory.catalog.queues.get(patch.deadTo)?.id ?? 0;
-  const options = { ...checked.options, deadRoute: { queueId, setBy: actor.user, token: actor.token?.id ?? null } };
+  const route = { queueId, setBy: actor.user, token: actor.token?.id ?? null };
+  const options = { ...checked.options, deadRoute: isSqs && hasSqsRules ? { ...route, isSqsPolicy: true } : route };
   // The caller has checked the token's expiry. The owner may get the rights later, as in a definitions file.
   const fault = deadTargetOf(directory.catalog, groupOf({ ...checked, options }, 0, 0), 0);
   if (fault === 'cycle') throw invalidField('deadTo', `makes a cycle: dead letters would return to ${checked.name}`);
   if (fault === 'queue_not_found') throw invalidField('deadTo', 'is not the name of a queue. Create that queue first');
   const detail = `deadTo needs the rights to consume ${checked.name} and to publish to ${patch.deadTo}.`;
   if (fault === 'setter_has_no_right') throw new BrokerError('forbidden', { detail });
+  if (isSqs && typeof fault === 'string') {
+    throw new BrokerError('forbidden', { detail: `${detail} Its owner, ${checked.owner}, lacks one of them.` });
+  }
   return { ...checked, options };
-};
+}
 
 function overflowFault(kind: GroupKind, overflow: string, { maxLength, maxBytes }: LoggedOptions): string | undefined {
   if (kind === 'subscription' && overflow === 'reject') {

@@ -73,7 +73,12 @@ export function checkReceive(request: api.ReceiveRequest, user: string): api.Rec
   const name = isString(consumer) ? consumer.toWellFormed() : consumer;
   const checked = { max: Math.min(max, limits.receiveMax), leaseMs, consumer: name || user };
   checkFields(ReceiveRequest, checked);
-  return { ...checked, waitMs, ...(request?.outlivesNode === true && { outlivesNode: true }) };
+  return {
+    ...checked,
+    waitMs,
+    ...(request?.outlivesNode === true && { outlivesNode: true }),
+    ...(request?.ignoresMaxAttempts === true && { ignoresMaxAttempts: true }),
+  };
 }
 
 /** Validates a request to ack, nack, reject, extend or release leased messages, and fills in its defaults. */

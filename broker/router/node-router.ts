@@ -48,6 +48,7 @@ import type { Router } from './router.ts';
 import { pauseSchedulesOf, RoutedSchedules } from './schedules/routed-schedules.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
 import { SharedSubscriptions } from './shared-subscriptions.ts';
+import { SqsDeliveries } from './sqs-deliveries.ts';
 import { AutomaticTopics } from './topics/automatic-topics.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
 
@@ -63,6 +64,7 @@ export class NodeRouter implements Router {
   readonly sharedSubscriptions: SharedSubscriptions;
   readonly queues: GroupCalls;
   readonly queueDefinitions: QueueDefinitions;
+  readonly sqsDeliveries: SqsDeliveries;
   readonly subscriptions: SubscriptionCalls;
   readonly topics: TopicCalls;
   readonly schedules: Router['schedules'];
@@ -83,6 +85,7 @@ export class NodeRouter implements Router {
     this.clients = new RoutedClients(this.#directory, this.sessions);
     this.queues = new RoutedGroups(this.#directory, 'queue');
     this.queueDefinitions = new QueueDefinitions(this.#directory);
+    this.sqsDeliveries = new SqsDeliveries(this.#directory);
     this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
     this.sharedSubscriptions = new SharedSubscriptions(this.#directory, this.subscriptions, this.mqttTopics);
     this.topics = new RoutedTopics(this.#directory);
@@ -99,12 +102,12 @@ export class NodeRouter implements Router {
     });
   }
 
-  async createQueue(actor: Actor, name: string, patch: GroupPatch): Promise<QueueView> {
+  async createQueue(actor: Actor, name: string, patch: GroupPatch, isSqs?: boolean): Promise<QueueView> {
     const directory = this.#directory;
     await directory.mustBeCreatable(actor, 'queue', name);
     const options = toGroupOptions('queue', directory.withDefaultPrivacy(patch));
     const defined = { name, owner: actor.user, createdAt: this.#runtime.now, options };
-    const groupDefined = withCheckedTargets(directory, actor, defined, patch);
+    const groupDefined = withCheckedTargets(directory, actor, defined, patch, { isSqs });
     const record = await directory.create('queue', name, { groupDefined });
     return (await directory.viewCreated(record, groupViews)) ?? groupView(directory.ports, record, []);
   }
@@ -117,9 +120,9 @@ export class NodeRouter implements Router {
     return listPage(this.#directory, actor, 'queue', query);
   }
 
-  async updateQueue(actor: Actor, name: string, patch: GroupPatch): Promise<QueueView> {
+  async updateQueue(actor: Actor, name: string, patch: GroupPatch, isSqs?: boolean): Promise<QueueView> {
     const record = await this.#directory.alter(actor, 'alter', 'queue', name, (before) =>
-      optionsUpdate(this.#directory, actor, before, patch),
+      optionsUpdate(this.#directory, actor, before, patch, isSqs),
     );
     return (await groupViews(this.#directory.ports, [record]))[0]!;
   }

@@ -1,5 +1,6 @@
 import { isShownTo } from '../core/catalog/allowed.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
+import { isDeadToStopped, sqsIgnoresMaxAttempts } from '../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { Directory } from './directory.ts';
 import type { ListNames, Page } from './lists/list-types.ts';
@@ -8,7 +9,12 @@ import type { QueueView } from './lists/view-types.ts';
 import { groupView } from './lists/views.ts';
 
 /** A queue or subscription without its counts and its webhook. */
-export type QueueDefinition = Pick<QueueView, 'name' | 'id' | 'createdAt' | 'options'>;
+export interface QueueDefinition extends Pick<QueueView, 'name' | 'id' | 'createdAt' | 'options'> {
+  /** The option `deadTo` is set, but a right or its target is missing. */
+  readonly isDeadToStopped?: boolean;
+  /** The option `maxAttempts` does not apply to SQS deliveries. */
+  readonly ignoresMaxAttempts?: boolean;
+}
 
 export type GroupKind = GroupRecord['kind'];
 
@@ -25,7 +31,9 @@ export class QueueDefinitions {
   async get(actor: Actor, name: string, { fresh = false, kind = 'queue' as GroupKind } = {}): Promise<QueueDefinition> {
     const directory = this.#directory;
     if (fresh) await directory.catchUp();
-    return this.#view(await directory.retryIfOutdated(() => directory.find(actor, 'see', kind, name)));
+    const record = await directory.retryIfOutdated(() => directory.find(actor, 'see', kind, name));
+    const ignoresMaxAttempts = sqsIgnoresMaxAttempts(directory.catalog, record, directory.runtime.now);
+    return { ...this.#view(record), isDeadToStopped: this.#isStopped(record), ignoresMaxAttempts };
   }
 
   /**
@@ -42,11 +50,15 @@ export class QueueDefinitions {
     await directory.catchUp();
     const isShown = isShownTo(directory.catalog, actor);
     const fits = (group?: GroupRecord) =>
-      group && (!query.deadTo || group.options.deadTo === query.deadTo) && isShown(group);
+      group && (!query.deadTo || (group.options.deadTo === query.deadTo && !this.#isStopped(group))) && isShown(group);
     const isWanted = (group: GroupRecord) =>
       !!fits(group) && (kind === 'queue' || !fits(directory.catalog.queues.get(group.name)));
     const { items, cursor } = pageOfNames(directory.records(kind), query, isWanted);
     return { items: items.map(({ name }) => name), cursor };
+  }
+
+  #isStopped(record: GroupRecord): boolean {
+    return isDeadToStopped(this.#directory.catalog, record, this.#directory.runtime.now);
   }
 
   #view(record: GroupRecord): QueueDefinition {

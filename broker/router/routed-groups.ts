@@ -79,6 +79,7 @@ export class RoutedGroups implements GroupCalls {
   async settle(actor: Actor, name: string, request: SettleRequest): Promise<readonly SettleResult[]> {
     const checked = checkSettle(request);
     const { ackWithResult = [], late } = checked;
+    const rules = { late: late === true, ...(request?.ignoresMaxAttempts === true && { ignoresMaxAttempts: true }) };
     if (late) await this.#directory.runtime.featureLevel.ensure(leasesFeatureLevel);
     if (checked.extend.some(({ progress }) => progress !== undefined)) {
       this.#directory.runtime.memory.mustHaveRoom(actor.user, 'receive');
@@ -86,7 +87,7 @@ export class RoutedGroups implements GroupCalls {
     }
     const withResults = ackWithResult.length === 0 ? [] : await resultAcks(this.#directory, this.#kind, ackWithResult);
     return this.#use(actor, 'settle', name, (target) =>
-      this.#settle(actor, target, actionsOf(checked, withResults), late),
+      this.#settle(actor, target, actionsOf(checked, withResults), rules),
     );
   }
 
@@ -192,7 +193,7 @@ export class RoutedGroups implements GroupCalls {
     { user }: Actor,
     target: Target,
     actions: Iterable<LeaseAction>,
-    late = false,
+    rules = { late: false },
   ): Promise<SettleResult[]> {
     const batches = new Map<PartitionPort, { items: SettleItem[]; indexes: number[] }>();
     let count = 0;
@@ -208,7 +209,7 @@ export class RoutedGroups implements GroupCalls {
     }
     const results = new Array<SettleResult>(count);
     const settling = Array.from(batches, async ([port, { items, indexes }]) => {
-      const reply = await port.request({ type: 'settle', group: target.record.id, items, by: user, late });
+      const reply = await port.request({ type: 'settle', group: target.record.id, items, by: user, ...rules });
       for (const [at, outcome] of expectReply('settled', reply).outcomes.entries()) {
         results[indexes[at]!] = 'refused' in outcome ? refusal(outcome.refused, outcome.detail) : outcome;
       }
@@ -246,7 +247,7 @@ function* actionsOf(request: SettleRequest, withResults: readonly LeaseAction[])
   yield* withResults;
 }
 
-function leaseKeyOf(secret: Uint8Array): SipKey {
+export function leaseKeyOf(secret: Uint8Array): SipKey {
   const bytes = createHmac('sha256', secret).update('chasqui lease tokens').digest();
   const word = (index: number) => bytes.readInt32LE(index * 4);
   return { k0: [word(0), word(1)], k1: [word(2), word(3)] };
@@ -261,11 +262,17 @@ function redefinition({ id, name, owner, createdAt, filter }: GroupRecord, optio
  * Builds the catalog entry that applies `patch` to the options of a queue or subscription. Changing `private` needs a
  * right of its own.
  */
-export function optionsUpdate(directory: Directory, actor: Actor, group: GroupRecord, patch: GroupPatch): IEntry {
+export function optionsUpdate(
+  directory: Directory,
+  actor: Actor,
+  group: GroupRecord,
+  patch: GroupPatch,
+  isSqs?: boolean,
+): IEntry {
   const { catalog, ports } = directory;
   const options = toGroupOptions(group.kind, patch, ports.ofRecord(group).length, group.options);
   if (options.private !== group.options.private) allowed(catalog, actor, 'changePrivate', group);
-  const checked = withCheckedTargets(directory, actor, { ...group, options }, patch, group.options.webhook);
+  const checked = withCheckedTargets(directory, actor, { ...group, options }, patch, { before: group.options, isSqs });
   // Labels change name by name, so two changes at once must not overwrite each other.
   return patch?.labels ? definedAnew({ ...group, options: checked.options }) : redefinition(group, checked.options);
 }

@@ -15,6 +15,7 @@ import type { Ends, EndsQuery } from './messages/result-types.ts';
 import type { QueueDefinitions } from './queue-definitions.ts';
 import type { QuotaCalls } from './quotas/user-quotas.ts';
 import type { ScheduleCalls } from './schedules/schedule-types.ts';
+import type { SqsDeliveries } from './sqs-deliveries.ts';
 import type { TopicCalls } from './topics/topic-types.ts';
 
 /**
@@ -24,6 +25,7 @@ import type { TopicCalls } from './topics/topic-types.ts';
 export interface Router {
   readonly queues: GroupCalls;
   readonly queueDefinitions: Pick<QueueDefinitions, 'get' | 'list'>;
+  readonly sqsDeliveries: Pick<SqsDeliveries, 'ackEnded' | 'returnLetters'>;
   readonly subscriptions: SubscriptionCalls;
   readonly topics: TopicCalls;
   readonly schedules: ScheduleCalls;
@@ -32,10 +34,11 @@ export interface Router {
   readonly memory: NodeMemory;
   readonly quotas: QuotaCalls;
 
-  createQueue(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<QueueView>;
+  /** Creates a queue. With `isSqs`, here and in `updateQueue`, a `deadTo` is a RedrivePolicy. */
+  createQueue(actor: Actor, name: string, options: Partial<GroupOptions>, isSqs?: boolean): Promise<QueueView>;
   getQueue(actor: Actor, name: string): Promise<QueueView>;
   listQueues(actor: Actor, query: ListRequest): Promise<ListPage<QueueView>>;
-  updateQueue(actor: Actor, name: string, options: Partial<GroupOptions>): Promise<QueueView>;
+  updateQueue(actor: Actor, name: string, options: Partial<GroupOptions>, isSqs?: boolean): Promise<QueueView>;
   deleteQueue(actor: Actor, name: string, options: { readonly ifEmpty: boolean }): Promise<void>;
 
   /** Publishes messages and returns one result for each, in order. One malformed message rejects the whole call. */

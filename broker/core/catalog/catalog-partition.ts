@@ -51,7 +51,7 @@ export class CatalogPartition {
   }
 
   #append(id: number, entry: IEntry, now: number): void {
-    const more = this.#refusalOf(entry) ?? completeEntry(this.log, entry);
+    const more = this.#refusalOf(entry) ?? completeEntry(this.log, entry, now);
     if ('refused' in more) {
       this.#effects.push({ type: 'reply', id, value: { type: 'refused', ...more } });
       return;

@@ -12,9 +12,10 @@ import {
   type TopicRecord,
   topicOf,
 } from './catalog-record.ts';
+import { markOlderPolicies } from './dead-to-rights.ts';
 
 /** Validates a catalog change. Returns a refusal, or further entries to append with it, such as revoked grants. */
-export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): readonly IEntry[] | Refused {
+export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry, now: number): readonly IEntry[] | Refused {
   // These rules run before the append, because nodes of every release must replay the same log alike. They
   // also read uncommitted entries, because writers at other nodes can race.
   const { userDefined, groupRemoved, topicRemoved } = entry;
@@ -22,6 +23,7 @@ export function completeEntry(log: PartitionLog<CatalogFold>, entry: IEntry): re
   // An unused automatic topic comes back with its next message, so its grants stay.
   if (topicRemoved?.ifDefinedAt) return [];
   if (groupRemoved || topicRemoved) return endedGrants(log, entry);
+  if (entry.featureLevelRaised) return markOlderPolicies(log.fold, entry.featureLevelRaised.level ?? 0, now);
   if (entry.ownerChanged) return movedGrants(log, entry.ownerChanged);
   return refuseSharedName(log, entry.groupDefined ?? entry.topicDefined) ?? [];
 }

@@ -19,6 +19,8 @@ export interface LeaseHolder {
   readonly token?: string | undefined;
   /** The consumer needs no connection to the node, so a single node keeps its leases across a restart. */
   readonly outlivesNode?: boolean | undefined;
+  /** The group's `maxAttempts` does not apply to the holder's deliveries. A message's own limit still does. */
+  readonly ignoresMaxAttempts?: boolean | undefined;
 }
 
 /** A consumer's temporary hold on a delivered message. It lives in the leader's memory; only its outcome is logged. */
@@ -464,6 +466,7 @@ export class GroupDispatcher {
       user: waiter.user,
       token: waiter.token,
       outlivesNode: waiter.outlivesNode,
+      ignoresMaxAttempts: waiter.ignoresMaxAttempts,
       isReturned: returned !== undefined,
       grantedAt: now,
       publishedAt,

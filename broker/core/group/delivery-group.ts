@@ -1,3 +1,4 @@
+import { limits } from '../../../proto/limits.ts';
 import {
   type IFilledMessage,
   type IRedriven,
@@ -169,8 +170,9 @@ export class DeliveryGroup {
     return this.dropped.reduce((sum, count) => sum + count, 0);
   }
 
-  maxAttemptsOf(offset: number): number {
-    return this.index?.get(offset)?.retry?.maxAttempts || this.definition.maxAttempts;
+  maxAttemptsOf(offset: number, ignoresGroupLimit = false): number {
+    const groupLimit = ignoresGroupLimit ? limits.maxAttemptsMax : this.definition.maxAttempts;
+    return this.index?.get(offset)?.retry?.maxAttempts || groupLimit;
   }
 
   /** Whether the offset is in the unacked backlog. False for requeued, scheduled and dead messages. */
@@ -313,11 +315,14 @@ export class DeliveryGroup {
   }
 
   /** Makes dead letters ready again, with the new deadline `expiresAt` (0 for none). */
-  redrive({ offsets, expiresAt }: IRedriven, entryOffset: number): void {
+  redrive({ offsets, expiresAt, keepsAttempts }: IRedriven, entryOffset: number): void {
     this.redrivenAt = entryOffset;
     // The attempts restart at 0, so an old handed-over lease would look valid again.
     this.handOver.withdraw(new Set(offsets));
-    for (const offset of offsets ?? []) this.#revive(offset, this.#removeDead(offset).size, 0, expiresAt ?? 0);
+    for (const offset of offsets ?? []) {
+      const { size, attempts } = this.#removeDead(offset);
+      this.#revive(offset, size, 0, expiresAt ?? 0, keepsAttempts ? attempts : 0);
+    }
     this.index?.setState(offsets ?? [], 'ready');
   }
 
@@ -355,12 +360,12 @@ export class DeliveryGroup {
     this.#revive(offset, size, dueAt, this.ownDeadline(message.expiresAt ?? 0, message.publishedAt ?? 0));
   }
 
-  /** Requeues a message with zero attempts, or schedules it if `dueAt` is set. */
-  #revive(offset: number, size: number, dueAt: number, expiresAt: number): void {
+  /** Requeues a message, or schedules it if `dueAt` is set. */
+  #revive(offset: number, size: number, dueAt: number, expiresAt: number, attempts = 0): void {
     this.live += 1;
     this.liveBytes += size;
     if (expiresAt > 0) this.#sets.setDeadline({ offset, from: offset, size, at: expiresAt });
-    this.#sets.add(dueAt > 0 ? 'scheduled' : 'returned', offset, { attempts: 0, size, at: dueAt });
+    this.#sets.add(dueAt > 0 ? 'scheduled' : 'returned', offset, { attempts, size, at: dueAt });
   }
 
   purgeDead(): void {

@@ -88,6 +88,8 @@ export class DeliveryOrder {
    * put an old message behind newer ones), offset.
    */
   readonly #byKey = new SortedTable(3);
+  /** The delayed messages that will join their key. Columns: key hash, offset. */
+  readonly #delayed = new SortedTable(2);
   /** Priority → its deliverable messages. Columns: key hash (0 unless keys are served round robin), offset. */
   readonly #deliverable = new Map<number, SortedTable>();
   /** Offsets of the messages that the leader has picked for delivery, and must not pick again. */
@@ -104,7 +106,7 @@ export class DeliveryOrder {
   }
 
   get memoryBytes(): number {
-    const tables = [this.blocking, this.byPriority, this.#byKey, ...this.#deliverable.values()];
+    const tables = [this.blocking, this.byPriority, this.#byKey, this.#delayed, ...this.#deliverable.values()];
     return tables.reduce((sum, table) => sum + table.memoryBytes, 0);
   }
 
@@ -124,6 +126,8 @@ export class DeliveryOrder {
     const placed = all.filter((at) => this.#hasPlace(factsAt(at)));
     const byKey = sortPositions(sortPositions(placed, round), key);
     this.#byKey.load(byKey, key, round, offset);
+    const delayed = all.filter((at) => this.#awaitsPlace(factsAt(at)));
+    this.#delayed.load(sortPositions(delayed, key), key, offset);
     const isBlocked = new Uint8Array(offset.length);
     const hasNext = new Uint8Array(offset.length);
     for (let i = 1; i < byKey.length; i++) {
@@ -150,6 +154,8 @@ export class DeliveryOrder {
 
   /** Updates the delivery order for a changed message. A new one has no `before`, and a removed one no `after`. */
   update(before: OrderedMessage | undefined, after: OrderedMessage | undefined): void {
+    if (this.#awaitsPlace(before)) this.#delayed.remove([before!.key, before!.offset]);
+    if (this.#awaitsPlace(after)) this.#delayed.set([after!.key, after!.offset]);
     const hadPlace = this.#hasPlace(before);
     const hasPlace = this.#hasPlace(after);
     if (this.covers(before)) {
@@ -169,6 +175,12 @@ export class DeliveryOrder {
   lastRound(key: number, offset: number): number {
     const last = this.#byKey.lastBefore([key + 1]);
     return last?.[0] === key ? last[1]! + Number(last[2]! > offset) : 0;
+  }
+
+  /** The offset of the newest delayed message with this key. */
+  lastDelayed(key: number): number | undefined {
+    const last = this.#delayed.lastBefore([key + 1]);
+    return last?.[0] === key ? last[1] : undefined;
   }
 
   /** The round of the first message with this key, or 0. A key's messages are delivered by round, then by offset. */
@@ -261,6 +273,10 @@ export class DeliveryOrder {
   #hasPlace(message: Pick<OrderedMessage, 'state' | 'key'> | undefined): boolean {
     if (this.#options.ordered !== 'key' || !message?.key) return false;
     return message.state === 'ready' || message.state === 'retrying';
+  }
+
+  #awaitsPlace(message: Pick<OrderedMessage, 'state' | 'key'> | undefined): boolean {
+    return message?.state === 'delayed' && message.key !== 0 && this.#options.ordered === 'key';
   }
 
   #firstOf(key: number): Row | undefined {

@@ -39,6 +39,8 @@ export interface GroupOptions extends OptionValues<typeof storedByName> {
   readonly labels?: string;
   readonly webhook?: Webhook;
   readonly deadRoute?: NonNullable<IGroupOptions['deadRoute']>;
+  /** Nobody has chosen `maxAttempts`. Absent in groups from before feature level 6. */
+  readonly hasDefaultAttempts?: boolean;
 }
 
 export function decodeGroupOptions(options: IGroupOptions | null | undefined): GroupOptions {
@@ -53,6 +55,7 @@ export function decodeGroupOptions(options: IGroupOptions | null | undefined): G
     ...(url && secret && { webhook: { url, secret, ...ifSet, ...(headers?.[0] && { headers }) } }),
     ...(options?.labels && { labels: options.labels }),
     ...(options?.deadTo && { deadRoute: { ...options.deadRoute } }),
+    ...(options?.hasDefaultAttempts && { hasDefaultAttempts: true }),
   };
 }
 

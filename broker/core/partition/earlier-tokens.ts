@@ -138,7 +138,12 @@ export class EarlierTokens extends PartitionPart {
     // A token of an older release has no stamp. It is refused if the message is newer than the token.
     const isNewer = stored.isMarked || this.leader.log.epochs.at(offset) > leaderEpoch;
     if (!(isNonceOf(claim.nonce, definition, stored.publishedAt) ?? !isNewer)) return;
-    const holder = { consumer: input.by, user: input.by, outlivesNode: true };
+    const holder = {
+      consumer: input.by,
+      user: input.by,
+      outlivesNode: true,
+      ignoresMaxAttempts: input.ignoresMaxAttempts,
+    };
     const deadline = this.leader.now + definition.leaseMs;
     adoptLease(this.leader, dispatcher, { ...claim, ...holder, from, isReturned, deadline });
   }

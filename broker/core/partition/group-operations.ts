@@ -2,6 +2,7 @@ import { limits } from '../../../proto/limits.ts';
 import { Outcome, PurgeScope } from '../../../proto/log-messages.ts';
 import type { EndingMessage, GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
+import type { Exception } from '../group/exception-set.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -18,6 +19,8 @@ type Operation = InputOf<'purge' | 'redrive' | 'deleteMessage' | 'dropMoved' | '
  */
 export class GroupOperations extends PartitionPart {
   readonly #seeking: Seeking;
+  /** For each group: the offset of the latest death whose letter this leader may have copied to another queue. */
+  readonly #copiedUpTo = new WeakMap<DeliveryGroup, number>();
 
   constructor(leader: LeaderState, seeking: Seeking) {
     super(leader);
@@ -126,7 +129,9 @@ export class GroupOperations extends PartitionPart {
     const offsets = [...chosen.subarray(start, start + sliceMax)];
     const { ttlMs } = dispatcher.group.definition;
     const expiresAt = ttlMs > 0 ? this.leader.now + ttlMs : 0;
-    const last = this.leader.append({ redriven: { group, offsets, by, expiresAt } });
+    const last = this.leader.append({
+      redriven: { group, offsets, by, expiresAt, keepsAttempts: input.keepsAttempts ?? null },
+    });
     this.leader.hold(dispatcher, last);
     const end = start + offsets.length;
     this.leader.afterCommit(id, last, () => {
@@ -164,16 +169,34 @@ export class GroupOperations extends PartitionPart {
     this.leader.answerWhenCommitted(id, last, () => ended.length);
   }
 
+  /** Notes that a dead letter is about to be copied to another queue. Returns false if it is being deleted or acked. */
+  beginCopy(group: DeliveryGroup, { offset, at }: Exception): boolean {
+    if (this.leader.dispatchers.get(group.id)?.deleting === offset) return false;
+    this.#copiedUpTo.set(group, Math.max(at, this.#copiedUpTo.get(group) ?? 0));
+    return true;
+  }
+
+  /** Whether a message was delivered again after this attempt, or may have a copy in another queue. */
+  #hasMovedOn({ group, leases }: GroupDispatcher, offset: number, attempt: number): boolean {
+    const letter = group.dead.get(offset);
+    if (letter === undefined) return leases.has(offset) || group.attemptsOfLive(offset)! > attempt;
+    const isFromEarlierLeader = this.leader.log.epochs.at(letter.at) < this.leader.leaderEpoch;
+    if (isFromEarlierLeader && group.definition.deadTo !== undefined) return true;
+    return letter.attempts > attempt || letter.at <= (this.#copiedUpTo.get(group) ?? 0);
+  }
+
   #deleteMessage(input: InputOf<'deleteMessage'>, dispatcher: GroupDispatcher): void {
-    const { id, group, offset, from, size, by } = input;
+    const { id, group, offset, from, size, by, ackedAttempt } = input;
     const lease = dispatcher.leases.get(offset);
-    if (lease?.settling !== undefined || dispatcher.ending.has(offset) || !dispatcher.group.isRetained(offset)) {
-      this.leader.refuse(id, 'message_not_found');
-      return;
+    const isEnding = lease?.settling !== undefined || dispatcher.ending.has(offset);
+    if (isEnding && ackedAttempt) return void this.leader.deferred.operations.push(input);
+    if (isEnding || !dispatcher.group.isRetained(offset)) return void this.leader.refuse(id, 'message_not_found');
+    if (ackedAttempt && this.#hasMovedOn(dispatcher, offset, ackedAttempt)) {
+      return void this.leader.refuse(id, 'stale_lease');
     }
     const isReturned = !dispatcher.group.isWaitingInOrder(offset);
     const ended = { offset, from, size, isReturned };
-    const entry = settledEntry(group, Outcome.DROPPED_DELETED, [ended], by);
+    const entry = settledEntry(group, ackedAttempt ? Outcome.ACKED : Outcome.DROPPED_DELETED, [ended], by);
     const last = this.leader.append(entry);
     if (lease !== undefined) this.leader.endLeasesWith([lease], 'delete', last);
     this.leader.hold(dispatcher, last);

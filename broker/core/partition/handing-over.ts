@@ -113,6 +113,18 @@ export function adoptLease(leader: LeaderState, dispatcher: GroupDispatcher, fie
 }
 
 /** The fields of a lease that the log stores. */
-function stateOf({ offset, from, size, attempt, leaderEpoch, nonce, deadline, consumer, user }: Lease) {
-  return { offset, from, size, attempt, leaderEpoch, nonce, deadline, consumer, user };
+function stateOf({
+  offset,
+  from,
+  size,
+  attempt,
+  leaderEpoch,
+  nonce,
+  deadline,
+  consumer,
+  user,
+  ignoresMaxAttempts,
+}: Lease) {
+  const state = { offset, from, size, attempt, leaderEpoch, nonce, deadline, consumer, user };
+  return ignoresMaxAttempts ? { ...state, ignoresMaxAttempts } : state;
 }

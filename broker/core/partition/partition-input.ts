@@ -33,7 +33,9 @@ export interface PublishMessage {
   readonly replace?: 'own' | 'any';
   /** The message is stored even at a full quota. Leaders of release 0.2.0 ignore this. */
   readonly passesQuota?: boolean;
-  /** Set by the leader: the message waits for an earlier one with its dedup id. */
+  /** The message is not due before an earlier, delayed one with its key. */
+  readonly keepsKeyOrder?: boolean | undefined;
+  /** Set by the leader: the message waits for an earlier one with its dedup id or its key. */
   readonly isBehind?: boolean;
 }
 
@@ -114,7 +116,10 @@ interface Requests {
   /** Cancels a consumer's long poll on this group. Sent with the id of that receive request. */
   cancelReceive: { group: number };
   /** Ends or extends leases. With `late`, an ack or extend also counts after its lease ran out (resume-leases.ts). */
-  settle: { group: number; items: readonly SettleItem[]; by: string; late?: boolean };
+  settle: { group: number; items: readonly SettleItem[]; by: string; late?: boolean } & Pick<
+    LeaseHolder,
+    'ignoresMaxAttempts'
+  >;
   /** Applies the next changes of the catalog, in catalog order. Only one such request may be open. */
   applyDefinitions: DefinitionChanges;
   /** Sends a schedule's message to the queue with id `stream`, or skips the run. Only the leader's node asks for it. */
@@ -129,12 +134,15 @@ interface Requests {
   /** Waits briefly until messages at or after offset `from` have reached MQTT sessions, and names these sessions. */
   pollInboxes: { from: number };
   purge: { group: number; scope: 'waiting' | 'dead' | 'all'; by: string };
-  redrive: { group: number; offsets: readonly number[] | undefined; by: string };
+  redrive: { group: number; offsets: readonly number[] | undefined; by: string; keepsAttempts?: true };
   retry: { group: number; offsets: readonly number[] | undefined; delayed: boolean; by: string };
   /** Moves a subscription to the first message that is at or after both the offset `from` and the date `time`. */
   seek: { group: number; from: number; time: number; by: string };
-  /** Deletes one message. `from` is the offset after the group's previous one, read from the index. */
-  deleteMessage: { group: number; offset: number; from: number; size: number; by: string };
+  /**
+   * Deletes one message. `from` is the offset after the group's previous one, read from the index. With `ackedAttempt`
+   * it acks the message instead, unless a later delivery has begun.
+   */
+  deleteMessage: { group: number; offset: number; from: number; size: number; by: string; ackedAttempt?: number };
   /** Deletes dead letters whose copies are in another queue. */
   dropMoved: { group: number; letters: readonly CopiedLetter[] };
   /** Records that the moved letters of the history were sent again, after a restore or a recovery. */

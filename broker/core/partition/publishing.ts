@@ -4,7 +4,7 @@ import type { IDedupRule, IMessage } from '../../../proto/log-messages.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { DedupTable } from '../group/dedup-table.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
-import { isIndexed } from '../group/indexed-messages.ts';
+import { isIndexed, orderFieldsOf } from '../group/indexed-messages.ts';
 import type { SequenceVerdict } from '../group/producer-table.ts';
 import { SenderTables } from '../group/sender-tables.ts';
 import { topicRefusal } from '../routing/filter.ts';
@@ -70,6 +70,8 @@ export class Publishing extends PartitionPart {
   #mark = 0;
   /** Dedup ids of uncommitted messages. The replicated state has the committed ones. */
   readonly #dedup = new DedupTable(Number.POSITIVE_INFINITY);
+  /** For each queue and key: the newest uncommitted message with a due time. */
+  readonly #delayed = new Map<string, { readonly offset: number; readonly at: number }>();
   readonly #unique: UniqueSends;
   readonly order: RequestOrder;
   isDiskFull = false;
@@ -235,8 +237,20 @@ export class Publishing extends PartitionPart {
     return outcome;
   }
 
-  #appendIfAllowed(item: PublishMessage | Refused, producer: Producer | undefined, isFirst: boolean): PublishOutcome {
-    if ('refused' in item) return item;
+  /** Delays a message until the newest delayed one with its key is due, so that it joins the key after that one. */
+  #behindItsKey(item: PublishMessage): PublishMessage {
+    const { stream, key, dueAt } = item.message;
+    const queue = this.leader.fold.groups.get(stream ?? 0);
+    const offset = queue?.index?.order.lastDelayed(orderFieldsOf(queue.definition, item.message).keyHash ?? 0);
+    const committed = offset === undefined ? undefined : queue!.scheduled.get(offset);
+    const earlierDueAt = (this.#delayed.get(`${stream}/${key}`) ?? committed)?.at ?? 0;
+    if (earlierDueAt === 0) return item;
+    return { ...item, message: { ...item.message, dueAt: Math.max(dueAt ?? 0, earlierDueAt) }, isBehind: true };
+  }
+
+  #appendIfAllowed(given: PublishMessage | Refused, producer: Producer | undefined, isFirst: boolean): PublishOutcome {
+    if ('refused' in given) return given;
+    const item = given.keepsKeyOrder ? this.#behindItsKey(given) : given;
     const other = (item.message.packetId ? this.#inboxes.judge(item.message) : undefined) ?? this.#refusalOf(item);
     return other ?? this.#accepted(this.#append(item, producer, isFirst), false);
   }
@@ -290,7 +304,13 @@ export class Publishing extends PartitionPart {
     this.#remember(stored, offset, now);
     if (message.replaces) this.#unique.withhold(message, offset);
     if (message.packetId) this.#inboxes.appended(offset, message);
+    if (stored.dueAt && stored.key) this.#rememberDelay(`${stored.stream}/${stored.key}`, offset, stored.dueAt);
     return offset;
+  }
+
+  #rememberDelay(key: string, offset: number, at: number): void {
+    this.#delayed.set(key, { offset, at });
+    this.leader.pending.add(offset, () => this.#delayed.get(key)?.offset === offset && this.#delayed.delete(key));
   }
 
   /** The offset of an earlier message with the same dedup id, if its window is still open. */

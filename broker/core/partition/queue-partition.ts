@@ -78,6 +78,7 @@ export class QueuePartition {
   };
   readonly activity = new Activity();
   readonly isRateUsedUp = (group: DeliveryGroup, now: number) => this.#leader.rateLimits.allowance(group, now) === 0;
+  readonly beginCopy: GroupOperations['beginCopy'] = (group, letter) => this.#parts.operations.beginCopy(group, letter);
   readonly #leader: LeaderState;
   readonly #parts: ReturnType<typeof createParts>;
   readonly #allParts: readonly PartitionPart[];

@@ -79,9 +79,10 @@ export class Receiving extends PartitionPart {
     this.leader.granted(waiter, []);
   }
 
-  #waiterOf({ id, group, max, leaseMs, waitMs, consumer, user, token, outlivesNode }: InputOf<'receive'>): Waiter {
+  #waiterOf(input: InputOf<'receive'>): Waiter {
+    const { id, group, max, leaseMs, waitMs, consumer, user, token, outlivesNode, ignoresMaxAttempts } = input;
     const deadline = this.leader.now + waitMs;
-    const waiter = { id, group, max, leaseMs, deadline, consumer, user, token, outlivesNode };
+    const waiter = { id, group, max, leaseMs, deadline, consumer, user, token, outlivesNode, ignoresMaxAttempts };
     this.leader.waiterDeadlines.add(waiter, deadline);
     return waiter;
   }

@@ -230,7 +230,9 @@ function outcomeOf(action: SettleAction, lease: Lease, group: DeliveryGroup): Se
 }
 
 function isDead({ lease, reason, isFree }: Omit<FailedLease, 'dueAt' | 'error'>, group: DeliveryGroup): boolean {
-  return !isFree && (reason === 'rejected' || lease.attempt >= group.maxAttemptsOf(lease.offset));
+  return (
+    !isFree && (reason === 'rejected' || lease.attempt >= group.maxAttemptsOf(lease.offset, lease.ignoresMaxAttempts))
+  );
 }
 
 /**

@@ -169,7 +169,7 @@ export class SharedConsumer implements Source {
   }
 
   /** Settles any number of leases, in requests of the allowed size. */
-  #settle(request: Partial<Omit<SettleRequest, 'late'>>): Promise<unknown> {
+  #settle(request: Partial<Omit<SettleRequest, 'late' | 'ignoresMaxAttempts'>>): Promise<unknown> {
     const parts = Object.entries<readonly unknown[]>(request).flatMap(([kind, items]) =>
       [...Map.groupBy(items, (_, index) => Math.floor(index / limits.settleMax)).values()].map((part) => ({
         [kind]: part,

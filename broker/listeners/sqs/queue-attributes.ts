@@ -1,6 +1,6 @@
 // Converts between the attributes of an SQS queue and the options of a Chasqui queue.
 import { limits } from '../../../proto/limits.ts';
-import { type GroupOptions, type Labels, noEffectPrefix } from '../../../proto/options.ts';
+import { arnLabel, type GroupOptions, type Labels, noEffectPrefix } from '../../../proto/options.ts';
 import type { QueueDefinition } from '../../router/queue-definitions.ts';
 import { integerIn, parseObject } from './decode-request.ts';
 import { arnOf, isFifo, nameIn } from './sqs-call.ts';
@@ -42,8 +42,6 @@ const policy = { rule: 'a JSON object', parse: (text: string) => parseObject(tex
 const retentionMax = 1_209_600;
 const seconds = (ms: number) => String(Math.ceil(ms / 1000));
 const zeroLabel = `${labelPrefix}VisibilityTimeout`;
-/** Keeps the ARN as it was given, because Terraform waits until it reads back what it set. */
-const arnLabel = `${labelPrefix}deadLetterTargetArn`;
 
 const attributes = {
   VisibilityTimeout: {
@@ -111,9 +109,11 @@ export function attributeOf(queue: QueueDefinition, name: AttributeName, region 
   return (read ? read(queue, region) : label && parse(label)) ?? initial;
 }
 
-/** The attributes that a queue has, without the read-only ones. */
+/** The attributes that a queue has, without the read-only ones. A RedrivePolicy that has stopped is left out. */
 export function attributesOf(queue: QueueDefinition, region: string): [string, string][] {
-  const names = attributeNames.filter((name) => isFifo(queue) || !specOf(name).fifoOnly);
+  const names = attributeNames.filter((name) =>
+    name === 'RedrivePolicy' ? !queue.isDeadToStopped : isFifo(queue) || !specOf(name).fifoOnly,
+  );
   return names.map((name): [string, string] => [name, attributeOf(queue, name, region)]).filter(([, value]) => value);
 }
 

@@ -43,7 +43,7 @@ const createQueue: Operation = async (call) => {
     const defaults = parseAttributes(Object.entries({ MessageRetentionPeriod: '', RedrivePolicy: '' }), fifo);
     try {
       await change(call, fifo, toPatch([...defaults, ...given], tags), (all) =>
-        router.createQueue(identity, name, all),
+        router.createQueue(identity, name, all, true),
       );
       return { QueueUrl: urlOf(call, name) };
     } catch (error) {
@@ -53,8 +53,10 @@ const createQueue: Operation = async (call) => {
     }
   }
   const [other] = [...given].find(([attribute, value]) => attributeOf(queue, attribute, region) !== value) ?? [];
-  if (other === undefined) return { QueueUrl: urlOf(call, name) };
-  throw new SqsError('QueueNameExists', `A queue of this name exists, with another value for ${other}.`);
+  if (other) throw new SqsError('QueueNameExists', `A queue of this name exists, with another value for ${other}.`);
+  const policy = queue.isDeadToStopped && given.get('RedrivePolicy');
+  if (policy) await update(call, queue, toPatch([['RedrivePolicy', policy]], {}));
+  return { QueueUrl: urlOf(call, name) };
 };
 
 function checkName(name: string, fifo: boolean): void {
@@ -82,7 +84,7 @@ async function change(
 }
 
 const update = (call: SqsCall, queue: QueueDefinition, patch: Partial<GroupOptions>) =>
-  change(call, isFifo(queue), patch, (all) => call.router.updateQueue(call.identity, queue.name, all));
+  change(call, isFifo(queue), patch, (all) => call.router.updateQueue(call.identity, queue.name, all, true));
 
 const setQueueAttributes: Operation = async (call) => {
   const queue = await queueOf(call, true);
@@ -94,10 +96,11 @@ const setQueueAttributes: Operation = async (call) => {
   return update(call, queue, toPatch(given, { [modifiedLabel]: toSeconds(call.now()) }));
 };
 
+/** The states that each count covers. SQS has no word for a dead letter that stays in its queue. */
 const countNames = {
-  ApproximateNumberOfMessages: 'ready',
-  ApproximateNumberOfMessagesNotVisible: 'leased',
-  ApproximateNumberOfMessagesDelayed: 'scheduled',
+  ApproximateNumberOfMessages: ['ready'],
+  ApproximateNumberOfMessagesNotVisible: ['leased', 'dead'],
+  ApproximateNumberOfMessagesDelayed: ['scheduled'],
 } as const;
 
 const getQueueAttributes: Operation = async (call) => {
@@ -118,7 +121,9 @@ const getQueueAttributes: Operation = async (call) => {
     const { counts } = await (kind === 'queue'
       ? router.getQueue(identity, queue.name)
       : router.subscriptions.get(identity, queue.name));
-    for (const [name, state] of Object.entries(countNames)) all.push([name, String(counts[state])]);
+    for (const [name, states] of Object.entries(countNames)) {
+      all.push([name, String(states.map((state) => counts[state]).reduce((sum, count) => sum + count))]);
+    }
   }
   return { Attributes: mapOf(all.filter(isAsked)) };
 };
@@ -210,7 +215,7 @@ export const changingOperations: Readonly<Record<string, Operation>> = {
     return update(call, queue, { labels: Object.fromEntries(keys.filter(isTag).map((key) => [key, ''])) });
   },
   async PurgeQueue(call) {
-    await groupsOf(call).purge(call.identity, (await queueOf(call)).name, 'waiting');
+    await groupsOf(call).purge(call.identity, (await queueOf(call)).name, 'all');
   },
   async DeleteQueue(call) {
     await call.router.deleteQueue(call.identity, (await queueOf(call)).name, { ifEmpty: false });

@@ -41,11 +41,17 @@ const receiveMessage: Operation = async (call) => {
   const own = fields.texts('MessageAttributeNames');
   using waiting = call.beginWait(wait * 1000);
   const leaseMs = visibility ? visibility * 1000 : undefined;
-  const request = { max, waitMs: waiting.leftMs, leaseMs, consumer, outlivesNode: true };
+  if (call.kind === 'queue') await call.router.sqsDeliveries.returnLetters(identity, queue.name);
+  const { ignoresMaxAttempts } = queue;
+  const request = { max, waitMs: waiting.leftMs, leaseMs, consumer, outlivesNode: true, ignoresMaxAttempts };
   const deliveries = await groupsOf(call).receive(identity, queue.name, request, waiting.signal);
   if (deliveries.length === 0) return {};
   if ((visibility ?? Number(attributeOf(queue, 'VisibilityTimeout'))) === 0) {
-    await groupsOf(call).settle(identity, queue.name, { ...noLeases, nack: deliveries.map(toNack) });
+    await groupsOf(call).settle(identity, queue.name, {
+      ...noLeases,
+      ignoresMaxAttempts,
+      nack: deliveries.map(toNack),
+    });
   }
   return { Messages: deliveries.map((delivery) => toMessage(call, queue, delivery, system, own)) };
 };
@@ -105,11 +111,14 @@ interface Settlement {
 /** A lease begins with its partition, the id of its queue, and the offset of its message. */
 const leaseForm = /^(\d{1,4})\.(\d{1,16})\.(\d{1,15})(?:\.\d{1,16}){5}\.[\da-f]{16}$/;
 
+const foreignHandle = () =>
+  new SqsError('ReceiptHandleIsInvalid', 'The receipt handle is not from a receive of this queue.');
+
 function readHandle(queue: QueueDefinition, entry: Fields): Settlement {
   const lease = entry.required('ReceiptHandle');
   const [, partition, queueId, offset] = leaseForm.exec(lease) ?? [];
   if (Number(queueId) === queue.id) return { lease, messageId: `${Number(partition)}-${Number(offset)}` };
-  throw new SqsError('ReceiptHandleIsInvalid', 'The receipt handle is not from a receive of this queue.');
+  throw foreignHandle();
 }
 
 function readChange(queue: QueueDefinition, entry: Fields): Settlement {
@@ -132,6 +141,7 @@ function settling(read: (queue: QueueDefinition, entry: Fields) => Settlement) {
     const results = await groupsOf(call).settle(call.identity, queue.name, {
       ...noLeases,
       late: !isFifo(queue),
+      ignoresMaxAttempts: queue.ignoresMaxAttempts,
       ack: ack.map(({ lease }) => lease),
       nack: nack.map(toNack),
       extend: extend.map(({ lease, seconds }) => ({ lease, leaseMs: seconds! * 1000 })),
@@ -147,22 +157,32 @@ async function outcomeOf(call: SqsCall, queue: QueueDefinition, item: Settlement
   if (!('error' in result)) return undefined;
   // Every settlement can be repeated, so the whole call fails and is retried.
   if (result.error.code !== 'stale_lease') throw new BrokerError(result.error.code, result.error);
-  const isHarmless =
-    item.seconds === undefined
-      ? !isFifo(queue) || !(await isLive(call, queue, item))
-      : item.seconds === 0 && !isFifo(queue) && (await isLive(call, queue, item));
+  if (item.seconds === undefined) return deleteLate(call, queue, item);
+  const isHarmless = item.seconds === 0 && !isFifo(queue) && (await isWaiting(call, queue, item));
   return isHarmless ? undefined : invalid('The receipt handle has expired, or its message is gone.');
 }
 
-/** Whether a message may be delivered again. That tells an expired handle from a repeated delete. */
-async function isLive(
+/** Deletes a message whose lease has ended. A repeated delete succeeds. */
+async function deleteLate({ router, identity, kind }: SqsCall, { name }: QueueDefinition, { lease }: Settlement) {
+  const found = await router.sqsDeliveries.ackEnded(identity, kind, name, lease);
+  if (found === 'gone') return undefined;
+  if (found === 'unknown') return foreignHandle();
+  const way =
+    found === 'moved'
+      ? 'Look for it in the dead-letter queue.'
+      : 'Delete it with the handle of its newest receive, which may be in the dead-letter queue.';
+  return invalid(`The receipt handle has expired, and the message is not deleted. ${way}`);
+}
+
+/** Whether a message waits for its next delivery, so that a visibility of 0 has its effect already. */
+async function isWaiting(
   { router, identity }: SqsCall,
   queue: QueueDefinition,
   { messageId }: Settlement,
 ): Promise<boolean> {
   try {
     const { groups } = await router.messageStatus(identity, messageId);
-    return groups.some(({ name, state }) => name === queue.name && ['ready', 'leased', 'scheduled'].includes(state));
+    return groups.some(({ name, state }) => name === queue.name && ['ready', 'scheduled'].includes(state));
   } catch (error) {
     if (error instanceof BrokerError && errorCatalogue[error.code].status < 429) return false;
     throw error;

@@ -58,6 +58,7 @@ function toOutgoing(queue: QueueDefinition, entry: Fields, content: SqsContent, 
     queue: queue.name,
     key,
     dueAt: delay && Math.floor(now) + delay * 1000,
+    keepsKeyOrder: fifo,
     dedupId: isPerGroup ? hash('sha256', `${key} ${id}`) : id,
     sequence: undefined,
   };

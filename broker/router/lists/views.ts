@@ -192,7 +192,8 @@ export function consumerViews(parts: readonly (readonly ConsumerView[])[]): Cons
 }
 
 function fromGroupOptions(kind: GroupRecord['kind'], options: LoggedOptions): GroupOptions {
-  const { deadOnExpiry, dropOldest, paused: _paused, deadRoute: _route, webhook, labels, ...same } = options;
+  const { paused: _paused, deadRoute: _route, hasDefaultAttempts: _default, ...settable } = options;
+  const { deadOnExpiry, dropOldest, webhook, labels, ...same } = settable;
   const drops = dropOldest || kind === 'subscription';
   const shown = { ...same, ...shownWebhook(webhook), ...(labels && { labels: JSON.parse(labels) }) };
   return { ...shown, expiredTo: deadOnExpiry ? 'dead' : 'drop', overflow: drops ? 'drop-oldest' : 'reject' };

@@ -21,6 +21,8 @@ export interface OutgoingMessage extends MessageContent, DeliveryOptions {
   readonly partition?: number | undefined;
   /** The earliest delivery time in ms since 1970, or 0 for "now". */
   readonly dueAt: number;
+  /** In a queue with key order: the message is not due before an earlier, delayed one with its key. */
+  readonly keepsKeyOrder?: boolean | undefined;
   /** Time to live. A shorter time to live of the queue wins. */
   readonly ttlMs?: number | undefined;
   /** Within the queue's deduplication window, a second message with this id gets the receipt of the first. */
@@ -103,11 +105,15 @@ export interface ReceiveRequest {
   readonly consumer: string;
   /** The consumer can settle through a later connection, so a single node keeps its leases across a clean restart. */
   readonly outlivesNode?: boolean | undefined;
+  /** The `maxAttempts` of the queue or subscription does not apply to these deliveries. Needs feature level 6. */
+  readonly ignoresMaxAttempts?: boolean | undefined;
 }
 
 export interface SettleRequest {
   /** Acks and extensions also count after their lease ran out, until the message is delivered again. */
   readonly late?: boolean;
+  /** As in the receive. A leader needs it for the leases of a predecessor that has crashed. */
+  readonly ignoresMaxAttempts?: boolean | undefined;
   readonly ack: readonly string[];
   readonly nack: readonly {
     readonly lease: string;

@@ -168,7 +168,8 @@ function splitByPartition(
     }
     const batch = batchFor(batches, route.port, message, producer);
     const sequence = producer?.oneShot ? batch.messages.length : (message.sequence ?? 0);
-    const item = { message: toEntry(message, route, user), sequence, ttlMs: message.ttlMs };
+    const { ttlMs, keepsKeyOrder } = message;
+    const item = { message: toEntry(message, route, user), sequence, ttlMs, keepsKeyOrder };
     batch.messages.push(route.replace ? { ...item, replace: route.replace } : item);
     batch.indexes.push(index);
   }

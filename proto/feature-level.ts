@@ -4,6 +4,7 @@ import type { IEntry, IGroupOptions } from './log-messages.ts';
 import { wrappedHashPrefix } from './mosquitto-hash.ts';
 import { groupOptions, type OptionTable, topicOptions } from './options.ts';
 import { hasFreePeriod } from './typed-rate.ts';
+
 /**
  * The highest feature level that this release understands. A level is a set of entry kinds and fields in the log. Nothing of
  * a level is written before the cluster is at that level: an older node would stop at a new kind, or drop a new field.

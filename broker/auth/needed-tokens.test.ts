@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { keyReplacementFeatureLevel } from '../../proto/feature-level.ts';
+import { keyReplacementFeatureLevel, sqsRulesFeatureLevel } from '../../proto/feature-level.ts';
 import { accessKeyOf } from './access-keys.ts';
-import { withAuth } from './test/with-auth.ts';
+import { refusalOf, withAuth } from './test/with-auth.ts';
 
 const dayMs = 24 * 3_600_000;
 
@@ -26,5 +26,29 @@ test('a token is needed for 8 days after a call, also with its SQS key, and whil
     await auth.serviceTokens.remove(admin, device.id);
     assert.equal(needed(), []);
   }));
+
+test('the expired key of a RedrivePolicy stays without rights or warnings, until it is revoked', async () => {
+  for (const how of ['removal', 'replacement', 'reset', 'disabling']) {
+    await withAuth(async ({ auth, catalog, clock }) => {
+      catalog.commitNow({ featureLevelRaised: { level: sqsRulesFeatureLevel } });
+      const logIn = async (name: string) => auth.verify((await auth.openSessionFor(name)).accessToken);
+      await auth.register('ana', 'correct horse battery');
+      const wanted = { name: 'key', pattern: '*', rights: ['admin' as const], lifetimeMs: dayMs, sqs: true };
+      const key = await auth.serviceTokens.create(await logIn('ana'), wanted);
+      const deadRoute = { setBy: 'ana', token: key.id, isSqsPolicy: true };
+      catalog.commitNow({ groupDefined: { name: 'jobs', owner: 'ana', options: { deadTo: 'failed', deadRoute } } });
+      clock.time += 2 * dayMs;
+      await auth.removeExpiredSessions();
+      assert.equal([catalog.fold.sessions.get(key.id)?.id, auth.neededTokens()], [key.id, []]);
+      assert.is(await refusalOf(() => auth.accessKeys.find(key.accessKeyId!)), 'token_expired');
+      assert.is(await refusalOf(() => auth.verify(key.token)), 'token_expired');
+      const admin = await logIn(await auth.ensureAdmin());
+      if (how === 'removal') await auth.serviceTokens.remove(await logIn('ana'), key.id);
+      else if (how === 'replacement') assert.is((await auth.replaceSigningKey(admin)).endedTokens[0]?.id, key.id);
+      else await auth.alterUser(admin, 'ana', how === 'reset' ? { password: 'another long one' } : { disabled: true });
+      assert.is(catalog.fold.sessions.get(key.id), undefined, how);
+    });
+  }
+});
 
 test.run();

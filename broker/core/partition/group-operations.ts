@@ -19,6 +19,8 @@ type Operation = InputOf<'purge' | 'redrive' | 'deleteMessage' | 'dropMoved' | '
  */
 export class GroupOperations extends PartitionPart {
   readonly #seeking: Seeking;
+  /** The log's end when this leader began. An earlier leader may have copied the letters that died before it. */
+  readonly #firstOffset = this.leader.log.logEnd;
   /** For each group: the offset of the latest death whose letter this leader may have copied to another queue. */
   readonly #copiedUpTo = new WeakMap<DeliveryGroup, number>();
 
@@ -180,8 +182,7 @@ export class GroupOperations extends PartitionPart {
   #hasMovedOn({ group, leases }: GroupDispatcher, offset: number, attempt: number): boolean {
     const letter = group.dead.get(offset);
     if (letter === undefined) return leases.has(offset) || group.attemptsOfLive(offset)! > attempt;
-    const isFromEarlierLeader = this.leader.log.epochs.at(letter.at) < this.leader.leaderEpoch;
-    if (isFromEarlierLeader && group.definition.deadTo !== undefined) return true;
+    if (letter.at < this.#firstOffset && group.definition.deadTo !== undefined) return true;
     return letter.attempts > attempt || letter.at <= (this.#copiedUpTo.get(group) ?? 0);
   }
 

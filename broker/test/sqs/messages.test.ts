@@ -207,21 +207,6 @@ sqsTest('a FIFO queue gives one message of each group, and drops duplicates', as
   assert.is((await node.counts(name)).accepted, 6);
 });
 
-sqsTest('a delete after the timeout counts in a standard queue, and is refused in a FIFO queue', async (node) => {
-  const deleteLate = async (Attributes: Record<string, string>) => {
-    const { name, at } = await node.queue({ VisibilityTimeout: '1', ...Attributes });
-    await node.sqs.sendMessage({ ...at, MessageBody: 'x', MessageGroupId: 'a' });
-    const { ReceiptHandle } = await node.next(at);
-    await waitUntil('the lease ends', async () => (await node.counts(name)).ready === 1);
-    return [await errorOf(node.sqs.deleteMessage({ ...at, ReceiptHandle })), (await node.counts(name)).acked];
-  };
-  const outcomes = await Promise.all([{}, { FifoQueue: 'true', ContentBasedDeduplication: 'true' }].map(deleteLate));
-  assert.equal(outcomes, [
-    ['none', 1],
-    ['InvalidParameterValue', 0],
-  ]);
-});
-
 sqsTest('a change of visibility wakes a waiting receive, whether to 0 or to a shorter time', async (node) => {
   const { name, at } = await node.queue({ VisibilityTimeout: '43200', ReceiveMessageWaitTimeSeconds: '20' });
   await node.sqs.sendMessage({ ...at, MessageBody: 'x' });

@@ -63,4 +63,19 @@ test('renewAll reloads every certificate, changed or not', () =>
     assert.is(logged.at(-1), 'there is no certificate to read again');
   }));
 
+test('a changed CA file is reported with its own name', () =>
+  withTemporaryFolder(async (folder) => {
+    const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
+    const { cert, key } = nodes.get('n1')!;
+    const reported: unknown[] = [];
+    const renewal = new CertificateRenewal({} as never, (_, facts) => reported.push(facts?.file), 20);
+    const pem = readFileSync(ca);
+    renewal.add({ key, certificates: { 'tls-cert': cert, 'mqtt-client-ca': ca }, reload: () => {} });
+    await waitUntil('it is reported', () => {
+      writeFileSync(ca, pem);
+      return reported.length > 0;
+    }).finally(() => renewal.close());
+    assert.is(reported[0], ca);
+  }));
+
 test.run();

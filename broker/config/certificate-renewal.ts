@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import type { Logger } from 'pino';
 import type { NoteEvent } from '../../proto/event-table.ts';
+import { textOf } from '../../proto/text-file.ts';
 import type { ExpiringCertificate } from '../runtime/time/expiry-watch.ts';
 
 export interface Renewable {
@@ -17,7 +18,7 @@ export class CertificateRenewal {
   readonly #log: Pick<Logger, 'info'>;
   readonly #note: NoteEvent;
   readonly #pollMs: number;
-  readonly #watched: { readonly files: readonly string[]; readonly renew: () => void }[] = [];
+  readonly #watched: { readonly file: string; readonly renew: () => void; readonly isOwn: boolean }[] = [];
   readonly #inUse = new Map<string, readonly ExpiringCertificate[]>();
 
   constructor(log: Pick<Logger, 'info'>, note: NoteEvent, pollMs = 5_000) {
@@ -26,7 +27,7 @@ export class CertificateRenewal {
     this.#pollMs = pollMs;
   }
 
-  /** Reloads a certificate whenever one of its files changes. A half-written pair of files is refused. */
+  /** Reloads a certificate whenever one of its files changes, and reports that file. A half-written pair of files is refused. */
   add({ key, certificates, reload }: Renewable): void {
     const files = [...Object.values(certificates), key].filter((file) => file !== undefined);
     const cert = files[0]!;
@@ -34,19 +35,22 @@ export class CertificateRenewal {
       for (const [use, file] of Object.entries(certificates)) if (file) this.#inUse.set(use, certificatesIn(file, use));
     };
     readEnds();
-    const renew = () => {
+    const renewerOf = (file: string) => () => {
       try {
         reload();
         readEnds();
-        const { validTo } = new X509Certificate(readFileSync(cert));
-        this.#note('certificate_renewed', { file: cert, validTo });
+        const { validTo } = new X509Certificate(textOf(readFileSync(file)));
+        this.#note('certificate_renewed', { file, validTo });
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
-        this.#note('certificate_refused', { file: cert, reason });
+        this.#note('certificate_refused', { file, reason });
       }
     };
-    this.#watched.push({ files, renew });
-    for (const file of files) watchFile(file, { interval: this.#pollMs, persistent: false }, renew);
+    for (const file of new Set(files)) {
+      const renew = renewerOf(file === key ? cert : file);
+      this.#watched.push({ file, renew, isOwn: file === cert });
+      watchFile(file, { interval: this.#pollMs, persistent: false }, renew);
+    }
   }
 
   /** The certificates as they were loaded. A file that was refused changes nothing here. */
@@ -57,11 +61,11 @@ export class CertificateRenewal {
   /** Reloads all certificates now, changed or not. */
   renewAll(): void {
     if (this.#watched.length === 0) this.#log.info('there is no certificate to read again');
-    for (const { renew } of this.#watched) renew();
+    for (const { renew, isOwn } of this.#watched) if (isOwn) renew();
   }
 
   close(): void {
-    for (const { files, renew } of this.#watched) for (const file of files) unwatchFile(file, renew);
+    for (const { file, renew } of this.#watched) unwatchFile(file, renew);
     this.#watched.length = 0;
   }
 }
@@ -69,7 +73,7 @@ export class CertificateRenewal {
 /** Reads all certificates of a PEM file: a chain, or several CAs. TLS itself decides whether the file is usable. */
 function certificatesIn(file: string, use: string): ExpiringCertificate[] {
   try {
-    const blocks = readFileSync(file, 'utf8').match(/-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]+-----END[^\n]+/g) ?? [];
+    const blocks = textOf(readFileSync(file)).match(/-----BEGIN [A-Z0-9 ]*CERTIFICATE-----[^-]+-----END[^\n]+/g) ?? [];
     return blocks.map((pem) => {
       const { subject = '', validToDate } = new X509Certificate(pem);
       return { use, file, subject: subject.replaceAll('\n', ', '), endsAt: validToDate.getTime() };

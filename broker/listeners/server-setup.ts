@@ -1,8 +1,10 @@
 // Addresses and certificates, as all built-in listeners check them.
+
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, isIPv4, isIPv6, type Server } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
+import { textOf } from '../../proto/text-file.ts';
 import { ListenError, type ListenerContext, type TlsFiles } from './listener.ts';
 
 const defaultPorts: Readonly<Record<string, number>> = {
@@ -56,19 +58,39 @@ export function toListenAddress(url: URL, { insecure }: { readonly insecure: boo
  * is unreadable or the key does not match.
  */
 export function readServerTls(files: TlsFiles, clientCa?: string): SecureContextOptions {
-  const ca = clientCa && readPem('--mqtt-client-ca', clientCa, (pem) => new X509Certificate(pem)).pem;
+  const ca = clientCa && readPem('--mqtt-client-ca', clientCa, trustingIntermediates).parsed;
   const cert = readPem('--tls-cert', files.cert, (pem) => new X509Certificate(pem));
   const key = readPem('--tls-key', files.key, createPrivateKey);
   if (cert.parsed.checkPrivateKey(key.parsed)) return { ca, cert: cert.pem, key: key.pem, minVersion: 'TLSv1.2' };
   throw new ListenError('bad_certificate', `The key in ${files.key} is not that of the certificate in ${files.cert}.`);
 }
 
+/** OpenSSL's addition to a certificate that says "trusted for TLS clients". */
+const clientTrust = Buffer.from('300c300a06082b06010505070302', 'hex');
+
+/** Marks each intermediate CA whose issuer is not in the file as trusted. Without the mark, OpenSSL trusts only roots. */
+function trustingIntermediates(pem: string): string {
+  new X509Certificate(pem);
+  const plain = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+  const all = (pem.match(plain) ?? []).map((block) => new X509Certificate(block));
+  return pem.replace(plain, (block) => {
+    const certificate = new X509Certificate(block);
+    if (!certificate.ca || all.some((issuer) => certificate.checkIssued(issuer))) return block;
+    const lines = Buffer.concat([certificate.raw, clientTrust])
+      .toString('base64')
+      .replace(/.{1,64}/g, '$&\n');
+    return `-----BEGIN TRUSTED CERTIFICATE-----\n${lines}-----END TRUSTED CERTIFICATE-----`;
+  });
+}
+
 function readPem<T>(option: string, file: string, parse: (pem: string) => T) {
   try {
-    const pem = readFileSync(file, 'utf8');
+    const pem = textOf(readFileSync(file));
     return { pem, parsed: parse(pem) };
   } catch (cause) {
-    const reason = `${option} ${file}: ${(cause as Error).message}`;
+    const { code, message } = cause as NodeJS.ErrnoException;
+    const isNoPem = code === 'ERR_OSSL_PEM_NO_START_LINE' || code === 'ERR_OSSL_UNSUPPORTED';
+    const reason = `${option} ${file}: ${isNoPem ? 'it must be PEM text, which begins with -----BEGIN' : message}`;
     throw new ListenError('bad_certificate', `TLS needs a certificate and its key: ${reason}.`, { cause });
   }
 }

@@ -4,6 +4,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { limits } from '../../proto/limits.ts';
 import { nodeUri } from '../../proto/node-uri.ts';
+import { textOf } from '../../proto/text-file.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { signCertificate } from './sign-certificate.ts';
 
@@ -123,7 +124,8 @@ function existingKey(
   isWanted: (found: X509Certificate) => boolean,
 ): KeyObject | undefined {
   try {
-    const found = { certificate: new X509Certificate(readFileSync(cert)), key: createPrivateKey(readFileSync(key)) };
+    const read = (file: string) => textOf(readFileSync(file));
+    const found = { certificate: new X509Certificate(read(cert)), key: createPrivateKey(read(key)) };
     return found.certificate.checkPrivateKey(found.key) && isWanted(found.certificate) ? found.key : undefined;
   } catch {
     return undefined;

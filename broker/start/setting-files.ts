@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { errorCatalogue } from '../../proto/error-catalogue.ts';
+import { exactTextOf, notText, textOf } from '../../proto/text-file.ts';
 import { fitsPasswordLimits } from '../auth/password-hasher.ts';
 import type { ClusterSettings } from '../config/cluster-settings.ts';
 import type { PeerTls } from '../replication/peer-credentials.ts';
@@ -14,7 +15,7 @@ interface FileSettings {
 export function readFiles({ adminPasswordFile: file, tls, cluster }: FileSettings) {
   if (cluster?.tls !== undefined) readPeerTls(cluster.tls);
   const option = 'admin-password-file';
-  const adminPassword = file === undefined ? undefined : readSettingFile(option, file).trim();
+  const adminPassword = file === undefined ? undefined : readSettingFile(option, file, exactTextOf).trim();
   if (file !== undefined && !fitsPasswordLimits(adminPassword ?? '')) {
     throw new SettingError(option, file, errorCatalogue.weak_password.sentence);
   }
@@ -45,14 +46,14 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /** Reads the file that an option names. @throws SettingError */
-function readSettingFile(option: string, file: string): string {
-  let bytes: Buffer;
+function readSettingFile(option: string, file: string, decode = textOf): string {
+  let text: string;
   try {
-    bytes = readFileSync(file);
+    text = decode(readFileSync(file));
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
     throw new SettingError(option, file, `${reasons[code] ?? message}.`);
   }
-  if (bytes.includes(0)) throw new SettingError(option, file, 'it is UTF-16, or no text: save it as UTF-8.');
-  return bytes.toString('utf8').replace(/^\ufeff/, '');
+  if (text.includes('\0')) throw new SettingError(option, file, notText);
+  return text;
 }

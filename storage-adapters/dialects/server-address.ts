@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
+import { textOf } from '../../proto/text-file.ts';
 import { invalid } from '../partition-rules.ts';
 import { StorageError } from '../storage-adapter.ts';
 
@@ -89,7 +90,7 @@ export function tlsOptions({ tls, authority }: ServerAddress): ConnectionOptions
 
 function readAuthority(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return textOf(readFileSync(file));
   } catch (error) {
     throw new StorageError('invalid', `sslrootcert cannot be read: ${(error as Error).message}`, error);
   }

@@ -1,4 +1,5 @@
 // Turns the tables of proto/options.ts into command-line flags, and their values back into text.
+
 import { readFileSync } from 'node:fs';
 import {
   deliveryOptions,
@@ -11,6 +12,7 @@ import {
   optionHelp,
   optionHint,
 } from '../../proto/options.ts';
+import { notText, textOf } from '../../proto/text-file.ts';
 import { CommandError } from './command-error.ts';
 import { deliveryGroups, inGroups } from './help-groups.ts';
 import { choice, duration, type FormHints, integer, type Option, optionName, repeated, size, text } from './option.ts';
@@ -105,10 +107,15 @@ export function flagOf(spec: OptionSpec): Option<unknown> {
 }
 
 /** Returns the secret itself, or the content of the file after an `@`. Other users of a machine can see arguments. */
-function readSecret(typed: string, spaces = /\s+/g): string {
-  if (!typed.startsWith('@')) return typed;
+function readSecret(typed: string): string {
+  return typed.startsWith('@') ? readSecretFile(typed.slice(1)).trim().replace(/\s+/g, ' ') : typed;
+}
+
+function readSecretFile(file: string): string {
   try {
-    return readFileSync(typed.slice(1), 'utf8').trim().replace(spaces, ' ');
+    const text = textOf(readFileSync(file));
+    if (text.includes('\0')) throw new Error(`${file}: ${notText}`);
+    return text;
   } catch (error) {
     throw new CommandError('usage', (error as Error).message);
   }
@@ -116,7 +123,8 @@ function readSecret(typed: string, spaces = /\s+/g): string {
 
 /** Parses secret headers, each as `name: value` or `name=value`. An error never repeats them. */
 function readSecretHeaders(typed: readonly string[]): Record<string, string> | undefined {
-  const lines = typed.flatMap((one) => (one === 'none' ? [] : (readSecret(one, /\r/g).match(/\S.*/g) ?? [])));
+  const texts = typed.map((one) => (one.startsWith('@') ? readSecretFile(one.slice(1)) : one));
+  const lines = texts.flatMap((text) => (text === 'none' ? [] : (text.match(/\S.*/g) ?? [])));
   const headers = Object.fromEntries(lines.map((line) => /^(.+?)\s*[:=]\s*(.*?)\s*$/.exec(line)?.slice(1) ?? []));
   if (Object.values(headers).filter(Boolean).length === lines.length) return typed.length > 0 ? headers : undefined;
   throw new CommandError('usage', "Write each header as 'Name: value', and each name only once.");

@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { NodeSettings } from '../../main.ts';
 import { type CertificateFiles, makeDevCertificates } from '../../offline/dev-certificates.ts';
+import { signCertificate } from '../../offline/sign-certificate.ts';
 import { NodeClock } from '../../runtime/time/node-clock.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { patienceMs } from '../rig/wait-until.ts';
@@ -125,7 +127,35 @@ test('a certificate counts neither without the setting, nor from a foreign page,
 
 test('a node does not start with a CA file that holds no certificate', async () => {
   const error = await withCertificates({ mqttClientCa: 'package.json' }, async () => {}).catch((error) => error);
-  assert.match(error.message, '--mqtt-client-ca package.json');
+  assert.match(error.message, '--mqtt-client-ca package.json: it must be PEM text');
 });
+
+test('an intermediate CA alone admits its own devices, and none of a sibling CA', () =>
+  withTemporaryFolder((folder) => {
+    const period = { notBefore: new Date(Date.now() - yearMs), notAfter: new Date(Date.now() + yearMs) };
+    const root = { subject: 'root', privateKey: generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey };
+    const issue = (subject: string, by: typeof root, uri?: string) => {
+      const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+      const names = { subject, issuer: by.subject, uri, hosts: [] };
+      return {
+        subject,
+        privateKey,
+        pem: signCertificate({ ...names, ...period, publicKey, issuerKey: by.privateKey }),
+      };
+    };
+    const [own, sibling] = ['own', 'sibling'].map((name) => {
+      const authority = issue(name, root);
+      const device = issue('ana', authority, 'chasqui://user/ana');
+      const files = { ca: join(folder, name), cert: join(folder, `${name}.pem`), key: join(folder, `${name}.key`) };
+      writeFileSync(files.ca, authority.pem);
+      writeFileSync(files.cert, device.pem + authority.pem);
+      writeFileSync(files.key, device.privateKey.export({ type: 'pkcs8', format: 'pem' }));
+      return files;
+    });
+    return withCertificates({ mqttClientCa: own!.ca }, async ({ userOf }) => {
+      for (const scheme of schemes)
+        assert.equal([await userOf(scheme, own), await userOf(scheme, sibling)], ['ana', refused]);
+    });
+  }));
 
 test.run();

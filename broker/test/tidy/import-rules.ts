@@ -137,7 +137,12 @@ export const rooms: readonly Room[] = [
     node: false,
   },
   { at: ['broker/listeners/audited-fields.ts'], ours: [], packages: [], node: false },
-  { at: ['broker/listeners/server-setup.ts'], ours: ['broker/listeners/listener.ts'], packages: [], node: true },
+  {
+    at: ['broker/listeners/server-setup.ts'],
+    ours: ['broker/listeners/listener.ts', 'proto/'],
+    packages: [],
+    node: true,
+  },
   { at: ['broker/listeners/mqtt/packets/'], ours: ['proto/'], packages: [], node: true },
   {
     at: ['broker/listeners/mqtt/'],

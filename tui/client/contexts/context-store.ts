@@ -2,6 +2,7 @@ import { randomBytes, X509Certificate } from 'node:crypto';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { textOf } from '../../../proto/text-file.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { type ContextMark, isContextMark, markOf } from './context-mark.ts';
 import { contentOf, withFileLock } from './file-lock.ts';
@@ -144,7 +145,7 @@ export class ContextStore {
 function parseContexts(text: string, file: string): Contexts {
   let value: unknown;
   try {
-    value = JSON.parse(text.trimStart());
+    value = JSON.parse(text);
   } catch {
     throw damaged(file, 'it is not JSON');
   }
@@ -180,13 +181,12 @@ function damaged(file: string, why: string): ChasquiError {
  */
 export async function readAuthority(file: string): Promise<string> {
   try {
-    const text = await readFile(file, 'utf8');
+    const text = textOf(await readFile(file));
     new X509Certificate(text);
     return text;
   } catch (cause) {
     const { syscall, message } = cause as NodeJS.ErrnoException;
-    const why =
-      syscall === undefined ? 'it must be PEM text (-----BEGIN CERTIFICATE-----) in UTF-8, with line feeds' : message;
+    const why = syscall === undefined ? 'it must be PEM text (-----BEGIN CERTIFICATE-----)' : message;
     const detail = `${file} is not a CA certificate: ${why}.`;
     throw new ChasquiError('invalid_request', { detail, cause });
   }

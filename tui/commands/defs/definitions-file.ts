@@ -1,14 +1,13 @@
 // Reads and writes a definitions file, YAML or JSON, and finds the line of a mistake in it.
 
-import { isUtf8 } from 'node:buffer';
 import { Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit, type YAMLError } from 'yaml';
 import { escapeBare } from '../../../proto/escape-bare.ts';
+import { invalidLineOf, lineMatching, notText, textOf } from '../../../proto/text-file.ts';
 import type { DefinitionSet, Issue } from '../../client/client.ts';
 import { checkDefinitions, isMapping } from '../../client/definitions/check-definitions.ts';
 import { fieldsOf } from '../../client/definitions/sections.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { decodeText } from '../parse/decode-text.ts';
 import { readAtMost, readFile } from '../parse/read-payload.ts';
 import { sizeText } from '../print/units.ts';
 import type { Conversion, Skipped } from './conversion.ts';
@@ -102,17 +101,11 @@ const escapeLines = (text: string): string => text.replace(/[^\n]+/g, escapeBare
 
 async function readText(name: string, stream: AsyncIterable<Buffer | string>): Promise<string> {
   const tooLarge = () => invalid(name, `The file is larger than ${sizeText(fileBytesMax)}. Split it.`);
-  const utf8 = decodeText(await readAtMost(stream, fileBytesMax, tooLarge));
-  const text = utf8.toString().replace(/\r\n?/g, '\n');
-  if (isUtf8(utf8) && !text.includes('\0')) return text;
-  throw invalid(
-    `${name}:${lineMatching(text, /[\0\ufffd]/)}`,
-    'This is neither UTF-8 nor UTF-16. Save the file as UTF-8.',
-  );
+  const bytes = await readAtMost(stream, fileBytesMax, tooLarge);
+  const line = invalidLineOf(bytes);
+  if (line > 0) throw invalid(`${name}:${line}`, notText);
+  return textOf(bytes);
 }
-
-/** The number of the first line that matches, or 0. */
-const lineMatching = (text: string, pattern: RegExp) => text.split('\n').findIndex((line) => pattern.test(line)) + 1;
 
 /** Parses YAML, of which JSON is a subset. */
 function parse(name: string, text: string) {

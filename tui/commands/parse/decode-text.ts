@@ -1,15 +1,7 @@
+import { encodingOf, signatureBytes, utf16TextOf } from '../../../proto/text-file.ts';
 import { usageError } from '../command-error.ts';
 
-type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
-
-const printable = '[\\t\\n\\r -~]';
-const utf16 = {
-  'utf-16le': new RegExp(`^(?:\\xff\\xfe|(?:${printable}\\0){2})`),
-  'utf-16be': new RegExp(`^(?:\\xfe\\xff|(?:\\0${printable}){2})`),
-};
 const utf8Mark = Buffer.from('\ufeff');
-/** Bytes at the start of a file that tell its encoding. */
-const signatureBytes = 4;
 
 /**
  * Whether these first bytes of a stream are too few to tell UTF-8 from UTF-16. False as early as possible, so that a
@@ -18,26 +10,13 @@ const signatureBytes = 4;
 const isUndecided = (start: Buffer): boolean =>
   start.length < signatureBytes && /^(?:.?$|[\0\xef\xfe\xff]|.\0)/s.test(start.toString('latin1'));
 
-/** Detects the encoding by the byte order mark, or by the zero bytes between the first letters of UTF-16. */
-function encodingOf(bytes: Buffer): Encoding {
-  const start = bytes.toString('latin1', 0, signatureBytes);
-  return (['utf-16le', 'utf-16be'] as const).find((encoding) => utf16[encoding].test(start)) ?? 'utf-8';
-}
-
 export const withoutMark = (bytes: Buffer): Buffer =>
   bytes[0] === utf8Mark[0] && bytes.indexOf(utf8Mark) === 0 ? bytes.subarray(utf8Mark.length) : bytes;
 
 /** Converts UTF-8 or UTF-16 text to UTF-8 without a byte order mark. Returns other bytes unchanged. */
 export function decodeText(bytes: Buffer): Buffer {
-  const encoding = encodingOf(bytes);
-  if (encoding === 'utf-8') return withoutMark(bytes);
-  try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what tells text from other bytes
-    return /[\0-\x08\x0e-\x1f]/.test(text) ? bytes : Buffer.from(text);
-  } catch {
-    return bytes;
-  }
+  const text = utf16TextOf(bytes);
+  return text === undefined ? withoutMark(bytes) : Buffer.from(text);
 }
 
 /**

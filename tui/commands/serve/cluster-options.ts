@@ -62,7 +62,10 @@ function secretOf(file: string | undefined, variable: string | undefined): strin
   throw usageError(`The nodes of a cluster share a secret: add --cluster-secret-file FILE, or set ${secretVariable}.`);
 }
 
-/** Reads a file with a secret. `what` names it in an error. @throws CommandError `usage` */
+/**
+ * Reads a cluster's secret. It is never converted, because any file works as a secret, and running nodes depend on its
+ * bytes. `what` names it in an error. @throws CommandError `usage`
+ */
 export function readSecret(file: string, what: string): string {
   try {
     return readFileSync(file, 'utf8').trim();

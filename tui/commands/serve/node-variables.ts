@@ -2,6 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
+import { invalidLineOf, notText, textOf } from '../../../proto/text-file.ts';
 import { configFolder } from '../../client/contexts/context-store.ts';
 import { usageError } from '../command-error.ts';
 import { parseSettings, type Setting } from './parse-settings.ts';
@@ -106,10 +107,7 @@ function readText(path: string, isNamed: boolean): string | undefined {
   if (isNamed && bytes.length === 0 && statSync(path).isFile()) {
     throw usageError(`${path} is empty; for a node without settings write --config ${noFile}.`);
   }
-  if (bytes.includes(0)) throw usageError(`${path} is UTF-16, or no text: save it as UTF-8.`);
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    throw usageError(`${path} is not UTF-8: save it as that.`);
-  }
+  const line = invalidLineOf(bytes);
+  if (line > 0) throw usageError(`${path}, line ${line}: ${notText}`);
+  return textOf(bytes);
 }

@@ -65,12 +65,12 @@ test('an unknown setting or a malformed line stops the start and is named', asyn
   }
 });
 
-test('a file from Windows is read, one in UTF-16 is refused with that word', async () => {
+test('a file from Windows is read, also in UTF-16, and one in Latin-1 is refused with its line', async () => {
   const text = '\ufeffCHASQUI_NODE_DATA=/srv/b\u00fccher#2\r\nCHASQUI_NODE_LOG_LEVEL=WARN # comment\r\n';
   const { settings } = await printed(Buffer.from(text));
   assert.equal([settings.data[0], settings['log-level'][0]], ['/srv/b\u00fccher#2', 'warn']);
-  assert.match((await printed(Buffer.from(text, 'utf16le'))).err, /FILE is UTF-16, .*save it as UTF-8/);
-  assert.match((await printed(Buffer.from(text, 'latin1'))).err, /FILE is not UTF-8/);
+  assert.equal((await printed(Buffer.from(text, 'utf16le'))).settings.data[0], settings.data[0]);
+  assert.match((await printed(Buffer.from(text, 'latin1'))).err, /FILE, line 1: This is neither UTF-8 nor UTF-16/);
 });
 
 test('a comment after a path, or a "#" in a secret, is refused without showing the secret', async () => {

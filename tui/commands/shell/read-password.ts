@@ -1,8 +1,8 @@
 import { limits } from '../../../proto/limits.ts';
+import { textOf } from '../../../proto/text-file.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { flag, one } from '../option.ts';
-import { decodeText } from '../parse/decode-text.ts';
 import { readAtMost } from '../parse/read-payload.ts';
 import { canAsk } from './shell.ts';
 
@@ -62,7 +62,7 @@ function fromPrompt({ shell, signal }: CommandContext): PasswordReader {
 function fromLines({ shell }: CommandContext): PasswordReader {
   let all: Promise<string[]> | undefined;
   const lines = () => {
-    all ??= readAll(shell.stdin).then((typed) => typed.split(/\r\n?|\n/));
+    all ??= readAll(shell.stdin).then((typed) => typed.split('\n'));
     return all;
   };
   const read = async (question: string): Promise<string> => {
@@ -85,5 +85,5 @@ const bytesMax = 2 * (limits.passwordBytesMax + 2);
 
 async function readAll(stdin: AsyncIterable<Uint8Array | string>): Promise<string> {
   const bytes = await readAtMost(stdin, bytesMax, () => usageError('stdin holds more than a password.'));
-  return decodeText(bytes).toString('utf8');
+  return textOf(bytes);
 }

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import type { CopiedStore } from '../../../broker/offline/copy-store.ts';
+import { textOf } from '../../../proto/text-file.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { text as textOption } from '../option.ts';
-import { decodeText } from '../parse/decode-text.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { bytesText, countText } from '../print/units.ts';
 import { text } from '../print/view.ts';
@@ -50,7 +50,7 @@ export const copy = defineCommand({
 
 function readUrl(file: string): string {
   try {
-    return decodeText(readFileSync(file)).toString().trim();
+    return textOf(readFileSync(file)).trim();
   } catch (error) {
     throw usageError(`--to-file: ${(error as Error).message}`);
   }

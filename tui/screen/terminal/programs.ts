@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { exactTextOf } from '../../../proto/text-file.ts';
 import type { Terminal } from '../screen.ts';
 
 export const showInPager = (terminal: Terminal, bytes: Uint8Array): Promise<void> =>
@@ -15,7 +16,7 @@ export async function editInEditor(terminal: Terminal, text: string): Promise<st
     await writeFile(file, text, { mode: 0o600 });
     await terminal.lend(() => runOnTerminal(process.env.VISUAL || process.env.EDITOR || 'vi', [file]));
     // Editors add a final newline.
-    return (await readFile(file, 'utf8')).replace(/\r?\n$/, '');
+    return exactTextOf(await readFile(file)).replace(/\r?\n$/, '');
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

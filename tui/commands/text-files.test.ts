@@ -1,0 +1,57 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { readServerTls } from '../../broker/listeners/server-setup.ts';
+import { makeDevCertificates } from '../../broker/offline/dev-certificates.ts';
+import { readFiles, readPeerTls } from '../../broker/start/setting-files.ts';
+import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
+import { groupOptions } from '../../proto/options.ts';
+import { readAuthority } from '../client/contexts/context-store.ts';
+import { readFlags } from './option-flags.ts';
+import { readSecret } from './serve/cluster-options.ts';
+
+/** A text in each encoding, with and without a byte order mark, and with each line end. */
+function formsOf(text: string): Buffer[] {
+  const texts = ['\n', '\r\n', '\r'].flatMap((end) => ['', '\ufeff'].map((mark) => mark + text.replaceAll('\n', end)));
+  return texts.flatMap((one) => [Buffer.from(one), Buffer.from(one, 'utf16le'), Buffer.from(one, 'utf16le').swap16()]);
+}
+
+/** Saves a text in each form, and expects `read` to give the same for all. */
+const readsAs = (expected: unknown, text: string, read: (file: string) => unknown) =>
+  withTemporaryFolder(async (folder) => {
+    for (const [index, bytes] of formsOf(text).entries()) {
+      writeFileSync(join(folder, 'file'), bytes);
+      assert.equal(await read(join(folder, 'file')), expected, `form ${index}`);
+    }
+  });
+
+test('certificates and keys are read in each encoding and with each line end', () =>
+  withTemporaryFolder(async (folder) => {
+    const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
+    const own = nodes.get('n1')!;
+    const [caText, certText, keyText] = [ca, own.cert, own.key].map((file) => readFileSync(file, 'utf8'));
+    await readsAs(caText, caText!, readAuthority);
+    await readsAs(caText, caText!, (file) => readServerTls(own, file).ca);
+    await readsAs(caText, caText!, (file) => readPeerTls({ ...own, ca: file }).ca);
+    await readsAs(certText, certText!, (cert) => readServerTls({ ...own, cert }).cert);
+    await readsAs(keyText, keyText!, (key) => readServerTls({ ...own, key }).key);
+  }));
+
+test("a password and a webhook's headers are read in each encoding and with each line end", async () => {
+  await readsAs('contraseña', 'contraseña\n', (adminPasswordFile) => readFiles({ adminPasswordFile }).adminPassword);
+  const headersIn = (file: string) => readFlags(groupOptions, { webhookHeader: [`@${file}`] }).webhookHeaders;
+  await readsAs({ 'X-One': '1', 'X-Two': '2' }, 'X-One: 1\nX-Two: 2\n', headersIn);
+});
+
+test('a secret keeps its inner line ends, and the secret of a cluster keeps all its bytes', () =>
+  withTemporaryFolder(async (folder) => {
+    const file = join(folder, 'secret');
+    writeFileSync(file, 'first\r\nsecond\r\n');
+    assert.is(readFiles({ adminPasswordFile: file }).adminPassword, 'first\r\nsecond');
+    assert.is(readSecret(file, ''), 'first\r\nsecond');
+    writeFileSync(file, Buffer.from('ab', 'utf16le'));
+    assert.is(readSecret(file, ''), 'a\0b\0');
+  }));
+
+test.run();

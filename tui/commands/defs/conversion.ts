@@ -3,6 +3,9 @@ import type { Right } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Issue } from '../../client/client.ts';
 import { type Item, type Kind, keyOf } from '../../client/definitions/sections.ts';
+import { CommandError } from '../command-error.ts';
+
+export const invalid = (place: string, cause: string) => new CommandError('invalid_definitions', `${place}: ${cause}`);
 
 /** A part of the file that has no equivalent, or only a rough one. */
 export interface Skipped {
@@ -11,7 +14,7 @@ export interface Skipped {
   readonly kind: string;
   readonly name: string;
   readonly reason: string;
-  /** Its place in the file: a JSON pointer, or the number of a line. */
+  /** Its place in the file: a JSON pointer, or `file:line`. */
   readonly path: string;
 }
 
@@ -44,7 +47,12 @@ export class Conversion {
   protected defineUser(user: Item, path: string): boolean {
     const name = String(user.name);
     if (new RegExp(limits.usernamePattern).test(name) && this.define('user', user, path)) return true;
-    this.skip('user', name, path, 'A user name has 1 to 64 of A-Z a-z 0-9 . _ @ : -, and is unique whatever its case.');
+    this.skip(
+      'user',
+      name,
+      path,
+      'Left out. A user name has 1 to 64 of A-Z a-z 0-9 . _ @ : -, and is unique whatever its case.',
+    );
     return false;
   }
 

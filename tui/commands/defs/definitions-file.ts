@@ -2,6 +2,7 @@
 
 import { Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit, type YAMLError } from 'yaml';
 import { escapeBare } from '../../../proto/escape-bare.ts';
+import { importFeatureLevel } from '../../../proto/feature-level.ts';
 import { invalidLineOf, lineMatching, notText, textOf } from '../../../proto/text-file.ts';
 import type { DefinitionSet, Issue } from '../../client/client.ts';
 import { checkDefinitions, isMapping } from '../../client/definitions/check-definitions.ts';
@@ -10,8 +11,9 @@ import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { readAtMost, readFile } from '../parse/read-payload.ts';
 import { sizeText } from '../print/units.ts';
-import type { Conversion, Skipped } from './conversion.ts';
-import { fromMosquitto, isAclFile } from './mosquitto.ts';
+import { type Conversion, invalid, type Skipped } from './conversion.ts';
+import { fromMosquitto } from './mosquitto.ts';
+import { type MosquittoFiles, readMosquitto } from './mosquitto-files.ts';
 import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';
 
 const fileBytesMax = 16 * 1024 * 1024;
@@ -28,8 +30,6 @@ export interface DefinitionsFile {
   placeOf(path: string): string;
 }
 
-const invalid = (place: string, cause: string) => new CommandError('invalid_definitions', `${place}: ${cause}`);
-
 /**
  * Reads and checks a file, or stdin for `-`.
  * @throws CommandError `file_unreadable`, `invalid_definitions`
@@ -37,9 +37,10 @@ const invalid = (place: string, cause: string) => new CommandError('invalid_defi
 export async function readDefinitionsFile(file: string, context: CommandContext): Promise<DefinitionsFile> {
   const name = file === '-' ? 'stdin' : file;
   const text = await readText(name, file === '-' ? context.shell.stdin : readFile(file));
-  const broker = isAclFile(text) && (await (await context.client()).definitions.export(context.call));
+  const files = await readMosquitto(name, text, (other) => readText(other, readFile(other)));
+  const mosquitto = files && (await convertMosquitto(files, context));
   try {
-    return definitionsOf(name, text, context, broker ? fromMosquitto(text, broker) : undefined);
+    return definitionsOf(name, text, context, mosquitto);
   } catch (error) {
     // Text from a web page has no-break spaces. As indentation or after a colon, they cause misleading errors.
     const line = lineMatching(text, /^[ -]*(?:"?\w+"?:)? *\u00a0/);
@@ -47,11 +48,27 @@ export async function readDefinitionsFile(file: string, context: CommandContext)
   }
 }
 
+/** Converts Mosquitto's files. @throws CommandError `forbidden`, `upgrade_needed` if the import could only fail */
+async function convertMosquitto(files: MosquittoFiles, { client, call }: CommandContext): Promise<Conversion> {
+  const broker = await (await client()).definitions.export(call);
+  if (files.settings === undefined) return fromMosquitto(files, broker);
+  if (broker.users === undefined)
+    throw new CommandError(
+      'forbidden',
+      'Only an admin can import mosquitto.conf. Log in as one: a token is not enough.',
+    );
+  const { featureLevel = 0 } = await (await client()).cluster(call);
+  if (featureLevel >= importFeatureLevel) return fromMosquitto(files, broker);
+  const sentence = `Importing mosquitto.conf needs feature level ${importFeatureLevel}. Upgrade every node.`;
+  throw new CommandError('upgrade_needed', sentence);
+}
+
 /** Parses and checks a file's text. Throws the last mistake, and prints the earlier ones as notes. */
-function definitionsOf(name: string, text: string, context: CommandContext, acl?: Conversion): DefinitionsFile {
-  const { value, lineOf } = acl ? { value: undefined, lineOf: Number } : parse(name, text);
-  const inFile = (path: string) => `${name}:${lineOf(path)}`;
-  const converted = isRabbitMq(value) ? fromRabbitMq(value) : acl;
+function definitionsOf(name: string, text: string, context: CommandContext, mosquitto?: Conversion): DefinitionsFile {
+  const parsed = mosquitto ? undefined : parse(name, text);
+  const value = parsed?.value;
+  const inFile = (path: string) => (parsed ? `${name}:${parsed.lineOf(path)}` : path);
+  const converted = isRabbitMq(value) ? fromRabbitMq(value) : mosquitto;
   const placeOf = (path: string) => inFile(converted?.originOf(path) ?? path);
   const unset: Issue[] = [];
   const filled = converted?.definitions ?? withVariables(value, context.shell.env, unset);

@@ -8,7 +8,7 @@ import { plain, text } from '../print/view.ts';
 import type { DefinitionsFile } from './definitions-file.ts';
 import { countsText, type Row, rowText, withUnits } from './definitions-text.ts';
 
-const file = one('A YAML or JSON file, a RabbitMQ export or a Mosquitto acl_file; - is stdin');
+const file = one('A YAML or JSON file, a RabbitMQ export, or a mosquitto.conf or its acl_file; - is stdin');
 
 const exportDefinitions = defineCommand({
   name: 'defs export',
@@ -54,13 +54,17 @@ export const apply = defineCommand({
   name: 'defs apply',
   summary: 'Make the broker match a file',
   details:
-    'An option that the file leaves out returns to its default. Applying a file twice changes nothing. If one difference cannot be applied, nothing is. New users have no password until an admin sets one.',
+    'An option that the file leaves out returns to its default. Applying a file twice changes nothing. If one difference cannot be applied, nothing is. New users have no password until an admin sets one, unless they bring it from Mosquitto.',
   arguments: { file },
   options: {
     dryRun: flag('Show the changes without making them'),
     prune: flag('Delete empty resources that are not in the file, and list those that stay'),
   },
-  examples: ['chasqui defs apply broker.yaml --dry-run', 'chasqui defs apply broker.yaml --prune'],
+  examples: [
+    'chasqui defs apply broker.yaml --dry-run',
+    'chasqui defs apply broker.yaml --prune',
+    'chasqui defs apply /etc/mosquitto/mosquitto.conf --dry-run',
+  ],
   client: true,
   view: () => text(rowText),
   async *run({ args, options: { dryRun, prune }, context }) {
@@ -79,10 +83,13 @@ export const apply = defineCommand({
     }
     const done = yield* carryOut(source, plan, context);
     context.note(`${countsText(done, true) || 'Nothing to change'}.`);
-    if (done.some(({ action, kind }) => action === 'create' && kind === 'user'))
-      context.note('New users cannot log in until `chasqui user passwd NAME` gives them a password.');
+    if (done.some(lacksPassword))
+      context.note('New users without a password cannot log in until `chasqui user passwd NAME` gives them one.');
   },
 });
+
+const lacksPassword = ({ action, kind, fields }: Change) =>
+  action === 'create' && kind === 'user' && !fields.some(({ field }) => field === 'passwordHash');
 
 async function planFile(name: string, prune: boolean, context: CommandContext) {
   const source = await (await import('./definitions-file.ts')).readDefinitionsFile(name, context);

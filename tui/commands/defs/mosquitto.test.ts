@@ -3,17 +3,21 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { DefinitionSet } from '../../client/client.ts';
 import { withCommands } from '../test/with-commands.ts';
-import { fromMosquitto, isAclFile } from './mosquitto.ts';
+import { fromMosquitto } from './mosquitto.ts';
+import { isAclFile, linesOf } from './mosquitto-files.ts';
 
-/** Converts lines that are separated by semicolons. The notes leave out the last one, which every file gets. */
+/** Converts lines that are separated by semicolons. The notes leave out those about the whole file. */
 function convert(lines: string, broker: DefinitionSet = {}) {
-  const { definitions, skipped, issues } = fromMosquitto(lines.replaceAll('; ', '\n'), broker);
+  const { definitions, skipped, issues } = fromMosquitto(
+    { start: '', acl: linesOf('', lines.replaceAll('; ', '\n')) },
+    broker,
+  );
   assert.match(skipped.pop()!.reason, 'cluster settings --closed yes');
   return {
     grants: definitions.grants!.map(({ user, pattern, rights }) => `${user} ${pattern} ${rights}`),
     topics: definitions.topics?.filter((topic) => topic.private).map(({ name }) => name),
-    notes: skipped.map(({ path, reason }) => `${path}: ${reason}`),
-    mistakes: issues.map(({ path }) => path),
+    notes: skipped.filter(({ path }) => path).map(({ path, reason }) => `${path.slice(1)}: ${reason}`),
+    mistakes: issues.map(({ path }) => path.slice(1)),
   };
 }
 
@@ -31,7 +35,8 @@ test('a deny leaves out each line that it would beat in Mosquitto, and no other'
     'topic deny #; pattern read x/%u': ['* x/%u consume'],
   };
   for (const [lines, grants] of Object.entries(left)) assert.equal(convert(lines).grants, grants, lines);
-  assert.match(convert('user a; topic x/#; topic deny x/y').notes[0]!, '2: Left out. Line 3 denies a part of it');
+  assert.match(convert('user a; topic x/#; topic deny x/y').notes[0]!, '2: Left out. :3 denies a part of it');
+  assert.equal(convert('pattern x/%u/#; user a; topic deny x/#').mistakes, ['1']);
 });
 
 test('a line without an equivalent gives no grant and is listed, and its topic still becomes private', () => {

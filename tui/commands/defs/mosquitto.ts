@@ -1,8 +1,11 @@
-// Converts an `acl_file` of Mosquitto. A line without an exact equivalent is left out, so that it never allows more.
+// Converts the files of Mosquitto. A line without an exact equivalent is left out, so that it never allows more.
 import { addressPatternFault, everyUser, isAddressPattern, topicOfPattern } from '../../../proto/address-pattern.ts';
+import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/mosquitto-hash.ts';
 import type { DefinitionSet } from '../../client/client.ts';
 import { type Item, itemsOf, type Kind, keyOf } from '../../client/definitions/sections.ts';
 import { Conversion } from './conversion.ts';
+import type { Line, MosquittoFiles, Setting } from './mosquitto-files.ts';
+import { allowsAnonymous, anonymous, hasPlugin, notesOn } from './mosquitto-settings.ts';
 
 /** A `topic` or `pattern` line. */
 interface Rule {
@@ -11,109 +14,201 @@ interface Rule {
   readonly user: string | undefined;
   readonly access: string;
   readonly filter: string;
-  readonly line: string;
+  readonly at: string;
 }
 
-/** The user who gets the lines before the first `user` line. */
-const anonymous = 'mqtt-anonymous';
+/** The `deny` lines of each user. */
+type Denials = ReadonlyMap<string | undefined, readonly Rule[]>;
+
 /** The access word may be left out only if the topic has no space. */
 const ruleLine = /^(topic|pattern) +(?:(read|write|readwrite|deny) \s*(.+)|(\S+))$/;
+const hashForm = new RegExp(mosquittoHashPattern);
+const namesShownMax = 10;
 const reasons = {
   wildcard: 'A wildcard must be a whole level, and # must be the last one. A comment needs a line of its own.',
   file: 'Every user may still read $SYS, and use public topics that no line names. `chasqui cluster settings --closed yes` makes new topics private. `chasqui serve --registration closed` stops strangers from becoming users.',
   anonymous: `This line is only for clients without a user name. To let them in, use \`chasqui serve --mqtt-anonymous-user ${anonymous}\`. They then also get all pattern lines, whatever their deny lines say.`,
   syntax:
     'Write "user NAME", or "topic" or "pattern", then read, write, readwrite or deny, then the topic. Use ordinary spaces between the words.',
+  will: "A device whose will is outside its rights cannot connect. Mosquitto lets it in. Grant each will's topic.",
+  retention:
+    'A new topic keeps all messages for 7 days, up to 1 GiB. Mosquitto keeps only retained ones. `chasqui topic update NAME --retention 1h` keeps less.',
+  noAcl: 'There is no acl_file, so each of these users gets a grant for #. It holds for all topics, also private ones.',
+  messages:
+    'Retained messages and sessions are not imported. Copy the messages with a bridge, whose user needs grants to publish and consume. See docs/mqtt.md#moving-from-mosquitto.',
+  allowAnonymous: `Add \`--mqtt-anonymous-user ${anonymous}\` to \`chasqui serve\`. That holds for all listeners.`,
+  anyName:
+    'Mosquitto takes any user name without a password_file. For that, also add `--mqtt-unknown-users anonymous`.',
+  shortPassword: 'A password under 8 bytes works only over MQTT, and an empty one never.',
+  otherHash: `The password is not imported, because it is not ${mosquittoHashRule}. Set it with \`chasqui user passwd\`. For passwords in plain text, first run \`mosquitto_passwd -U\`.`,
 };
 
-/** Whether a text has a line of an ACL file, and no field of YAML or JSON. */
-export const isAclFile = (text: string): boolean =>
-  /^[ \t]*(?:user|topic|pattern)\s/m.test(text) && !/^[ \t{"'-]*\w+["']?:/m.test(text);
-
-/** Converts an ACL file. It says nothing about options, so users and topics keep those that they have in `broker`. */
-export const fromMosquitto = (text: string, broker: DefinitionSet): Conversion => new MosquittoConversion(text, broker);
+/** Converts the files. They say nothing about options, so users and topics keep those that they have in `broker`. */
+export const fromMosquitto = (files: MosquittoFiles, broker: DefinitionSet): Conversion =>
+  new MosquittoConversion(files, broker);
 
 class MosquittoConversion extends Conversion {
+  readonly #files: MosquittoFiles;
   readonly #existing = new Map<string, Item>();
 
-  constructor(text: string, broker: DefinitionSet) {
+  constructor(files: MosquittoFiles, broker: DefinitionSet) {
     super();
+    this.#files = files;
     for (const kind of ['user', 'topic'] as const)
       for (const item of itemsOf(broker, kind) ?? []) this.#existing.set(keyOf(kind, item), item);
     this.definitions.grants = [];
-    const rules = this.#read(text);
-    const denials = Map.groupBy(
-      rules.filter(({ access }) => access === 'deny'),
-      ({ user }) => user,
-    );
-    // Mosquitto tries a user's own lines first. So a user's deny beats a pattern, but not the other way round.
-    const againstPatterns = [...denials].flatMap(([user, list]) => (user && user !== anonymous ? list : []));
-    for (const rule of rules)
-      this.#convert(rule, rule.user === everyUser ? againstPatterns : (denials.get(rule.user) ?? []));
-    this.skip('file', 'acl_file', '1', reasons.file);
+    if (files.passwords) this.#convertPasswords(files.passwords);
+    if (files.settings) this.#convertSettings(files.settings);
+    if (files.acl) this.#convertAcl(files.acl);
+    this.skip('file', files.settings ? 'mosquitto.conf' : 'acl_file', files.start, reasons.file);
   }
 
   #asOnBroker(kind: Kind, name: string): Item {
     return this.#existing.get(keyOf(kind, { name })) ?? { name };
   }
 
-  /** Parses the lines, and defines their users. */
-  #read(text: string): Rule[] {
+  #isNew(kind: Kind, { name }: Item): boolean {
+    return !this.#existing.has(keyOf(kind, { name }));
+  }
+
+  #userNames(): string[] {
+    return (this.definitions.users ?? []).map(({ name }) => String(name));
+  }
+
+  /** Defines the users of a password file. No note repeats a line, because it may hold a password. */
+  #convertPasswords(lines: readonly Line[]): void {
+    const kept: string[] = [];
+    for (const { words, at } of lines) {
+      const [, name, hash = ''] = /^(.+):(\$\w+\$.+\$.+)$/.exec(words) ?? /^(.+?):(.*)$/.exec(words) ?? [];
+      if (name === undefined) this.issues.push({ path: at, message: 'Write a name, a colon and a hash.' });
+      else if (this.find('user', { name })?.name === name)
+        this.issues.push({ path: at, message: `The user ${name} has a second password here. Remove one.` });
+      else if (this.#userNamed(name, at) === undefined) continue;
+      else if (!this.#isNew('user', { name })) kept.push(name);
+      else if (hashForm.test(hash)) Object.assign(this.find('user', { name })!, { passwordHash: hash });
+      else this.skip('user', name, at, reasons.otherHash);
+    }
+    const { start } = this.#files;
+    const more = kept.length > namesShownMax ? ` and ${kept.length - namesShownMax} more` : '';
+    const keptNames = kept.slice(0, namesShownMax).join(', ') + more;
+    if (kept.length > 0) this.skip('users', keptNames, start, 'They exist already, and keep their Chasqui password.');
+    this.skip('file', 'password_file', start, reasons.shortPassword);
+  }
+
+  #convertSettings(settings: readonly Setting[]): void {
+    const { start, acl, passwords } = this.#files;
+    this.skipped.push(...notesOn(settings));
+    if (allowsAnonymous(settings)) {
+      this.define('user', this.#asOnBroker('user', anonymous), start);
+      this.skip('allow_anonymous', 'true', start, `${reasons.allowAnonymous}${passwords ? '' : ` ${reasons.anyName}`}`);
+    }
+    this.skip('messages', 'retained', start, reasons.messages);
+    // A plugin may hold the rights.
+    if (acl || hasPlugin(settings)) return;
+    this.skip('file', 'acl_file', start, reasons.noAcl);
+    for (const user of this.#userNames()) this.#grant({ user, access: 'readwrite', filter: '#', at: start });
+  }
+
+  #convertAcl(lines: readonly Line[]): void {
+    const rules = this.#read(lines);
+    const denials = Map.groupBy(
+      rules.filter(({ access }) => access === 'deny'),
+      ({ user }) => user,
+    );
+    for (const rule of rules) this.#convert(rule, denials);
+    const { start } = this.#files;
+    if (this.definitions.topics?.some((topic) => this.#isNew('topic', topic)))
+      this.skip('topics', 'retention', start, reasons.retention);
+    this.skip('messages', 'wills', start, reasons.will);
+  }
+
+  /** Parses the lines of an ACL file, and defines their users. */
+  #read(lines: readonly Line[]): Rule[] {
     const rules: Rule[] = [];
-    let user: string | undefined = anonymous;
-    const lines = text.split('\n').map((words, index) => ({ words: words.trim(), line: String(index + 1) }));
-    for (const { words, line } of lines.filter(({ words }) => /^[^#]/.test(words))) {
+    const { settings } = this.#files;
+    let user = settings === undefined || allowsAnonymous(settings) ? anonymous : undefined;
+    for (const { words, at } of lines) {
       const [, name] = /^user \s*(.+)$/.exec(words) ?? [];
       const [, kind = '', access = 'readwrite', spaced = '', filter = spaced] = ruleLine.exec(words) ?? [];
-      if (name !== undefined) user = this.#userNamed(name, line);
-      else if (kind === '') this.issues.push({ path: line, message: reasons.syntax });
-      else if (/[^/][+#]|\+[^/]|#./.test(filter)) this.issues.push({ path: line, message: reasons.wildcard });
-      else rules.push({ kind, user: kind === 'pattern' ? everyUser : user, access, filter, line });
+      if (name !== undefined) user = this.#userNamed(name, at);
+      else if (kind === '') this.issues.push({ path: at, message: reasons.syntax });
+      else if (/[^/][+#]|\+[^/]|#./.test(filter)) this.issues.push({ path: at, message: reasons.wildcard });
+      else rules.push({ kind, user: kind === 'pattern' ? everyUser : user, access, filter, at });
     }
     return rules;
   }
 
   /** Defines a user at the first mention. Returns undefined if the name has no equivalent. */
-  #userNamed(name: string, line: string): string | undefined {
-    if (name.toLowerCase() === anonymous) return undefined;
-    if (this.find('user', { name })?.name === name) return name;
-    const user = this.#asOnBroker('user', name);
-    if (!this.defineUser({ ...user, name }, line)) return undefined;
-    if (user.admin) this.skip('user', name, line, 'This user is an admin here, so no grant limits it.');
-    if (user.name !== name) this.skip('user', name, line, `%u stands for ${user.name} here.`);
+  #userNamed(name: string, at: string): string | undefined {
+    if (name.toLowerCase() === anonymous) return void this.skip('user', name, at, 'The name is for anonymous clients.');
+    const defined = this.find('user', { name });
+    if (defined?.name === name) return name;
+    const user = defined ?? this.#asOnBroker('user', name);
+    if (user.name !== name && this.#files.settings) {
+      this.issues.push({
+        path: at,
+        message: `The users ${name} and ${user.name} differ only by case. Rename ${name}.`,
+      });
+      return undefined;
+    }
+    if (!this.defineUser({ ...user, name }, at)) return undefined;
+    if (user.admin) this.skip('user', name, at, 'This user is an admin here, so no grant limits it.');
+    if (user.name !== name) this.skip('user', name, at, `%u stands for ${user.name} here.`);
     return name;
   }
 
-  #convert(rule: Rule, denials: readonly Rule[]): void {
-    const { kind, user, access, filter, line } = rule;
-    const note = (reason: string) => this.skip(kind, filter, line, reason);
+  #convert(rule: Rule, denials: Denials): void {
+    const { kind, user, access, filter, at } = rule;
+    const note = (reason: string) => this.skip(kind, filter, at, reason);
     const name = topicOfPattern(filter);
     if (name !== undefined && !/^\$(?:SYS|share)(?:\/|$)/.test(filter))
-      this.define('topic', { ...this.#asOnBroker('topic', name), private: true }, line);
-    const fault = access === 'deny' ? undefined : faultOf(rule, denials);
+      this.define('topic', { ...this.#asOnBroker('topic', name), private: true }, at);
+    const fault = access === 'deny' ? undefined : faultOf(rule, denials.get(user) ?? []);
     if (fault !== undefined) note(`Left out. ${fault}`);
     if (fault !== undefined || access === 'deny') return;
-    if (user === anonymous && this.define('user', this.#asOnBroker('user', user), line)) note(reasons.anonymous);
+    if (user === anonymous && this.define('user', this.#asOnBroker('user', user), at)) note(reasons.anonymous);
     if (name === undefined) note('It holds for all topics, also private ones, but fences no public topic.');
     if (/[^/]%[uc]|%[uc][^/]/.test(filter)) note('Chasqui fills in %u and %c inside a level. Mosquitto 2.1 does not.');
-    if (access !== 'read') this.grant(user, filter, 'publish', line);
-    if (access !== 'write') this.grant(user, filter, 'consume', line);
+    const users = user === everyUser ? this.#usersOfPattern(rule, denials) : [user];
+    for (const one of users) this.#grant({ ...rule, user: one });
+  }
+
+  /** The users who get a pattern: `*`, or each user by name if some must not get it. A user's deny beats a pattern. */
+  #usersOfPattern({ filter, at }: Rule, denials: Denials): string[] {
+    const denialOf = (user: string) => denialAgainst(filter, denials.get(user) ?? []);
+    const denied = this.#userNames().filter((user) => user !== anonymous && denialOf(user));
+    if (denied.length === 0) return [everyUser];
+    const cause = `${denialOf(denied[0]!)!.at} denies a part of this pattern to ${denied[0]}, and grants only add.`;
+    if (!this.#files.passwords) {
+      const wayOut =
+        'Apply a mosquitto.conf with a password_file, so that the other users get it by name. Or remove that line.';
+      this.issues.push({ path: at, message: `${cause} ${wayOut}` });
+      return [];
+    }
+    const reason = `Left out for ${denied.join(', ')}. ${cause} The other users get it by name, so a new user needs a grant.`;
+    this.skip('pattern', filter, at, reason);
+    return this.#userNames().filter((user) => !denialOf(user) && !(user === anonymous && filter.includes('%u')));
+  }
+
+  #grant({ user, access, filter, at }: Omit<Rule, 'kind'>): void {
+    if (access !== 'read') this.grant(user, filter, 'publish', at);
+    if (access !== 'write') this.grant(user, filter, 'consume', at);
   }
 }
 
 /** Says why a line cannot become a grant. Undefined if it can. */
 function faultOf({ kind, user, filter }: Rule, denials: readonly Rule[]): string | undefined {
-  if (user === undefined) return 'Its user has no equivalent.';
+  if (user === undefined) return 'Its user cannot log in here.';
   if (/^\$SYS(?:\/|$)/.test(filter)) return 'No grant applies to $SYS. Every user may read it.';
   if (kind === 'topic' && /%[uc]/.test(filter)) return 'Mosquitto fills in %u and %c only in a pattern line.';
   if (!isAddressPattern(filter)) return `A grant cannot end at the first level. ${filter}/# also allows all below it.`;
-  const denial = denials.find((one) =>
-    overlap(one.user === everyUser ? filter : filter.replaceAll('%u', one.user!), one.filter),
-  );
-  const denied =
-    denial && `Line ${denial.line} denies a part of it, and grants only add. List the allowed parts instead.`;
+  const denial = denialAgainst(filter, denials);
+  const denied = denial && `${denial.at} denies a part of it, and grants only add. List the allowed parts instead.`;
   return addressPatternFault(filter) ?? denied;
 }
+
+const denialAgainst = (filter: string, denials: readonly Rule[]) =>
+  denials.find((one) => overlap(one.user === everyUser ? filter : filter.replaceAll('%u', one.user!), one.filter));
 
 /** Whether some topic name may match both filters. A level with `%u` or `%c` may be anything. */
 function overlap(a: string, b: string): boolean {

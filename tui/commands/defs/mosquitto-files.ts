@@ -1,0 +1,93 @@
+// Finds and reads the files of Mosquitto: `mosquitto.conf`, the files that it includes, its ACL and its passwords.
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join } from 'node:path';
+import { invalid } from './conversion.ts';
+
+/** A line that is neither empty nor a comment. `at` is its `file:line`. */
+export interface Line {
+  readonly words: string;
+  readonly at: string;
+}
+
+export interface Setting {
+  readonly key: string;
+  readonly value: string;
+  readonly at: string;
+}
+
+export interface MosquittoFiles {
+  /** The `file:line` of the notes that concern everything. */
+  readonly start: string;
+  /** Undefined if only an ACL file was given. */
+  readonly settings?: readonly Setting[];
+  readonly acl?: readonly Line[] | undefined;
+  readonly passwords?: readonly Line[] | undefined;
+}
+
+type ReadText = (file: string) => Promise<string>;
+
+const yamlField = /^[ \t{"'-]*\w+["']?:/m;
+const usualSetting =
+  /^[ \t]*(?:listener|port|include_dir|allow_anonymous|password_file|acl_file|persistence|pid_file|log_dest|plugin)\s/m;
+const passwordFile =
+  'This is a password file of Mosquitto. Apply the mosquitto.conf that names it, or a file with the line "password_file PATH".';
+
+/** Whether a text has a line of an ACL file, and no field of YAML or JSON. */
+export const isAclFile = (text: string): boolean =>
+  /^[ \t]*(?:user|topic|pattern)\s/m.test(text) && !yamlField.test(text);
+
+export function linesOf(file: string, text: string): Line[] {
+  const lines = text.split('\n').map((words, index) => ({ words: words.trim(), at: `${file}:${index + 1}` }));
+  return lines.filter(({ words }) => /^[^#]/.test(words));
+}
+
+/** Reads the files that belong to `file`, whose content is `text`. Undefined if it is not a file of Mosquitto. */
+export async function readMosquitto(file: string, text: string, read: ReadText): Promise<MosquittoFiles | undefined> {
+  const start = `${file}:1`;
+  const lines = linesOf(file, text);
+  if (/^[^"']+:\$\w+\$/.test(lines[0]?.words ?? '')) throw invalid(file, passwordFile);
+  if (!usualSetting.test(text) || yamlField.test(text)) return isAclFile(text) ? { start, acl: lines } : undefined;
+  const settings: Setting[] = [];
+  for (const setting of settingsOf(file, text)) {
+    if (setting.key !== 'include_dir') settings.push(setting);
+    else for (const other of filesIn(setting, file)) settings.push(...settingsOf(other, await read(other)));
+  }
+  const linesNamedBy = async (key: string) => {
+    const named = settings.filter((setting) => setting.key === key);
+    const [path, other] = new Set(named.map((setting) => locate(setting, file)));
+    const cause = `Chasqui has one set of users and rights for all listeners. Join the files of ${key}, or remove one.`;
+    if (other !== undefined) throw invalid(named.at(-1)!.at, cause);
+    return path === undefined ? undefined : linesOf(path, await read(path));
+  };
+  return { start, settings, acl: await linesNamedBy('acl_file'), passwords: await linesNamedBy('password_file') };
+}
+
+function settingsOf(file: string, text: string): Setting[] {
+  return linesOf(file, text).map(({ words, at }) => {
+    // Mosquitto 2.1 also takes the two files as options of its own plugins.
+    const [, key, value = ''] = /^(?:plugin_opt_(?=(?:acl|password)_file))?([\w.-]+)\s+(.+)$/.exec(words) ?? [];
+    if (key === undefined) throw invalid(at, 'Write the name of a setting, a space, and its value.');
+    return { key, value, at };
+  });
+}
+
+/**
+ * Finds the path that a setting names. A relative one is tried beside `mosquitto.conf`, then in the working folder. Last
+ * comes its name alone beside `mosquitto.conf`, for the paths of a container or another machine.
+ */
+function locate({ key, value, at }: Setting, conf: string): string {
+  const beside = join(dirname(conf), basename(value));
+  const found = [isAbsolute(value) ? value : join(dirname(conf), value), value, beside].find(existsSync);
+  if (found === undefined) throw invalid(at, `There is no ${key} ${value}. Correct the path, or copy it to ${beside}.`);
+  return found;
+}
+
+function filesIn(setting: Setting, conf: string): string[] {
+  const folder = locate(setting, conf);
+  try {
+    const names = readdirSync(folder).filter((name) => name.endsWith('.conf'));
+    return names.sort(new Intl.Collator('en', { caseFirst: 'upper' }).compare).map((name) => join(folder, name));
+  } catch (error) {
+    throw invalid(setting.at, (error as Error).message);
+  }
+}

@@ -1,0 +1,75 @@
+// Explains the settings of `mosquitto.conf`. Definitions cannot change how nodes listen, so these become notes.
+import type { Skipped } from './conversion.ts';
+import type { Setting } from './mosquitto-files.ts';
+
+/** The user who stands for clients without a user name. */
+export const anonymous = 'mqtt-anonymous';
+
+const plugin = 'Users and rights that a plugin keeps are not imported.';
+const reasons: Readonly<Record<string, string>> = {
+  plugin,
+  auth_plugin: plugin,
+  global_plugin: plugin,
+  connection: 'Chasqui opens no bridges. Let the other broker connect to Chasqui.',
+  mount_point: 'Chasqui adds no prefix to topic names. These clients must write it themselves.',
+  require_certificate: 'Chasqui also lets in a client with a password and no certificate.',
+  use_identity_as_username: 'Each common name needs a user. Only those in the password or ACL file are created.',
+};
+/** The settings that are converted, or that only concern Mosquitto's own process. */
+const unlisted =
+  /^(?:listener|port|bind_address|protocol|(?:ca|cert|key)file|allow_anonymous|per_listener_settings|(?:acl|password|pid)_file|user|(?:log|persistence|autosave).*)$/;
+
+const lastValue = (settings: readonly Setting[], key: string) => settings.findLast((one) => one.key === key)?.value;
+const isListener = ({ key }: Setting) => key === 'listener' || key === 'port';
+
+export const hasPlugin = (settings: readonly Setting[]) => settings.some(({ key }) => reasons[key] === plugin);
+
+/** Whether any listener lets anonymous clients in. Mosquitto does so by default only without a listener. */
+export function allowsAnonymous(settings: readonly Setting[]): boolean {
+  if (lastValue(settings, 'per_listener_settings') === 'true')
+    return settings.some(({ key, value }) => key === 'allow_anonymous' && value === 'true');
+  return (lastValue(settings, 'allow_anonymous') ?? String(!settings.some(isListener))) === 'true';
+}
+
+/** Lists the listeners, and the settings without an equivalent. It repeats no value that may be a password. */
+export function notesOn(settings: readonly Setting[]): Skipped[] {
+  const note = ({ key, at }: Setting, name: string, reason: string): Skipped => ({
+    action: 'skip',
+    kind: key,
+    name,
+    reason,
+    path: at,
+  });
+  const explained = settings.filter(({ key, value }) => Object.hasOwn(reasons, key) && value !== 'false');
+  const others = settings.filter(({ key }) => !Object.hasOwn(reasons, key) && !unlisted.test(key));
+  const otherKeys = [...new Set(others.map(({ key }) => key))].join(', ');
+  return [
+    ...listenersOf(settings).map(({ start, own }) => note(start, start.value, listenAdvice(start, own))),
+    ...explained.map((setting) => note(setting, setting.value, reasons[setting.key]!)),
+    ...others.slice(0, 1).map((first) => note({ ...first, key: 'settings' }, otherKeys, 'These are not imported.')),
+  ];
+}
+
+/** Groups the settings by listener. Those before the first `listener` line belong to `port`. */
+function listenersOf(settings: readonly Setting[]): { start: Setting; own: Setting[] }[] {
+  const groups: Setting[][] = [[]];
+  for (const setting of settings) {
+    if (setting.key === 'listener') groups.push([]);
+    groups.at(-1)!.push(setting);
+  }
+  return groups.flatMap((own) => own.filter(isListener).map((start) => ({ start, own })));
+}
+
+function listenAdvice({ value }: Setting, own: readonly Setting[]): string {
+  const [port, host = lastValue(own, 'bind_address') ?? '0.0.0.0'] = value.split(/\s+/);
+  if (port === '0') return 'Chasqui does not listen on Unix sockets.';
+  const cert = lastValue(own, 'certfile');
+  const scheme = `${lastValue(own, 'protocol') === 'websockets' ? 'ws' : 'mqtt'}${cert ? 's' : ''}`;
+  const options = [
+    `--listen ${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`,
+    cert && `--tls-cert ${cert} --tls-key ${lastValue(own, 'keyfile') ?? 'FILE'}`,
+    lastValue(own, 'use_identity_as_username') === 'true' && `--mqtt-client-ca ${lastValue(own, 'cafile') ?? 'FILE'}`,
+    !cert && !/^(?:127\.|::1$|localhost$)/.test(host) && '--insecure',
+  ];
+  return `Add \`${options.filter(Boolean).join(' ')}\` to \`chasqui serve\`.`;
+}

@@ -113,13 +113,13 @@ export const systemPackages: readonly SystemPackage[] = [
   {
     package: 'mosquitto',
     brings: { file: '/usr/sbin/mosquitto' },
-    neededBy: /defs\/mosquitto\.long\.test\.ts$/,
+    neededBy: /defs\/mosquitto(?:-move)?\.long\.test\.ts$/,
     why: 'an imported ACL file is compared with it',
   },
   {
     package: 'mosquitto-clients',
     brings: { command: 'mosquitto_pub' },
-    neededBy: /(?:mosquitto-clients|mqtt\/snippets)[^/]*\.test\.ts$/,
+    neededBy: /(?:mosquitto-clients|mosquitto-move|mqtt\/snippets)[^/]*\.test\.ts$/,
     why: 'its commands are MQTT clients of a node',
   },
   {

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
@@ -33,10 +33,10 @@ async function withMosquitto(folder: string, lines: string, body: (client: Packe
   }
 }
 
-/** The bridge of docs/mqtt.md, with this node's address and a password. */
-function recipeFor(node: MqttNode, password: string): string {
-  const [, recipe] = /```conf\n([^`]+)/.exec(readFileSync('docs/mqtt.md', 'utf8'))!;
-  return recipe!.replace('127.0.0.1:1883', new URL(node.url()).host).replace('correct-horse', password);
+/** A bridge with default settings. */
+function bridgeTo(node: MqttNode, name: string, password: string, topic: string): string {
+  const login = `remote_username ana\nremote_password ${password}`;
+  return `max_queued_messages 0\nconnection ${name}\naddress ${new URL(node.url()).host}\n${login}\ntopic ${topic}\n`;
 }
 
 const withNodeAndFolder = (body: (node: MqttNode, folder: string) => Promise<void>) =>
@@ -54,8 +54,7 @@ test('a default bridge with a narrow token carries messages both ways and report
       await states.subscribe('$SYS/broker/connection/+/state', { rh: 2 });
       await remote.subscribe(`home/${version}/up`);
       await remote.publish(`home/${version}/down`, 'to Mosquitto', { retain: true });
-      const bridge = recipeFor(node, token).replace('# out', `home/${version}/# both`);
-      const lines = `${bridge.replace('connection chasqui', `connection ${version}`)}bridge_protocol_version ${version}`;
+      const lines = `${bridgeTo(node, version, token, `home/${version}/# both 1`)}bridge_protocol_version ${version}`;
       await withMosquitto(folder, lines, async (local) => {
         assert.equal(await states.payloads(1), ['1']);
         await local.subscribe(`home/${version}/down`);
@@ -67,7 +66,7 @@ test('a default bridge with a narrow token carries messages both ways and report
     }
   }));
 
-test("the manual's recipe copies all retained messages", () =>
+test('a bridge for # copies all retained messages', () =>
   withNodeAndFolder(async (node, folder) => {
     const names = ['/devices/1', 'Küche/Licht', ...numbers(3_000).map((n) => `site${Number(n) % 3}/${n}`)];
     await withMosquitto(folder, '', async (local) => {
@@ -76,7 +75,7 @@ test("the manual's recipe copies all retained messages", () =>
     });
     const watcher = await node.connect();
     await watcher.subscribe('#', { qos: 0 });
-    await withMosquitto(folder, recipeFor(node, ana.password.toString()), async () => {
+    await withMosquitto(folder, bridgeTo(node, 'all', ana.password.toString(), '# out 1'), async () => {
       await watcher.payloads(names.length);
     });
     const reader = await node.connect();

@@ -68,7 +68,7 @@ test('a changed CA file is reported with its own name', () =>
     const { ca, nodes } = makeDevCertificates({ folder, nodes: ['n1'], now: Date.now() });
     const { cert, key } = nodes.get('n1')!;
     const reported: unknown[] = [];
-    const renewal = new CertificateRenewal({} as never, (_, facts) => reported.push(facts?.file), 20);
+    const renewal = new CertificateRenewal({} as never, (_, facts) => reported.push(Reflect.get(facts, 'file')), 20);
     const pem = readFileSync(ca);
     renewal.add({ key, certificates: { 'tls-cert': cert, 'mqtt-client-ca': ca }, reload: () => {} });
     await waitUntil('it is reported', () => {

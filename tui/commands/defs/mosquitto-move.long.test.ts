@@ -10,7 +10,7 @@ import { numbers } from '../../../broker/test/mqtt/mqtt-node.ts';
 import { PacketClient } from '../../../broker/test/mqtt/packet-client.ts';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
 import { missingPackage, testUnless } from '../../../broker/test/rig/test-unless.ts';
-import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { slowly, waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type CommandRig, withCommands } from '../test/with-commands.ts';
 
 const test = testUnless(missingPackage('mosquitto', 'mosquitto-clients'));
@@ -74,7 +74,7 @@ async function move({ run, folder, addresses }: CommandRig): Promise<void> {
   await using bridged = await startMosquitto(folder, oldUrl);
   const counts = () => Promise.all(page.match(/(?<=^ {4})mosquitto_sub .+/gm)!.map((line) => shell(line, folder)));
   await waitUntil('the bridge has copied all', async () => (await run('topic info shop')).rows[0].retained === 2_000);
-  await waitUntil('both brokers count 2,000', async () => String(await counts()) === '2000,2000');
+  await waitUntil('both brokers count 2,000', async () => String(await counts()) === '2000,2000', slowly);
 
   const lamp = await connect(newUrl, 'lamp', 'mqtt');
   await lamp.subscribe('shop/lamp/set');

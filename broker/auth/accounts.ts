@@ -77,7 +77,7 @@ export class Accounts {
   }
 
   /** Creates a user whose password is that of a valid Mosquitto hash. */
-  async import(name: string, mosquittoHash: string): Promise<UserRecord> {
+  async importUser(name: string, mosquittoHash: string): Promise<UserRecord> {
     assertName(name);
     assertFree(this.#deps.env.catalog.fold, name);
     return this.#create({ name, passwordHash: await this.#deps.hasher.wrap(mosquittoHash), admin: false });

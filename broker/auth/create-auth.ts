@@ -126,7 +126,7 @@ export class NodeAuth implements Auth {
 
   async importUser(by: Actor, username: string, mosquittoHash: string): Promise<UserView> {
     mustBeAllowed(by, 'manageUsers');
-    return viewOf(await this.#accounts.import(username, mosquittoHash));
+    return viewOf(await this.#accounts.importUser(username, mosquittoHash));
   }
 
   async logIn(name: string, password: string, from = ''): Promise<IssuedTokens> {

@@ -148,7 +148,7 @@ function accessCalls({ users, grants }: Api, call: CallOptions): Record<'user' |
         // Nobody learns the random password. An admin sets a real one later.
         const create = () =>
           typeof passwordHash === 'string'
-            ? users.import({ username, passwordHash }, call)
+            ? users.importUser({ username, passwordHash }, call)
             : users.register({ username, password: crypto.randomUUID() }, call);
         await repeatIfLost(create).catch(ignoring('user_exists'));
         // Even without fields, this call refuses the reserved name of a deleted user.

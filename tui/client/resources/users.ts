@@ -29,7 +29,7 @@ export class Users extends RestCalls {
   }
 
   /** Creates a user with a password hash of Mosquitto. For admins. @throws ChasquiError `user_exists`. */
-  import(user: ImportedUser, options: CallOptions = {}): Promise<User> {
+  importUser(user: ImportedUser, options: CallOptions = {}): Promise<User> {
     const body = encodeJson(user);
     return this.calls.ask({ ...options, method: 'POST', path: userPaths.import, body, repeatable: false });
   }

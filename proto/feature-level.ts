@@ -62,6 +62,7 @@ export const firstFeatureLevel = 1;
 
 /** The log format version that the cluster must have enabled before this entry may enter its catalog. */
 export function levelNeededBy(entry: IEntry): number {
+  if (entry.groupDefined?.maker || entry.groupDefined?.routes?.length) return sharesFeatureLevel;
   if (entry.userRemoved) return userRemovalFeatureLevel;
   if (hasSqsRule(entry.groupDefined?.options)) return sqsRulesFeatureLevel;
   if (entry.userDefined?.quotas?.mqtt5WhenFull) return quotaRefusalFeatureLevel;

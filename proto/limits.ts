@@ -176,8 +176,10 @@ export const limits = {
   /** MQTT sessions that are persistent or have a will. */
   clientSessionsMax: 100_000,
   sessionFiltersMax: 1_000,
-  /** The address grants by which a persistent session narrows one filter. */
+  /** The grants and own private topics by which a persistent session narrows one filter. */
   routesPerFilterMax: 50,
+  /** The grants and own private topics that a `$share` group with a leading wildcard follows. */
+  shareRoutesMax: 1_000,
   /** Persistent MQTT sessions with a QoS 1 or 2 filter that begins with a wildcard. Each costs every publish work. */
   wildcardSessionsMax: 1_000,
   /** Messages that wait for one persistent MQTT session in one partition. Beyond this, the oldest are dropped. */

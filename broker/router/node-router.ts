@@ -20,7 +20,7 @@ import { explainRoute } from './explain/explain-route.ts';
 import type { EventsView } from './gather-events.ts';
 import { type EventSources, gatherEvents } from './gather-events.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
-import type { GroupCalls, SubscriptionCalls } from './group-types.ts';
+import type { GroupCalls } from './group-types.ts';
 import { checkSend } from './input-checks.ts';
 import type { ListPage, ListRequest, OverviewCalls, StatsQuery, StatsView } from './lists/list-types.ts';
 import { listPage } from './lists/listing.ts';
@@ -65,7 +65,7 @@ export class NodeRouter implements Router {
   readonly queues: GroupCalls;
   readonly queueDefinitions: QueueDefinitions;
   readonly sqsDeliveries: SqsDeliveries;
-  readonly subscriptions: SubscriptionCalls;
+  readonly subscriptions: RoutedSubscriptions;
   readonly topics: TopicCalls;
   readonly schedules: Router['schedules'];
   readonly overview: OverviewCalls;

@@ -2,7 +2,7 @@ import { createHmac } from 'node:crypto';
 import { leasesFeatureLevel, progressFeatureLevel, retryFeatureLevel } from '../../proto/feature-level.ts';
 import { RedriveRequest, type RetryRequest } from '../../proto/http/messages.ts';
 import { PurgeRequest } from '../../proto/http/queues.ts';
-import type { IEntry, IRetry } from '../../proto/log-messages.ts';
+import type { IEntry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { allowed } from '../core/catalog/allowed.ts';
 import { definedAnew, type GroupRecord } from '../core/catalog/catalog-record.ts';
@@ -71,8 +71,8 @@ export class RoutedGroups implements GroupCalls {
       if (signal.aborted) await released;
       if (lostRight) throw lostRight;
       // The options may have changed during the wait.
-      const { options } = this.#directory.records(this.#kind).get(name) ?? { options: {} };
-      return granted.map((one) => this.#delivery(one, options));
+      const record = this.#directory.records(this.#kind).get(name) ?? (target.record as GroupRecord);
+      return granted.map((one) => this.#delivery(one, record));
     });
   }
 
@@ -218,7 +218,10 @@ export class RoutedGroups implements GroupCalls {
     return results;
   }
 
-  #delivery({ partition, grant: { lease, message, publishedAt, isAlone } }: Granted, options: IRetry): Delivery {
+  #delivery(
+    { partition, grant: { lease, message, publishedAt, isAlone } }: Granted,
+    { options, routes }: GroupRecord,
+  ): Delivery {
     // The fields are set one by one, because `Object.assign` took as long as the MAC of the lease.
     const delivery = storedMessage(partition, lease.offset, {
       timestamp: publishedAt,
@@ -230,6 +233,7 @@ export class RoutedGroups implements GroupCalls {
     delivery.isAlone = isAlone;
     delivery.isLastAttempt = lease.attempt >= (message.retry?.maxAttempts || options.maxAttempts!);
     delivery.retryPauseMs = retryPauseMs(options, message.retry, lease) || undefined;
+    if (routes && message.address !== delivery.address) delivery.privateTopic = message.stream!;
     return delivery;
   }
 }

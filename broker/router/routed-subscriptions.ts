@@ -2,9 +2,9 @@ import { isDeepStrictEqual as isDeepEqual } from 'node:util';
 import { reservedTopic } from '../../proto/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { isShownTo, mustReadAll, privateTopicOf } from '../core/catalog/allowed.ts';
-import type { SubscriptionStart as LoggedStart } from '../core/catalog/catalog-record.ts';
+import type { SubscriptionStart as LoggedStart, SubscriptionRecord } from '../core/catalog/catalog-record.ts';
 import { fillOf } from '../core/catalog/definition-changes.ts';
-import type { Actor } from '../core/catalog/may.ts';
+import { type Actor, may } from '../core/catalog/may.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../core/routing/filter.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Directory } from './directory.ts';
@@ -16,9 +16,13 @@ import type { SubscriptionStart, SubscriptionView } from './lists/view-types.ts'
 import { groupViews, sumFields } from './lists/views.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
+import { broker, membersInSessions } from './share-members.ts';
 import type { AutomaticTopics } from './topics/automatic-topics.ts';
 
 const kind = 'subscription';
+
+/** The fields that only the subscription behind a `$share` filter has. */
+export type Shared = Pick<SubscriptionRecord, 'maker' | 'routes'>;
 
 export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCalls {
   readonly #directory: Directory;
@@ -71,6 +75,10 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
 
   seek(actor: Actor, name: string, to: SubscriptionStart): Promise<SeekResult> {
     return this.#directory.use(actor, 'seek', kind, name, async (target) => {
+      if (target.record.routes)
+        throw new BrokerError('invalid_request', {
+          detail: 'The topics of this $share group follow its members, so it cannot seek.',
+        });
       const start = parseStart(to, this.#directory.runtime);
       const ports = target.ports.filter((port) => seekPosition(start, port) !== undefined);
       if (ports.length === 0) await target.mustExist();
@@ -85,10 +93,33 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
 
   delete(actor: Actor, name: string): Promise<void> {
     const directory = this.#directory;
-    return directory.remove(actor, kind, name, ({ id }) => directory.append({ groupRemoved: { id, by: actor.user } }));
+    return directory.remove(actor, kind, name, async (record) => {
+      if (!may(actor, 'delete', { ...record, kind: 'queue' })) await this.#mustBeOnlyMember(actor, name);
+      return directory.append({ groupRemoved: { id: record.id, by: actor.user } });
+    });
   }
 
-  async #create(actor: Actor, name: string, filter: string, from: LoggedStart | undefined, patch: GroupPatch) {
+  /** Creates the subscription behind an MQTT `$share` filter. */
+  createShared(name: string, filter: string, options: GroupPatch, shared: Shared): Promise<SubscriptionView> {
+    return this.#create(broker, name, filter, undefined, options, shared);
+  }
+
+  /** Throws if another user is a member of a `$share` group, because deleting it would destroy their messages. */
+  async #mustBeOnlyMember({ user }: Actor, name: string): Promise<void> {
+    const connected = (await this.consumers(broker, name)).map((consumer) => consumer.user);
+    const stored = membersInSessions(this.#directory.catalog).get(name)?.users ?? [];
+    if ([...connected, ...stored].every((member) => member === user)) return;
+    throw new BrokerError('forbidden', { detail: 'Another user is a member of this group. An admin can delete it.' });
+  }
+
+  async #create(
+    actor: Actor,
+    name: string,
+    filter: string,
+    from: LoggedStart | undefined,
+    patch: GroupPatch,
+    shared?: Shared,
+  ) {
     const directory = this.#directory;
     await directory.mustBeCreatable(actor, kind, name);
     if (topicOfFilter(filter.split('/')) === reservedTopic) await this.#automatic.ensureReserved(actor);
@@ -101,7 +132,15 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
       ports.length,
     );
     const start = from && { start: { ...from, offsets: [...from.offsets] } };
-    const groupDefined = { name, owner: actor.user, createdAt: directory.runtime.now, filter, options, ...start };
+    const groupDefined = {
+      name,
+      owner: actor.user,
+      createdAt: directory.runtime.now,
+      filter,
+      options,
+      ...start,
+      ...shared,
+    };
     const id = await directory.append({ groupDefined: withCheckedTargets(directory, actor, groupDefined, patch) });
     const record = directory.records(kind).get(name);
     // The deletion of the topic, or another subscription of this name, may have come first in the log.

@@ -1,6 +1,7 @@
 import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { LeaseHolder } from '../dispatch/group-dispatcher.ts';
+import { shareOwner } from '../group/group-definition.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
@@ -12,7 +13,7 @@ type AnyRecord = GroupRecord | TopicRecord;
 /** Returns the queue, topic or subscription if the actor may do this action to it. @throws BrokerError `forbidden` */
 export function allowed<R extends AnyRecord>(catalog: Catalog, actor: Actor, action: Action, record: R): R {
   const known = withTopicPrivacy(catalog, record);
-  if (!may(actor, action, known as Thing)) throw refusalOf(actor, action);
+  if (!passesTable(catalog, actor, action, known)) throw refusalOf(actor, action);
   const isRead = action === 'receive' || action === 'browse' || action === 'watch';
   if (isRead && known.kind === 'subscription' && known.options.private)
     mustStillReadTopic(catalog, actor, action, known);
@@ -35,7 +36,10 @@ export function isShownTo(catalog: Catalog, actor: Actor): (record: AnyRecord) =
 }
 
 function passesTable(catalog: Catalog, actor: Actor, action: Action, record: AnyRecord): boolean {
-  return may(actor, action, withTopicPrivacy(catalog, record) as Thing);
+  const thing = withTopicPrivacy(catalog, record) as Thing;
+  // The maker of a `$share` group may see and delete it, but read it only as a member.
+  const maker = (action === 'see' || action === 'delete') && 'maker' in record && record.maker;
+  return may(actor, action, maker ? { ...thing, owner: maker } : thing);
 }
 
 /**
@@ -44,7 +48,7 @@ function passesTable(catalog: Catalog, actor: Actor, action: Action, record: Any
  */
 export function withTopicPrivacy<R extends AnyRecord>(catalog: Catalog, record: R): R {
   if (record.kind !== 'subscription' || record.options.private) return record;
-  if (privateTopicOf(catalog, record.filter) === undefined) return record;
+  if (!record.routes && privateTopicOf(catalog, record.filter) === undefined) return record;
   return { ...record, options: { ...record.options, private: true } };
 }
 
@@ -56,7 +60,9 @@ export function privateTopicOf({ topics }: Catalog, filter: string): TopicRecord
 
 /** Refuses to read a subscription to a private topic unless its owner or the actor may read its whole filter. */
 function mustStillReadTopic(catalog: Catalog, actor: Actor, action: Action, subscription: GroupRecord): void {
-  const { filter } = subscription;
+  const { filter, routes } = subscription;
+  if (routes && !may(actor, action, { ...publicTopics, options: { private: true } }, filter))
+    throw new BrokerError('forbidden', { detail: 'This group may hold any private topic. Join it over MQTT.' });
   const topic = privateTopicOf(catalog, filter);
   if (topic === undefined || may(actor, action, topic, filter) || ownerMayRead(catalog, subscription, topic)) return;
   throw new BrokerError('forbidden', {
@@ -115,7 +121,7 @@ export function maySettle(catalog: CatalogFold, { group, user, token }: LeaseHol
   // A user that the catalog does not know is an embedded program.
   if (record === undefined || catalog.user(user) === undefined) return true;
   const actor = storedActor(catalog, user, token);
-  return actor !== undefined && passesTable(catalog, actor, 'settle', record);
+  return actor !== undefined && (record.owner === shareOwner || passesTable(catalog, actor, 'settle', record));
 }
 
 /** The current rights of a user, or of one of their tokens. Undefined if the user is disabled or the token is deleted. */

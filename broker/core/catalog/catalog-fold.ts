@@ -282,7 +282,8 @@ export class CatalogFold implements Fold {
       if (this.#hasItsTopic(group)) this.#define(group);
     } else if (existing?.id === group.id && isAsExpected(existing, definition)) {
       const { owner, createdAt, filter, start } = existing;
-      this.#define({ ...group, owner, createdAt, filter, start });
+      // An entry without a maker or routes keeps the earlier ones.
+      this.#define({ ...existing, ...group, owner, createdAt, filter, start });
     }
   }
 

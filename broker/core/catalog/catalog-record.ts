@@ -16,6 +16,10 @@ export interface GroupRecord extends Identity {
   readonly filter: string;
   /** The start position of a subscription that also gets messages from before its creation. */
   readonly start: SubscriptionStart | undefined;
+  /** The user who is charged for a `$share` group. */
+  readonly maker?: string;
+  /** The filters that a `$share` group collects in place of `filter`, once it has taken a private topic. */
+  readonly routes?: string[];
 }
 
 /** The start position of a subscription. Only one of the three fields is set. */
@@ -43,9 +47,12 @@ export interface TopicRecord extends Identity {
   readonly awaitsPublisher?: true;
 }
 
-/** The user for whose quotas and memory budgets a definition counts: its owner, or an automatic topic's first user. */
-export const payerOf = (record: { readonly owner: string; readonly firstUser?: string } | undefined): string =>
-  record?.owner || record?.firstUser || '';
+/**
+ * The user for whose quotas and memory budgets a definition counts: its owner, an automatic topic's first user, or a
+ * `$share` group's maker.
+ */
+export const payerOf = (record: Partial<Record<'owner' | 'firstUser' | 'maker', string>> | undefined): string =>
+  record?.maker || record?.owner || record?.firstUser || '';
 
 /** The name of a deleted private topic. */
 export interface DeletedTopicRecord {
@@ -162,6 +169,8 @@ export function groupOf(definition: Definition<'groupDefined'>, id: number, cata
     options: decodeGroupOptions(definition.options),
     filter,
     start: startOf(definition.start),
+    ...(definition.maker && { maker: definition.maker }),
+    ...(definition.routes?.length && { routes: definition.routes }),
   };
 }
 

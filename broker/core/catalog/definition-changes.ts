@@ -139,7 +139,8 @@ function definitionOf(record: Record, partition: number): DefinitionChange {
     return { type: 'defineTopic', definition };
   }
   const fill = record.start && fillOf(record.start, partition);
-  const definition: GroupDefinition = { ...common, ...record.options, filter: record.filter, fill };
+  const { filter, routes } = record;
+  const definition: GroupDefinition = { ...common, ...record.options, filter, fill, ...(routes && { routes }) };
   return { type: 'define', definition };
 }
 

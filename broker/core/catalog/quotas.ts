@@ -10,6 +10,7 @@ import {
   storedKinds,
 } from '../../../proto/quotas.ts';
 import { concurrencyOf } from '../group/group-options.ts';
+import { Tally } from '../memory/budget.ts';
 import { scheduleOf } from '../schedule/schedule-record.ts';
 import {
   type CatalogRecord,
@@ -73,6 +74,8 @@ function addTo(counts: Counts, record: DefinitionRecord, sign: number): void {
 /** An index of the catalog: how much each user owns, and which users have a quota of bytes. It is not stored. */
 export class QuotaIndex {
   readonly byteLimits = new Map<string, number>();
+  /** The number of each user's topics and subscriptions, for their share of the limits on what MQTT creates. */
+  numbers = { topic: new Tally(), subscription: new Tally() };
   readonly #owned = new Map<string, Counts>();
 
   /** Returns a copy of the user's use of the quotas that count definitions. */
@@ -92,12 +95,14 @@ export class QuotaIndex {
   clear(): void {
     this.byteLimits.clear();
     this.#owned.clear();
+    this.numbers = { topic: new Tally(), subscription: new Tally() };
   }
 
   #count(record: DefinitionRecord, sign: number): void {
     const counts = this.ownedBy(payerOf(record));
     addTo(counts, record, sign);
     this.#owned.set(payerOf(record), counts);
+    if (record.kind === 'topic' || record.kind === 'subscription') this.numbers[record.kind].add(payerOf(record), sign);
   }
 }
 

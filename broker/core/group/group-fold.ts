@@ -16,7 +16,6 @@ import {
 import { assert, fail } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
 import { hashBytes } from '../log/hash-bytes.ts';
-import { FilterTrie } from '../routing/filter-trie.ts';
 import { scheduleOf } from '../schedule/schedule-record.ts';
 import { ScheduleTable } from '../schedule/schedule-table.ts';
 import { Inboxes } from '../session/inboxes.ts';
@@ -32,6 +31,7 @@ import { KnownMatches, type MatchBlock } from './known-matches.ts';
 import { PackedDedupIds } from './packed-dedup-ids.ts';
 import { RetainedIndex } from './retained-addresses.ts';
 import { SenderTables } from './sender-tables.ts';
+import { SubscriptionIndex } from './subscription-index.ts';
 import { decodeTopicDefinition, TopicStream } from './topic-stream.ts';
 import { UniqueIdTables } from './unique-ids.ts';
 
@@ -79,7 +79,7 @@ export class GroupFold implements Fold {
    */
   readonly #removedEarly = new Set<number>();
   trimmed = 0;
-  readonly #subscriptions = new FilterTrie<DeliveryGroup>();
+  readonly #subscriptions = new SubscriptionIndex();
   readonly #dirty = new Set<number>();
   readonly orderIndexes = new OrderIndexes(this.#dirty);
   readonly uniqueIds = new UniqueIdTables(this.#dirty);
@@ -156,7 +156,7 @@ export class GroupFold implements Fold {
 
   /** The subscriptions whose filter matches the address. */
   subscriptionsOf(address: string): DeliveryGroup[] {
-    return this.#subscriptions.size === 0 ? [] : this.#subscriptions.matches(address.split('/'));
+    return this.#subscriptions.matches(address);
   }
 
   /**
@@ -170,14 +170,14 @@ export class GroupFold implements Fold {
     const topic = this.topics.get(stream);
     if (topic !== undefined && offset >= topic.trimmed) return true;
     if (this.inboxes.holds(offset)) return true;
-    if (address === '' || (this.#subscriptions.size === 0 && this.retained.count(stream) === 0)) return false;
+    if (address === '' || (this.#subscriptions.isEmpty && this.retained.count(stream) === 0)) return false;
     if (address !== undefined && this.retained.get(stream, address)?.offset === offset) return true;
-    return address === undefined ? undefined : this.subscriptionsOf(address).some((group) => group.isRetained(offset));
+    return address === undefined ? undefined : this.#subscriptions.retains(offset, address);
   }
 
   /** Whether the partition has a topic, a subscription or an MQTT inbox. These share their stored messages. */
   get sharesMessages(): boolean {
-    return this.topics.size + this.#subscriptions.size + this.inboxes.bySession.size > 0;
+    return this.topics.size + this.inboxes.bySession.size > 0 || !this.#subscriptions.isEmpty;
   }
 
   /** The lowest log offset that this queue, subscription or topic still needs in its message index. */
@@ -271,7 +271,7 @@ export class GroupFold implements Fold {
     this.groups.set(group.id, group);
     this.#classify(group);
     if (group.handOver.hasLeases) this.leasing.add(group);
-    if (group.isSubscription) this.#subscriptions.add(group.definition.filter.split('/'), group);
+    this.#subscriptions.add(group);
   }
 
   #accept(offset: number, message: IMessage, timestamp: number): void {
@@ -364,7 +364,7 @@ export class GroupFold implements Fold {
     this.#applied(defined.catalogApplied);
     const known = this.groups.get(definition.id);
     if (known !== undefined) {
-      known.define(definition);
+      this.#subscriptions.redefine(known, definition, offset);
       this.#classify(known);
     } else {
       const group = new DeliveryGroup(definition, this.#observerOf(definition));
@@ -453,7 +453,7 @@ export class GroupFold implements Fold {
     const topic = this.topics.get(id);
     if (group !== undefined) {
       group.end();
-      if (group.isSubscription) this.#subscriptions.remove(group.definition.filter.split('/'), group);
+      this.#subscriptions.remove(group);
       for (const set of [this.filling, this.seeking, this.sealed, this.leasing, this.moving]) set.delete(group);
     } else if (topic !== undefined) this.garbage.sharedRangeEnded(topic.trimmed, topic.nextMatchFrom);
     else return;

@@ -21,6 +21,11 @@ export class Tally {
     else this.#byUser.set(user, own);
   }
 
+  /** Whether the user may have one more of `max` things, if the tally counts things. */
+  hasShare(user: string, max: number): boolean {
+    return this.of(user) < (max - this.total + this.of(user)) * userShare;
+  }
+
   /** The user who has the most bytes, if that is more than `least`. */
   largest(least: number): string | undefined {
     const [user, bytes] = [...this.#byUser].reduce(

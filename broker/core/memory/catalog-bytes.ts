@@ -34,6 +34,8 @@ export function sessionBytes(catalog: Catalog, { name, will, filters, partitions
   return filters.reduce((sum, one) => sum + sessionFilterBytes(catalog, one), own + sizes.inbox * partitions.length);
 }
 
+const addFilter = (sum: number, filter: string) => sum + filterBytes(filter);
+
 /** The user that a record counts for, and its bytes. Records of which a user has only a few count nothing. */
 export function chargeOf(catalog: Catalog, record: CatalogRecord): [user: string, bytes: number] {
   if (record.kind === 'client') return [record.user, sessionBytes(catalog, record)];
@@ -41,7 +43,8 @@ export function chargeOf(catalog: Catalog, record: CatalogRecord): [user: string
   if (!('options' in record)) return ['', 0];
   const places = placesOf(record, (name) => catalog.topics.get(name), catalog.cluster?.partitions ?? 1).length;
   const texts = Object.values(record.options).reduce((sum, one) => sum + (typeof one === 'string' ? one.length : 0), 0);
-  const each = record.kind === 'topic' ? sizes.topic : sizes.group + filterBytes(record.filter);
+  const each =
+    record.kind === 'topic' ? sizes.topic : (record.routes ?? [record.filter]).reduce(addFilter, sizes.group);
   return [payerOf(record), sizes.record + 2 * texts + places * (each + 2 * texts)];
 }
 

@@ -18,6 +18,8 @@ export class LimitedGroup {
   #bytes: number;
   /** Whether the subscription is still backfilling old messages, so that new ones do not reach it directly. */
   isFilling: boolean;
+  /** The most bytes of a `$share` group while its maker's quota is full. */
+  #quotaBytes: number | undefined;
 
   constructor(group: DeliveryGroup, log: { readonly highWatermark: number }) {
     this.group = group;
@@ -40,8 +42,14 @@ export class LimitedGroup {
   overBy(more: Amount): Amount | undefined {
     const { maxLength, maxBytes } = this.group.definition;
     const count = maxLength === 0 ? 0 : Math.max(0, this.#count + more.count - maxLength);
-    const bytes = maxBytes === 0 ? 0 : Math.max(0, this.#bytes + more.bytes - maxBytes);
+    const bytesMax = Math.min(maxBytes || Number.POSITIVE_INFINITY, this.#quotaBytes ?? Number.POSITIVE_INFINITY);
+    const bytes = Math.max(0, this.#bytes + more.bytes - bytesMax);
     return count > 0 || bytes > 0 ? { count, bytes } : undefined;
+  }
+
+  /** Keeps the backlog at its present size, or at `leastBytes` if that is more. Undefined lets it grow again. */
+  stopGrowing(leastBytes: number | undefined): void {
+    this.#quotaBytes = leastBytes === undefined ? undefined : Math.max(this.#quotaBytes ?? this.#bytes, leastBytes);
   }
 
   accepted(offset: number, size: number, isScheduled: boolean, priority: number): void {
@@ -126,6 +134,10 @@ export class LimitedGroups {
 
   get(id: number): LimitedGroup | undefined {
     return this.#groups.get(id);
+  }
+
+  values(): Iterable<LimitedGroup> {
+    return this.#groups.values();
   }
 
   /** Recomputes the backlog of size-limited groups from committed state and uncommitted entries. */

@@ -1,12 +1,12 @@
 import type { IMessage } from '../../../proto/log-messages.ts';
-import type { Identity } from '../group/group-definition.ts';
+import { type Identity, shareOwner } from '../group/group-definition.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { OverQuota, Refused } from './partition-input.ts';
 
-/** The owner's name, or the id of an automatic topic. A partition does not know the first user of such a topic. */
+/** The owner's name, or the id of an automatic topic or a `$share` group. Only the catalog knows who pays for these. */
 export type Payer = string | number;
 
-export const payerKey = ({ owner, id }: Identity): Payer => owner || id;
+export const payerKey = ({ owner, id }: Identity): Payer => (owner === shareOwner ? id : owner || id);
 
 /** Refuses a message for a queue or topic whose owner's quota is full. Clearing a retained message is allowed. */
 export function refuseOverQuota(full: OverQuota, fold: GroupFold, message: IMessage): Refused | undefined {

@@ -5,7 +5,7 @@ import { messageSize } from '../group/group-fold.ts';
 import type { MatchRun } from '../group/known-matches.ts';
 import type { LimitedGroup } from './limited-groups.ts';
 import type { Amount } from './oldest-first.ts';
-import type { InputOf, PublishMessage, Refused } from './partition-input.ts';
+import type { InputOf, OverQuota, PublishMessage, Refused } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 import { settledEntry } from './settle-entries.ts';
 
@@ -13,6 +13,9 @@ import { settledEntry } from './settle-entries.ts';
 const readMax = 500;
 /** The most messages dropped at a time from groups that exceed their size limits. */
 const sliceMax = 10_000;
+
+/** The backlog that a `$share` group with a connected member may have at a full quota, so that delivery goes on. */
+const passingBytes = 1024 * 1024;
 
 interface Reading {
   readonly limited: LimitedGroup;
@@ -31,6 +34,15 @@ export class Overflow extends PartitionPart {
   override restore(): void {
     this.leader.limited.restore();
     this.enforce();
+  }
+
+  /** Stops the growth of the `$share` groups whose makers' quotas are full. Only these groups pay under their id. */
+  applyQuotas(full: OverQuota): void {
+    for (const limited of this.leader.limited.values()) {
+      const dispatcher = this.leader.dispatchers.get(limited.group.id);
+      const leastBytes = dispatcher?.waiters.size || dispatcher?.leases.size ? passingBytes : 0;
+      limited.stopGrowing(full.has(limited.group.id) ? leastBytes : undefined);
+    }
   }
 
   /** Whether the old messages that this publish would push out of full queues are loaded. If not, starts the read. */

@@ -222,6 +222,7 @@ export class QueuePartition {
     },
     overQuota: ({ overQuota }) => {
       this.#parts.publishing.overQuota = overQuota;
+      this.#parts.overflow.applyQuotas(overQuota);
     },
     replicas: ({ areEnough }) => {
       this.#parts.publishing.lacksReplicas = !areEnough;

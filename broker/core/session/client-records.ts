@@ -1,17 +1,28 @@
 import { limits } from '../../../proto/limits.ts';
 import { partitionsOfTopic } from '../../../proto/partition-hash.ts';
 import { NamedRecords } from '../catalog/named-records.ts';
+import { Tally } from '../memory/budget.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import type { ClientRecord, SessionFilter } from './client-record.ts';
 
 /** All stored MQTT sessions by `user/client`. It also counts the sessions with a leading wildcard, to enforce their limit. */
 export class ClientRecords extends NamedRecords<ClientRecord> {
+  /** The number of each user's sessions. */
+  #all = new Tally();
   /** The number of MQTT sessions that queue messages for a filter with a leading wildcard, which covers all topics. */
-  #wildcards = 0;
+  #wildcards = new Tally();
 
-  /** Whether this change of an MQTT session's filters would exceed the limit of sessions with a leading wildcard. */
-  exceedsWildcards(before: readonly SessionFilter[], after: readonly SessionFilter[]): boolean {
-    if (this.#wildcards < limits.wildcardSessionsMax) return false;
+  /** Whether the user's share of the cluster's sessions has room for another. */
+  hasRoomFor(user: string): boolean {
+    return this.#all.hasShare(user, limits.clientSessionsMax);
+  }
+
+  /**
+   * Whether this change of an MQTT session's filters would exceed the user's share of the sessions with a leading
+   * wildcard. The fold names no user, and so checks the whole limit, as every release does.
+   */
+  exceedsWildcards(before: readonly SessionFilter[], after: readonly SessionFilter[], user = ''): boolean {
+    if (this.#wildcards.hasShare(user, limits.wildcardSessionsMax)) return false;
     return collectsFrom(after, undefined) && !collectsFrom(before, undefined);
   }
 
@@ -28,12 +39,14 @@ export class ClientRecords extends NamedRecords<ClientRecord> {
 
   override clear(): void {
     super.clear();
-    this.#wildcards = 0;
+    this.#all = new Tally();
+    this.#wildcards = new Tally();
   }
 
   #count(record: ClientRecord | undefined, sign: 1 | -1): void {
     if (record === undefined) return;
-    if (collectsFrom(record.filters, undefined)) this.#wildcards += sign;
+    this.#all.add(record.user, sign);
+    if (collectsFrom(record.filters, undefined)) this.#wildcards.add(record.user, sign);
   }
 }
 

@@ -14,12 +14,15 @@ import { type Match, sendingOf } from './subscriber.ts';
 const leaseMs = 15_000;
 const retryMs = 500;
 const batchMax = 32;
+/** The pause before a message that its member may not read is offered again. */
+const withheldMs = 60_000;
 
 interface Held {
   /** The message's id and publish time. After a revival, the id alone may name another message. */
   readonly id: string;
   lease: string;
   readonly publication: Publication;
+  readonly privateTopic?: number | undefined;
 }
 
 /** One client's membership in a shared subscription. It leases messages as a REST consumer does, and acks them at PUBACK. */
@@ -48,7 +51,7 @@ export class SharedConsumer implements Source {
     this.#client = client;
     this.#filter = filter;
     this.options = options;
-    this.#leave = client.context.router.sharedSubscriptions.join(filter);
+    this.#leave = client.context.router.sharedSubscriptions.join(filter, client.actor.user);
     this.#extending = setInterval(() => this.#extendLeases(), leaseMs / 3).unref();
     client.outbox.addSource(this);
     client.outbox.pumpSoon();
@@ -119,29 +122,34 @@ export class SharedConsumer implements Source {
     const { context, actor, stopping } = this.#client;
     const { router, log, steady } = context;
     this.#subscription = await router.sharedSubscriptions.find(actor, this.#filter);
-    const { consumer, name } = this.#subscription;
+    const { consumer, name, notice } = this.#subscription;
+    if (notice !== undefined) this.#client.counts.noteProblem(`${this.#filter}: ${notice}`);
     this.#source = new GroupConsumer(consumer, name, { calls: router.subscriptions, log, steady, stopping });
     this.#mustFind = false;
   }
 
   #take(delivery: Delivery): void {
-    const { lease, leaseUntil, expiresAt = 0 } = delivery;
+    const { lease, leaseUntil, expiresAt = 0, privateTopic } = delivery;
     const id = `${delivery.id} ${delivery.publishedAt}`;
     // A message that was leased after its expiry is a redriven dead letter. Its first time to live no longer applies.
     const message =
       expiresAt > 0 && expiresAt <= leaseUntil - leaseMs ? { ...delivery, expiresAt: undefined } : delivery;
     // A new leader hands out unacknowledged messages again. They must not be repeated on the same connection (§4.4).
     const sent = this.#inFlightById.get(id);
-    if (sent === undefined) this.#unsent.push({ id, lease, publication: new Publication(message) });
+    if (sent === undefined) this.#unsent.push({ id, lease, publication: new Publication(message), privateTopic });
     else sent.lease = lease;
   }
 
-  #send({ id, lease, publication }: Held): void {
+  #send({ id, lease, publication, privateTopic }: Held): void {
     const { outbox, context } = this.#client;
-    const verdict = this.#subscription!.judge(publication.topic);
+    const verdict = this.#subscription!.judge(publication.topic, privateTopic);
     if (verdict === 'forbidden') {
       this.#mustFind = true;
       void this.#source!.settle({ release: [lease] });
+    }
+    if (verdict === 'withheld') {
+      const error = 'The MQTT client may not read this topic.';
+      void this.#source!.settle({ nack: [{ lease, delayMs: withheldMs, error }] });
     }
     if (verdict === 'unwanted') this.#ack(lease);
     if (verdict !== 'wanted') return;

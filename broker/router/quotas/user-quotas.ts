@@ -124,7 +124,7 @@ export class UserQuotas {
     };
     await Promise.all(directory.ports.all.map(ask));
     const { catalog } = directory;
-    const userOf = (payer: Payer) => (typeof payer === 'string' ? payer : payerOf(catalog.topicById(payer)));
+    const userOf = (payer: Payer) => (typeof payer === 'string' ? payer : payerOf(catalog.definitionById(payer)));
     const partsByUser = Map.groupBy([...this.#sums.values()].flat(), ({ payer }) => userOf(payer));
     const largestUses = new Map<string, Use | undefined>();
     for (const [user, limit] of catalog.quotaIndex.byteLimits) {

@@ -50,8 +50,8 @@ export class ClientLog {
   async attach(connection: Connect, wasRecorded: () => boolean): Promise<ClientRecord> {
     const name = clientName(connection.user!, connection.client!);
     const known = this.catalog.clients.get(name);
-    if (known === undefined && this.catalog.clients.size >= limits.clientSessionsMax)
-      throw tooMany(`The cluster has ${limits.clientSessionsMax} MQTT sessions (clientSessionsMax).`);
+    if (known === undefined && !this.catalog.clients.hasRoomFor(connection.user!))
+      throw tooMany(`The user's share of ${limits.clientSessionsMax} MQTT sessions (clientSessionsMax) is used up.`);
     const before = known ? sessionBytes(this.catalog, { ...known, filters: [], partitions: [] }) : 0;
     const growth = sessionBytes(this.catalog, clientOf({ connection }, 0)) - before;
     using _growth = this.runtime.memory.definitions.hold(connection.user!, Math.max(0, growth));

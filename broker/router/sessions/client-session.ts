@@ -202,9 +202,9 @@ export class ClientSession {
           const detail = `A persistent session has at most ${sessionFiltersMax} filters (sessionFiltersMax). Use wildcards.`;
           throw new BrokerError('limit_reached', { detail });
         }
-        if (catalog.clients.exceedsWildcards(this.filters, [added]))
+        if (catalog.clients.exceedsWildcards(this.filters, [added], this.#record!.user))
           throw tooMany(
-            `${wildcardSessionsMax} sessions have a filter that begins with a wildcard (wildcardSessionsMax).`,
+            `The user's share of ${wildcardSessionsMax} sessions with a leading wildcard (wildcardSessionsMax) is used up.`,
           );
         growth.take(
           Math.max(0, sessionFilterBytes(catalog, added) - (earlier ? sessionFilterBytes(catalog, earlier) : 0)),

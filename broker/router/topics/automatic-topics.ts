@@ -67,7 +67,8 @@ export class AutomaticTopics {
 
   async #create(actor: Actor, name: string, use: Use): Promise<void> {
     const directory = this.#directory;
-    const isFull = directory.catalog.topics.size + this.#creating.size >= limits.automaticTopicsMax;
+    const { topic: counts } = directory.catalog.quotaIndex.numbers;
+    const isFull = !counts.hasShare(actor.user, limits.automaticTopicsMax - this.#creating.size);
     const wasPrivate = this.thingOf(name).options.private;
     await directory.catchUp();
     // The caller's check is outdated if the broker was closed, or a private topic deleted, through another node.
@@ -75,7 +76,7 @@ export class AutomaticTopics {
     const isMissing = directory.catalog.topics.get(name) === undefined && this.#isNeeded(actor, name, use);
     if (isMissing && (this.isEnabled || name === reservedTopic)) {
       if (isFull && name !== reservedTopic) {
-        const detail = `The cluster has ${limits.automaticTopicsMax} topics (automaticTopicsMax). Create ${name} yourself.`;
+        const detail = `The user's share of ${limits.automaticTopicsMax} topics (automaticTopicsMax) is used up. Create ${name} yourself.`;
         throw new BrokerError('limit_reached', { detail });
       }
       const id = await directory.append({ topicDefined: this.#definition(actor, name, use) });

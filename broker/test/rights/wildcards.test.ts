@@ -5,6 +5,7 @@ import { waitUntil } from '../rig/wait-until.ts';
 import { grantPath, type Person, signUp } from './people.ts';
 
 const testOnNode = testsOnOneNode();
+const notAuthorized = 0x87;
 const stays = (clientId: string) => ({ clientId, clean: false, properties: { sessionExpiryInterval: 600 } });
 let count = 0;
 
@@ -101,5 +102,101 @@ testTeams('retained messages and feeds over REST follow the same rule', async (t
   assert.equal(await topicsOf(leo, `/retained?${filter}`), [`${shop}a`]);
   assert.equal((await topicsOf(admin, `/retained?${filter}`)).sort(), [`${lab}a`, `${shop}a`]);
 });
+
+/** The subscription behind the one `$share` group whose name is `level`, as an admin sees it. */
+const groupOf = async ({ node, level }: Teams) =>
+  (await node.call('GET', `/subscriptions?prefix=${level}.share-`)).subscriptions[0];
+
+for (const filter of ['#', '+/LEVEL']) {
+  testTeams(`$share/g/${filter} gets the old and new topics of its team, and refuses another team`, async (teams) => {
+    const { ana, leo, ben, shop, lab, level, report } = teams;
+    const share = `$share/${level}/${filter.replace('LEVEL', level)}`;
+    await report(`${shop}old`);
+    const [first, second] = [await ana.connect(), await leo.connect()];
+    assert.equal([await first.subscribe(share), await second.subscribe(share)], [1, 1]);
+    assert.is(await (await ben.connect()).subscribe(share), notAuthorized);
+    await first.disconnect();
+    for (const topic of [`${lab}a`, `${shop}old`, `${shop}new`]) await report(topic);
+    assert.equal((await second.payloads(2)).sort(), [`${shop}new`, `${shop}old`]);
+    assert.is((await groupOf(teams)).counts.accepted, 2);
+  });
+}
+
+testTeams("an admin's group takes every topic, and no grant for its name opens it", async (teams) => {
+  const { node, admin, ben, shop, lab, level, report } = teams;
+  const member = await admin.connect(stays('all'));
+  await member.subscribe(`$share/${level}/+/${level}`);
+  await member.disconnect();
+  for (const topic of [`${lab}a`, `${shop}a`]) await report(topic);
+  const path = `/subscriptions/${(await groupOf(teams)).name}`;
+  await node.call('PUT', grantPath(ben.name, `${level}*`), { rights: ['consume', 'admin'] });
+  await node.call('PATCH', path, { private: false });
+  assert.is((await ben.call('GET', `${path}/messages`)).status, 403);
+  assert.is((await ben.call('POST', `${path}/receive`, { waitMs: 0 })).status, 403);
+  assert.equal((await (await admin.connect(stays('all'))).payloads(2)).sort(), [`${lab}a`, `${shop}a`]);
+});
+
+testTeams('a member that loses its right gets nothing, and the others get every message', async (teams) => {
+  const { node, ana, leo, shop, level, report } = teams;
+  const share = `$share/${level}/#`;
+  const [leaver, stayer] = [await leo.connect({ clientId: 'leaver' }), await ana.connect(stays('stayer'))];
+  for (const member of [leaver, stayer]) await member.subscribe(share);
+  await stayer.disconnect();
+  await node.call('DELETE', grantPath(leo.name, `${shop}*`));
+  for (const topic of ['a', 'b', 'c']) await report(shop + topic);
+  const problems = () => JSON.stringify(node.router.clients.local?.get(leo.name, 'leaver')?.problems);
+  await waitUntil('the leaver is told', () => problems().includes(`private topics that ${leo.name} may not read`));
+  await node.router.sharedSubscriptions.check();
+  assert.equal([leaver.packets, (await groupOf(teams)).counts.acked], [[], 0]);
+  assert.is(new Set(await (await ana.connect(stays('stayer'))).payloads(3)).size, 3);
+});
+
+testTeams('a group takes a topic once every member may read it, and until none may', async (teams) => {
+  const { node, ana, leo, shop, lab, level, report } = teams;
+  const accepted = async (topic: string) => {
+    await node.router.sharedSubscriptions.check();
+    await report(topic);
+    return (await groupOf(teams)).counts.accepted;
+  };
+  for (const person of [ana, leo]) {
+    const member = await person.connect(stays('member'));
+    await member.subscribe(`$share/${level}/#`);
+    await member.disconnect();
+  }
+  await node.call('PUT', grantPath(ana.name, `${lab}*`), { rights: ['consume'] });
+  assert.is(await accepted(`${lab}a`), 0);
+  await node.call('PUT', grantPath(leo.name, `${lab}*`), { rights: ['consume'] });
+  assert.is(await accepted(`${lab}a`), 1);
+  for (const { name } of [ana, leo]) await node.call('DELETE', grantPath(name, `${lab}*`));
+  assert.equal([await accepted(`${lab}a`), await accepted(`${shop}a`)], [1, 2]);
+  const member = await leo.connect(stays('member'));
+  assert.equal(await member.payloads(1), [`${shop}a`]);
+  await waitUntil('the message of the lab is set aside', async () => {
+    const { acked, scheduled } = (await groupOf(teams)).counts;
+    return acked === 1 && scheduled === 1;
+  });
+});
+
+testTeams('a join is refused if the group could deliver nothing of what the member may read', async (teams) => {
+  const { node, ana, level } = teams;
+  const stranger = await (await signUp(node, `stranger${level}`)).connect();
+  assert.is(await stranger.subscribe(`$share/${level}/#`), 1);
+  assert.is(await (await ana.connect()).subscribe(`$share/${level}/#`), notAuthorized);
+});
+
+testTeams(
+  "a group's message from a deleted private topic does not reach the next owner of that name",
+  async (teams) => {
+    const { node, ana, shop, level, report } = teams;
+    const member = await ana.connect(stays('member'));
+    await member.subscribe(`$share/${level}/#`);
+    await member.disconnect();
+    await report(`${shop}a`);
+    await node.call('DELETE', `/topics/${shop}a`);
+    await node.call('POST', '/topics', { name: `${shop}a` });
+    await ana.publish(`${shop}a/x`, 'second');
+    assert.equal(await (await ana.connect(stays('member'))).payloads(1), ['second']);
+  },
+);
 
 test.run();

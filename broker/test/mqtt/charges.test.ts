@@ -1,0 +1,125 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withLimits } from '../../router/test/mqtt-calls.ts';
+import { waitUntil } from '../rig/wait-until.ts';
+import { type Person, signUp } from '../rights/people.ts';
+import { type MqttNode, numbers, testsOnOneNode, withMqttNode } from './mqtt-node.ts';
+
+const testOnNode = testsOnOneNode();
+const quotaExceeded = 0x97;
+const stays = (clientId: string) => ({ clientId, clean: false, properties: { sessionExpiryInterval: 600 } });
+const picture = 'x'.repeat(10_000);
+let count = 0;
+
+/** Defines a test with two new users, and a topic of the admin that the test may fill. */
+function testUsers(title: string, body: (node: MqttNode, eve: Person, fay: Person, cam: string) => Promise<void>) {
+  testOnNode(title, async (node) => {
+    const id = ++count;
+    await node.call('POST', '/topics', { name: `cam${id}`, private: true });
+    await node.call('PUT', `/grants/*/cam${id}`, { rights: ['publish', 'consume'] });
+    await body(node, await signUp(node, `eve${id}`), await signUp(node, `fay${id}`), `cam${id}`);
+  });
+}
+
+async function subscribeAndLeave(person: Person, client: string, filter: string): Promise<number> {
+  const connection = await person.connect(stays(client));
+  const code = await connection.subscribe(filter);
+  await connection.disconnect();
+  return code;
+}
+
+const usedBy = async (person: Person) => (await person.call('GET', '/users/me')).body.used;
+const groupSeenBy = async (person: Person, group: string) =>
+  (await person.call('GET', `/subscriptions?prefix=${group}.share-`)).body.subscriptions[0];
+
+testUsers(
+  'a $share group stops growing at the quota of its maker, and counts its drops',
+  async (node, eve, fay, cam) => {
+    await node.call('PATCH', `/users/${eve.name}`, { maxBytes: 50_000 });
+    await subscribeAndLeave(eve, 'worker', `$share/${cam}/${cam}/#`);
+    const camera = await fay.connect();
+    for (const _ of numbers(5)) await camera.publish(`${cam}/door`, picture);
+    assert.is((await usedBy(eve)).maxBytes, 50_500);
+    for (const n of numbers(20)) assert.is(await camera.publish(`${cam}/door`, picture.replace('x', n[0]!)), 0);
+    const { owner, counts } = await groupSeenBy(eve, cam);
+    assert.equal([owner, counts.ready, counts.dropped, (await usedBy(eve)).maxBytes], ['$share', 5, 20, 50_500]);
+    await node.call('PATCH', `/users/${eve.name}`, { maxBytes: 1_000_000 });
+    await usedBy(eve);
+    await camera.publish(`${cam}/door`, picture);
+    assert.is((await groupSeenBy(eve, cam)).counts.ready, 6);
+  },
+);
+
+testUsers("a connected member goes on receiving at its maker's full quota", async (node, eve, fay, cam) => {
+  await node.call('PATCH', `/users/${eve.name}`, { maxBytes: 1 });
+  await (await eve.connect()).publish(`own-${cam}/x`, 'fills the quota');
+  const [member, camera] = [await eve.connect(), await fay.connect()];
+  await member.subscribe(`$share/${cam}/${cam}/#`);
+  for (const size of [1, 100, 10_000]) {
+    await camera.publish(`${cam}/door`, 'x'.repeat(size));
+    await usedBy(eve);
+    assert.equal(await member.payloads(1), ['x'.repeat(size)]);
+  }
+});
+
+testUsers('forgotten groups use up the quota of their maker only', async (node, eve, fay, cam) => {
+  await node.call('PATCH', `/users/${eve.name}`, { maxQueues: 2 });
+  const codes = [];
+  for (const pod of numbers(3)) codes.push(await subscribeAndLeave(eve, pod, `$share/pod${pod}/${cam}/#`));
+  assert.equal([codes, (await usedBy(eve)).maxQueues], [[1, 1, quotaExceeded], 2]);
+  assert.is(await subscribeAndLeave(fay, 'a', `$share/${cam}/${cam}/#`), 1);
+  assert.is(await subscribeAndLeave(eve, 'a', `$share/${cam}/${cam}/#`), 1, 'joining costs nothing');
+});
+
+testUsers('the maker sees its group, and deletes it only while no other user is a member', async (_, eve, fay, cam) => {
+  const share = `$share/${cam}/${cam}/#`;
+  await subscribeAndLeave(eve, 'a', share);
+  const path = `/subscriptions/${(await groupSeenBy(eve, cam)).name}`;
+  assert.is(await groupSeenBy(fay, cam), undefined);
+  for (const action of ['purge', 'receive']) assert.is((await eve.call('POST', `${path}/${action}`, {})).status, 403);
+  const member = await fay.connect();
+  await member.subscribe(share);
+  await waitUntil('fay waits', async () => (await eve.call('GET', `${path}/consumers`)).body.consumers.length > 0);
+  assert.match((await eve.call('DELETE', path)).body.detail, 'Another user is a member');
+  await member.disconnect();
+  await subscribeAndLeave(fay, 'b', share);
+  assert.is((await eve.call('DELETE', path)).status, 403);
+  await fay.call('DELETE', `/clients/${fay.name}/b`);
+  await waitUntil('eve deletes the group', async () => (await eve.call('DELETE', path)).ok);
+  assert.is((await usedBy(eve)).maxQueues, 0);
+});
+
+testUsers('the group of a disabled maker goes on, and is charged to another member', async (node, eve, fay, cam) => {
+  const share = `$share/${cam}/${cam}/#`;
+  await subscribeAndLeave(eve, 'a', share);
+  await subscribeAndLeave(fay, 'a', share);
+  await fay.publish(`${cam}/door`, 'kept');
+  await node.call('PATCH', `/users/${eve.name}`, { disabled: true });
+  await node.router.sharedSubscriptions.check();
+  assert.is((await usedBy(fay)).maxQueues, 1);
+  assert.equal(await (await fay.connect(stays('a'))).payloads(1), ['kept']);
+});
+
+test('one user gets three quarters of the sessions, wildcard sessions and automatic topics that others leave', () =>
+  withLimits({ clientSessionsMax: 8, wildcardSessionsMax: 4, automaticTopicsMax: 4 }, () =>
+    withMqttNode({}, async (node) => {
+      const [eve, fay] = [await signUp(node, 'eve'), await signUp(node, 'fay')];
+      const codes = { connect: [] as unknown[], subscribe: [] as number[], publish: [] as number[] };
+      for (const n of numbers(7)) {
+        const client = await eve.connect(stays(n));
+        codes.connect.push(client.connack.reasonCode);
+        if (codes.subscribe.length === 4) continue;
+        codes.subscribe.push(await client.subscribe('+/none'));
+        codes.publish.push(await client.publish(`topic${n}`, ''));
+      }
+      assert.equal(codes, {
+        connect: [0, 0, 0, 0, 0, 0, quotaExceeded],
+        subscribe: [1, 1, 1, quotaExceeded],
+        publish: [0, 0, 0, quotaExceeded],
+      });
+      const other = await fay.connect(stays('a'));
+      assert.equal([await other.subscribe('+/none'), await other.publish('other', '')], [1, 0]);
+    }),
+  ));
+
+test.run();

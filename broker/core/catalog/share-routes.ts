@@ -30,8 +30,8 @@ export function coversRoute(catalog: CatalogFold, actor: Actor, route: string): 
 
 /**
  * The routes that a group should have for its members. The first is its filter, for the public topics. Another is added
- * if every member may read it, and stays while any member may.
- * So no newcomer, and no single loss of a right, takes a topic away from the others.
+ * if every member may read it, and stays while any member may. So no newcomer, and no single loss of a right,
+ * takes a topic away from the others.
  */
 export function routesFor(catalog: CatalogFold, filter: string, members: readonly Actor[], before: readonly string[]) {
   const readersOf = (route: string) => members.filter((member) => coversRoute(catalog, member, route));

@@ -89,7 +89,7 @@ export class Chasqui implements AsyncDisposable {
     this.subscriptions = new Subscriptions(calls);
     this.schedules = new Schedules(calls);
     this.messages = new Messages(calls, { ...options, signal: this.#drained.signal });
-    this.#sender = new Sender(this.messages, {
+    this.#sender = new Sender(calls, {
       ...options,
       cluster: (call) => this.cluster(call),
       spreadOf: async (topic, call) => (await this.topics.info(topic, call)).partitions.length,

@@ -13,7 +13,7 @@ export interface ConnectOptions extends ClientOptions {
   /** Name of a saved connection (context). It replaces `nodes` and the tokens. `ca` is trusted besides its own. */
   readonly context?: string | undefined;
   /**
-   * With `auto`, the default, a busy client sends, receives and settles over a WebSocket if the node and every proxy
+   * With `auto`, the default, the client sends, receives and settles over a WebSocket if the node and every proxy
    * allow it. `rest` makes every call a plain HTTP request.
    */
   readonly transport?: 'auto' | 'rest' | undefined;

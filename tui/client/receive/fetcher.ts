@@ -1,6 +1,6 @@
 import type { Delivery, ReceiveRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { GroupMessages } from '../resources/group-messages.ts';
+import { GroupMessages } from '../resources/group-messages.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 
 export interface ReceiveOptions {
@@ -38,6 +38,7 @@ export class Fetcher {
 
   /**
    * Makes one long-poll for up to `max` messages. Returns undefined if it is aborted or fails temporarily.
+   * Payloads may be raw: see `asDelivery`.
    * @param until the latest end of the wait, and of a pause after a failure, by `performance.now()`.
    * @param signal ends this poll. It must also abort when the fetcher's own signal does.
    * @throws ChasquiError
@@ -55,7 +56,7 @@ export class Fetcher {
       }
       const leftMs = Math.max(0, Math.round(until - performance.now()));
       const request = { max, waitMs: leftMs < waitMs ? leftMs : waitMs, leaseMs, consumer } as ReceiveRequest;
-      const deliveries = await this.#messages.receive(this.#group, request, { signal });
+      const deliveries = await GroupMessages.lease(this.#messages, this.#group, request, { signal });
       this.#retries.answered();
       return deliveries;
     } catch (error) {

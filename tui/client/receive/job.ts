@@ -1,4 +1,5 @@
 import { after } from '../transport/timers.ts';
+import type { ReceivedMessage } from './received-message.ts';
 
 /** The reason of a handler's signal. `cancelled` means that the message was deleted. */
 export interface Interruption extends Error {
@@ -68,6 +69,27 @@ export class Job {
       this.#abandonSoon = () => cancels.push(after(abandonMs, () => finish({ abandoned: ended })));
       const ended = endOf(runningJob ? () => runningJob.run(this, handler) : handler, finish);
     });
+  }
+}
+
+/** The second argument of a handler. It notes in its job whether the handler takes the signal. */
+export class JobContext {
+  /** The property `signal`. It is an own property, so that a spread copies it. A getter for each job would be slow. */
+  static readonly #signal = {
+    enumerable: true,
+    get(this: JobContext): AbortSignal {
+      this.#job.hasSignal = true;
+      return this.#job.aborter.signal;
+    },
+  };
+  declare readonly signal: AbortSignal;
+  readonly fail: (message: ReceivedMessage, error: unknown) => void;
+  readonly #job: Job;
+
+  constructor(job: Job, fail: JobContext['fail']) {
+    this.#job = job;
+    this.fail = fail;
+    Object.defineProperty(this, 'signal', JobContext.#signal);
   }
 }
 

@@ -1,11 +1,28 @@
-import { decodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
-import { findValues, type Span } from '../../../proto/json-text.ts';
+import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
+import type { Delivery } from '../../../proto/http/messages.ts';
+import { findValues, isJsonContent, type Span } from '../../../proto/json-text.ts';
 
 /** The payload fields of a message in the REST API. */
 export interface PayloadJson {
   readonly payload?: unknown;
   readonly payloadBase64?: string | undefined;
   readonly payloadText?: string | undefined;
+}
+
+/** Whether a payload is the stored bytes, as in a delivery from the socket. Parsed JSON is never a view of bytes. */
+export const isRaw = (payload: unknown): payload is Uint8Array => ArrayBuffer.isView(payload);
+
+/** Gives a delivery with a raw payload the form that it has in the REST API. */
+export function asDelivery(leased: Delivery): Delivery {
+  const bytes = leased.payload;
+  if (!isRaw(bytes)) return leased;
+  if (!isJsonContent(leased.contentType)) {
+    const { payload: _, ...fields } = leased;
+    return { ...fields, payloadBase64: encodeBase64(bytes) };
+  }
+  leased.payload = JSON.parse(decodeUtf8(bytes));
+  new Origin(leased, { at: () => bytes }, 0);
+  return leased;
 }
 
 /**
@@ -54,10 +71,10 @@ class SameObject {
  * `JSON.stringify`, comparisons and `console.log` ignore. A WeakMap would add a quarter to the parsing time.
  */
 class Origin extends SameObject {
-  readonly #payloads: AnswerPayloads;
+  readonly #payloads: Pick<AnswerPayloads, 'at'>;
   readonly #place: number;
 
-  constructor(message: object, payloads: AnswerPayloads, place: number) {
+  constructor(message: object, payloads: Pick<AnswerPayloads, 'at'>, place: number) {
     super(message);
     this.#payloads = payloads;
     this.#place = place;
@@ -94,8 +111,9 @@ export function keepPayloadText(json: Uint8Array, body: unknown): void {
  * Do not modify the bytes: they may share memory with the response.
  */
 export function payloadBytes(message: PayloadJson): Uint8Array {
-  const { payloadBase64, payloadText } = message;
+  const { payload, payloadBase64, payloadText } = message;
+  if (isRaw(payload)) return payload;
   if (payloadBase64 !== undefined) return decodeBase64(payloadBase64);
   if (payloadText !== undefined) return encodeUtf8(payloadText);
-  return Origin.textOf(message) ?? encodeUtf8(JSON.stringify(message.payload));
+  return Origin.textOf(message) ?? encodeUtf8(JSON.stringify(payload));
 }

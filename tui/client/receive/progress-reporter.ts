@@ -39,7 +39,8 @@ export class ProgressReporter {
 
   /** Drops the unsent progress of a lease that is being settled. */
   forget(lease: string): void {
-    this.#unsent.delete(lease);
+    // Even an empty map would hash the lease.
+    if (this.#unsent.size > 0) this.#unsent.delete(lease);
   }
 
   async #send(): Promise<void> {

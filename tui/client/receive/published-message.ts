@@ -3,7 +3,7 @@ import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.t
 import { jobNameOf } from '../../../proto/job-name.ts';
 import { parseWithBigints } from '../../../proto/json-format.ts';
 import { knownOptions } from '../known-options.ts';
-import { payloadBytes } from './payload-bytes.ts';
+import { isRaw, payloadBytes } from './payload-bytes.ts';
 
 /** The fields that every message from the broker has. */
 export type PublishedJson = Omit<FeedMessageJson, 'queue' | 'dueAt'>;
@@ -14,6 +14,8 @@ export class PublishedMessage<Payload = unknown> {
   declare readonly '~payload'?: Payload;
   readonly #json: PublishedJson;
   #checked: { readonly value: unknown } | undefined;
+  /** The parsed payload, if it came as bytes. */
+  #parsed: unknown;
 
   /** Makes `json()` return the value that a schema made of the payload. */
   static keepChecked(message: PublishedMessage, value: unknown): void {
@@ -78,7 +80,9 @@ export class PublishedMessage<Payload = unknown> {
     if (this.#checked !== undefined) return this.#checked.value as T;
     if (bigint) return parseWithBigints(this.text()) as T;
     const { payload } = this.#json;
-    return (payload === undefined ? JSON.parse(this.text()) : payload) as T;
+    if (payload !== undefined && !isRaw(payload)) return payload as T;
+    this.#parsed ??= JSON.parse(this.text());
+    return this.#parsed as T;
   }
 
   /** The payload as it was sent, read as UTF-8. */

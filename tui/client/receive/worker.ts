@@ -4,12 +4,13 @@ import { releaseTimeoutMs } from '../resources/group-messages.ts';
 import type { AckOptions } from '../resources/results.ts';
 import { wrongField } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
+import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { after, sleep, soon } from '../transport/timers.ts';
 import { failureText } from './failure-text.ts';
-import { interruption, Job, type JobEnd } from './job.ts';
+import { interruption, Job, JobContext, type JobEnd } from './job.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
-import { inOwnTurn } from './own-turn.ts';
+import { inOwnTurn, inThisTurn } from './own-turn.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
 import { checked, ReceivedMessage } from './received-message.ts';
 import type { Settler } from './settler.ts';
@@ -64,6 +65,7 @@ export interface WorkerOptions extends CheckedOptions {
 export const nackBackoff: Backoff = { baseMs: 1_000, maxMs: 300_000 };
 /** The most acks for each place of a worker that the node has not confirmed yet. A crash of the node repeats their jobs. */
 const unconfirmedPerPlace = 16;
+const endOfPoll = new Error('The worker has ended its poll.');
 const fullDiskBackoff: Backoff = { baseMs: 100, maxMs: 5_000 };
 
 /** Runs a handler on several messages at a time until the signal aborts. */
@@ -86,7 +88,7 @@ export class Worker implements WorkerControls {
   #isPausedByProgram = false;
   #stopping = false;
   /** Ends the open poll. */
-  #poll = new AbortController();
+  #poll = new Aborter();
   /** Whether the stop has reached the handlers, which it does after the grace time. */
   #isInterrupted = false;
   #cancelGrace: (() => void) | undefined;
@@ -154,7 +156,7 @@ export class Worker implements WorkerControls {
     signal.addEventListener('abort', stop, { once: true });
     try {
       this.#parts = await open();
-      while (!signal.aborted) await this.#round(this.#parts!);
+      while (this.#parts !== undefined && !this.#stopping) await this.#round(this.#parts);
     } finally {
       signal.removeEventListener('abort', stop);
       this.#stop(signal.reason);
@@ -186,8 +188,8 @@ export class Worker implements WorkerControls {
 
   /** Ends the open poll, which asks for a number of messages that no longer fits. */
   #replan(): void {
-    this.#poll.abort();
-    this.#poll = new AbortController();
+    this.#poll.abort(endOfPoll);
+    this.#poll = new Aborter();
     this.#goOn();
   }
 
@@ -230,15 +232,20 @@ export class Worker implements WorkerControls {
       keeper.hold(message);
       this.#waiting.push(message);
     }
-    this.#startWaiting();
+    this.#startWaiting(this.#isDue, inThisTurn);
   }
 
   get #mayStart(): boolean {
     return this.#running.size < this.#concurrency && !this.#stopping && !this.#isPaused;
   }
 
+  /** Whether a batch that is not full starts without a wait. */
+  get #isDue(): boolean {
+    return this.#oneByOne || this.#options.batch.waitMs === 0;
+  }
+
   /** Plans a job for each full batch, and for the rest if it is due. */
-  #startWaiting(isDue = this.#oneByOne || this.#options.batch.waitMs === 0): void {
+  #startWaiting(isDue = this.#isDue, plan = inOwnTurn): void {
     const { size, waitMs } = this.#options.batch;
     while (this.#mayStart && this.#running.size + this.#starting < this.#concurrency) {
       const left = this.#waiting.length - this.#starting * size;
@@ -253,7 +260,7 @@ export class Worker implements WorkerControls {
       this.#cancelBatchWait?.();
       this.#cancelBatchWait = undefined;
       this.#starting += 1;
-      inOwnTurn(this.#start);
+      plan(this.#start);
     }
   }
 
@@ -276,17 +283,10 @@ export class Worker implements WorkerControls {
     for (const message of messages)
       this.#keeper.hold(message, (error) => void this.#lost(job, messages, message, error));
     const failed: JobEnd[] = [];
-    const context = {
-      get signal() {
-        job.hasSignal = true;
-        return job.aborter.signal;
-      },
-      fail(message: ReceivedMessage, error: unknown) {
-        if (!messages.includes(message))
-          throw wrongField('/message', 'is not in this batch: write fail(message, error)');
-        failed[messages.indexOf(message)] = { error };
-      },
-    };
+    const context = new JobContext(job, (message, error) => {
+      if (!messages.includes(message)) throw wrongField('/message', 'is not in this batch: write fail(message, error)');
+      failed[messages.indexOf(message)] = { error };
+    });
     const trace = traceJob(messages);
     const call = () => this.#handler([...messages], context);
     this.#calls += 1;

@@ -27,7 +27,7 @@ import { doubtsAddress } from '../transport/foreign-answer.ts';
 import { RetryBudget } from '../transport/retry-budget.ts';
 import { eitherSignal } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import type { RetryOptions, SearchOptions } from './group-messages.ts';
+import { GroupMessages, type RetryOptions, type SearchOptions } from './group-messages.ts';
 import type { Groups } from './groups.ts';
 import type { Messages } from './messages.ts';
 import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
@@ -128,7 +128,11 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const { signal, timeoutMs, requestId, ...fields } = options;
     const request = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
     const settler = this.#settlers.of(this.name);
-    const deliveries = await this.#groups.messages.receive(this.name, request, { signal, timeoutMs, requestId });
+    const deliveries = await GroupMessages.lease(this.#groups.messages, this.name, request, {
+      signal,
+      timeoutMs,
+      requestId,
+    });
     const messages = deliveries.map(
       (one) => new ReceivedMessage(this.name, one, (settlement) => settler.settle(settlement), settler.progress),
     );

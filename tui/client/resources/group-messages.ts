@@ -17,9 +17,10 @@ import { type GroupPaths, messagePaths, queuePaths } from '../../../proto/http/p
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
+import { asDelivery } from '../receive/payload-bytes.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
-import type { Place } from '../transport/leaders.ts';
+import type { MessageCall } from '../transport/message-call.ts';
 import type { Call, CallOptions } from '../transport/transport.ts';
 
 export interface SearchOptions extends CallOptions {
@@ -37,6 +38,10 @@ export type RetryOptions = RetryRequest & CallOptions & { readonly search?: stri
  */
 export const releaseTimeoutMs = 2_000;
 
+type SettleOptions = CallOptions & Pick<Call, 'onSent'>;
+
+const receiveUsage: Usage<CallOptions> = { call: 'receive(name, request, …)', takes: callOptions };
+const settleUsage: Usage<SettleOptions> = { call: 'settle(request, …)', takes: { ...callOptions, onSent: true } };
 const searchUsage: Usage<SearchOptions> = {
   call: 'search(text, …)',
   takes: { state: true, onLooked: true, ...callOptions },
@@ -63,23 +68,21 @@ export class GroupMessages {
    * have happened. An abort ends the poll, and gives back the messages that were on their way.
    */
   async receive(group: string, request: ReceiveRequest = {}, options: CallOptions = {}): Promise<Delivery[]> {
-    const call = { ...options, method: 'POST', path: this.#paths.receive(group), repeatable: 'once' } as const;
-    const place = this.#placeOf(group);
-    const { waitMs = 0 } = request;
-    const callFor = (waits: number) => {
-      return {
-        ...call,
-        place,
-        leases: true,
-        resultField: 'messages',
-        body: encodeJson(waits === waitMs ? request : { ...request, waitMs: waits }),
-      };
-    };
-    const isEmpty = ({ messages }: Deliveries) => messages.length === 0;
-    const { messages } = await this.#calls.poll(waitMs, callFor, isEmpty);
+    return (await GroupMessages.lease(this, group, request, knownOptions(options, receiveUsage))).map(asDelivery);
+  }
+
+  /** Works like `receive`, but leaves the raw payloads of the socket as they are. */
+  static async lease(
+    from: GroupMessages,
+    group: string,
+    request: ReceiveRequest,
+    options: CallOptions,
+  ): Promise<Delivery[]> {
+    const { body } = await from.#carry('receive', group, request, options, request.waitMs);
+    const { messages } = body as Deliveries;
     if (!options.signal?.aborted) return messages;
     const release = messages.map(({ lease }) => lease);
-    if (release.length > 0) await this.settle(group, { release }, { timeoutMs: releaseTimeoutMs }).catch(() => {});
+    if (release.length > 0) await from.settle(group, { release }, { timeoutMs: releaseTimeoutMs }).catch(() => {});
     throw options.signal.reason;
   }
 
@@ -90,11 +93,9 @@ export class GroupMessages {
   async settle(
     group: string,
     request: SettleRequest,
-    options: CallOptions & Pick<Call, 'onSent'> = {},
+    options: SettleOptions = {},
   ): Promise<{ results: (Settled | SettleRefused)[]; repeated: boolean }> {
-    const call = { ...options, method: 'POST', path: this.#paths.settle(group), repeatable: true } as const;
-    const place = this.#placeOf(group);
-    const answer = await this.#calls.call({ ...call, body: encodeJson(request), place, resultField: 'results' });
+    const answer = await this.#carry('settle', group, request, knownOptions(options, settleUsage));
     return { results: (answer.body as SettleResults).results, repeated: answer.repeated };
   }
 
@@ -174,11 +175,13 @@ export class GroupMessages {
     return total;
   }
 
-  /**
-   * Returns the hint that routes a queue's call to its partition leader. A subscription has none, because its
-   * partitions depend on its topics.
-   */
-  #placeOf(group: string): Place | undefined {
-    return this.#paths === queuePaths ? { queue: group } : undefined;
+  #carry(kind: MessageCall['kind'], name: string, request: object, options: SettleOptions, waitMs?: number) {
+    const { signal, timeoutMs, requestId, onSent } = options;
+    const group = this.#paths === queuePaths ? { queue: String(name) } : { subscription: String(name) };
+    // A subscription has no one leader, because its partitions depend on its topics.
+    const place = group.queue === undefined ? undefined : group;
+    const repeatable = kind === 'receive' ? 'once' : true;
+    const body = encodeJson(request);
+    return this.#calls.carry({ kind, group, body, repeatable, place, waitMs, signal, timeoutMs, requestId, onSent });
   }
 }

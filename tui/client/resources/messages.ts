@@ -4,17 +4,17 @@ import type {
   OutgoingJson,
   Receipt,
   Refused,
-  SendResults,
 } from '../../../proto/http/messages.ts';
 import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import type { MessageEnd } from '../../../proto/http/results.ts';
-import type { Problem } from '../../../proto/http/shared.ts';
 import { fromMessageUuid } from '../../../proto/message-uuid.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson, isErrorOrPattern } from '../send/encode-json.ts';
 import { EndWaiter, type WaitOptions } from '../send/end-waiter.ts';
+import { type SendAnswer, sendAnswerOf } from '../send/send-body.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import { hasResults } from '../transport/message-call.ts';
 import type { RetryBudgetOptions } from '../transport/retry-budget.ts';
 import type { Call, CallOptions } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
@@ -33,9 +33,6 @@ const statusUsage: Usage<CallOptions & MessageStatusQuery> = {
   call: 'status(id, …)',
   takes: { history: true, payloadText: true, ...callOptions },
 };
-
-/** Results of a send. `repeated` is true after a lost response: the results may then describe an earlier try. */
-export type SendAnswer = SendResults & { readonly repeated: boolean; readonly requestId: string | undefined };
 
 /**
  * Low-level REST calls that send messages, look them up and consume them from queues. Most programs use
@@ -58,14 +55,14 @@ export class Messages extends GroupMessages {
    */
   async send(messages: readonly OutgoingJson[], options: SendOptions = {}): Promise<(Receipt | Refused)[]> {
     const { idempotencyKey, ...rest } = knownOptions(options, sendUsage);
-    const headers = idempotencyKey === undefined ? {} : { 'idempotency-key': idempotencyKey };
     const repeatable = idempotencyKey !== undefined;
     const body = encodeJson({ messages });
     // Payloads are checked singly too: inside an object, NaN silently becomes null and a function is left out.
     for (const [place, { payload }] of messages.entries())
       if (typeof payload === 'number' || typeof payload === 'function' || isErrorOrPattern(payload))
         encodeJson(payload, `/messages/${place}/payload`);
-    return (await this.sendText(body, { ...rest, headers, repeatable })).results;
+    return sendAnswerOf(await this.#calls.carry({ ...rest, kind: 'sendJson', body, idempotencyKey, repeatable }))
+      .results;
   }
 
   /** Sends a batch of messages (`POST /v1/messages`) whose request body is already encoded. */
@@ -74,11 +71,7 @@ export class Messages extends GroupMessages {
     options: CallOptions & Pick<Call, 'repeatable' | 'headers' | 'place' | 'onSent'>,
   ): Promise<SendAnswer> {
     const call = { ...options, method: 'POST', path: messagePaths.all, body, isAnswer: hasResults } as const;
-    const answer = await this.#calls.call(call);
-    if (!hasResults(answer.body))
-      throw new ChasquiError('outcome_unknown', { detail: 'The answer did not come from a Chasqui node.' });
-    const { results, requestId = answer.requestId } = answer.body as SendResults & Partial<Pick<Problem, 'requestId'>>;
-    return { results, repeated: answer.repeated, requestId };
+    return sendAnswerOf(await this.#calls.call(call));
   }
 
   /**
@@ -111,9 +104,4 @@ export class Messages extends GroupMessages {
   endedRaw(id: string, options?: WaitOptions): Promise<MessageEnd> {
     return this.#waiter.wait(id, options);
   }
-}
-
-/** Whether the body has per-message results. An error response has them too if every message was refused. */
-function hasResults(body: unknown): body is SendResults {
-  return typeof body === 'object' && body !== null && Array.isArray((body as Problem).results);
 }

@@ -1,5 +1,7 @@
 import { encodeBase64, joinPieces, utf8Length } from '../../../proto/bytes.ts';
-import type { Receipt, ReceiptRun, Refused } from '../../../proto/http/messages.ts';
+import type { Receipt, ReceiptRun, Refused, SendResults } from '../../../proto/http/messages.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import { hasResults, type MessageAnswer } from '../transport/message-call.ts';
 import type { EncodedMessage } from './outgoing-message.ts';
 
 /** A message with its place in the sequence of its producer. */
@@ -46,6 +48,17 @@ export function packedBody(
 /** A message's JSON without its payload and the closing brace. */
 function fieldsOf({ fields, sequence, route, partition }: NumberedMessage): string {
   return `${fields},"sequence":${sequence}${route.isTopic ? `,"partition":${partition}` : ''}`;
+}
+
+/** Results of a send. `repeated` is true after a lost response: the results may then describe an earlier try. */
+export type SendAnswer = SendResults & { readonly repeated: boolean; readonly requestId: string | undefined };
+
+/** @throws ChasquiError `outcome_unknown` if the answer has no results. */
+export function sendAnswerOf(answer: MessageAnswer): SendAnswer {
+  if (!hasResults(answer.body))
+    throw new ChasquiError('outcome_unknown', { detail: 'The answer did not come from a Chasqui node.' });
+  const { results, requestId = answer.requestId } = answer.body as SendResults & { requestId?: string };
+  return { results, repeated: answer.repeated, requestId };
 }
 
 /** Returns one result per message, from results in which a run stands for several receipts. */

@@ -5,20 +5,20 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { openRequestsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { ChasquiError } from '../chasqui-error.ts';
-import type { Messages, SendAnswer } from '../resources/messages.ts';
+import type { MessageAnswer, MessageCall } from '../transport/message-call.ts';
 import { nextTurn } from '../transport/timers.ts';
-import type { Call, CallOptions } from '../transport/transport.ts';
+import type { CallOptions } from '../transport/transport.ts';
 import { Sender, type SenderOptions } from './sender.ts';
 
 /** A send request that waits for the test to decide its fate. */
 class Request {
   readonly head: { producerId: string; decidedBelow?: object; messages: { sequence: number; payload: string }[] };
   readonly payloads: string[];
-  readonly call: Partial<Call>;
-  readonly result = Promise.withResolvers<SendAnswer>();
+  readonly call: MessageCall;
+  readonly result = Promise.withResolvers<MessageAnswer>();
 
-  constructor(body: string, call: Partial<Call>) {
-    const [head, packed] = body.split('\n');
+  constructor(call: MessageCall) {
+    const [head, packed] = String(call.body).split('\n');
     this.head = JSON.parse(head!);
     this.payloads = packed?.slice(1, -1).split('""') ?? this.head.messages.map(({ payload }) => payload);
     this.call = call;
@@ -31,7 +31,7 @@ class Request {
       const code = codes[offset] ?? codes.at(-1)!;
       return code === 'ok' ? { id: `1-${offset}`, partition: 1, offset, copies: 1 } : { error: { code } };
     });
-    this.result.resolve({ results, repeated } as SendAnswer);
+    this.result.resolve({ body: { results }, repeated, requestId: undefined });
   }
 
   refuse(code: ErrorCode, status: number): void {
@@ -46,18 +46,21 @@ class Rig {
   readonly sender: Sender;
 
   constructor(options: Partial<SenderOptions> = {}) {
-    const sendText = (body: string, call: Partial<Call>) => {
-      this.requests.push(new Request(body, call));
+    const carry = (call: MessageCall) => {
+      this.requests.push(new Request(call));
       return this.requests.at(-1)!.result.promise;
     };
-    this.sender = new Sender({ sendText } as unknown as Messages, {
-      cluster: async () => ({ partitionCount: 64, featureLevel: openRequestsFeatureLevel }) as Cluster,
-      spreadOf: async () => 1,
-      timeoutMs: 300_000,
-      backoff: { baseMs: 0, maxMs: 0 },
-      unsentBytesMax: 1e9,
-      ...options,
-    });
+    this.sender = new Sender(
+      { carry },
+      {
+        cluster: async () => ({ partitionCount: 64, featureLevel: openRequestsFeatureLevel }) as Cluster,
+        spreadOf: async () => 1,
+        timeoutMs: 300_000,
+        backoff: { baseMs: 0, maxMs: 0 },
+        unsentBytesMax: 1e9,
+        ...options,
+      },
+    );
   }
 
   /** Sends to a queue, or to a topic if the name begins with `t`. Resolves with `ok` or the code of the error. */

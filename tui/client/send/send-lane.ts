@@ -4,15 +4,16 @@ import type { Cluster } from '../../../proto/http/cluster.ts';
 import type { Receipt, Refused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { digestOfNumbered } from '../../../proto/message-digest.ts';
-import { packedBatchType } from '../../../proto/packed-batch.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
-import type { Messages, SendAnswer } from '../resources/messages.ts';
 import { Aborter } from '../transport/aborter.ts';
+import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
+import type { MessageAnswer } from '../transport/message-call.ts';
 import { mayHaveHappened } from '../transport/retry-rules.ts';
 import { after, sleep, soon, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { expandRuns, jsonBody, packedBody } from './send-body.ts';
+import { findFirsts, type OpenRequest } from './open-request.ts';
+import { expandRuns, jsonBody, packedBody, sendAnswerOf } from './send-body.ts';
 import {
   isNumberLost,
   isPlaceLost,
@@ -26,6 +27,8 @@ import {
 } from './send-errors.ts';
 import { batchSize, digests, forgetPlace, partitionOf, type Route, type Unsent } from './unsent.ts';
 
+export type Carrier = Pick<AuthorizedCalls, 'carry'>;
+
 export interface SendLaneOptions {
   /** Fetches the cluster's feature level, and its number of partitions, which never changes. */
   readonly cluster: (options: CallOptions) => Promise<Cluster>;
@@ -38,26 +41,6 @@ export interface SendLaneOptions {
   readonly onDone: (item: Unsent) => void;
 }
 
-/** A batch that is being sent, until each of its messages has a final answer or needs a new sequence number. */
-interface OpenRequest {
-  /** The messages without a final answer. */
-  items: Unsent[];
-  /** The messages that were not stored, and need a new sequence number. */
-  readonly returned: Unsent[];
-  readonly bytes: number;
-  producerId: string;
-  /** The first sequence number of `items` in each of their partitions. */
-  readonly firsts: Map<number, number>;
-  /** The partitions that will never see the numbers of returned messages, because the whole request was refused. */
-  gaps?: readonly number[];
-  /** Whether the first try is on its way or has succeeded. Only then may a further request follow. */
-  isSmooth: boolean;
-  /** Cancels the current try or pause. */
-  aborter: Aborter;
-  /** Resolves when this request and all earlier ones have ended. */
-  ended?: Promise<void>;
-}
-
 /** The most open requests. While the node stores one, the client prepares the next. More only make batches smaller. */
 const openMax = 2;
 /** A request beside an open one needs this many messages or bytes, to be worth its cost. */
@@ -65,7 +48,6 @@ const sharedBatchMin = { messages: 64, bytes: 128 * 1024 };
 /** No request is opened beside one that is larger than this. */
 const sharedBytesMax = 1024 * 1024;
 const sweepMs = 250;
-const packedHeaders = { 'content-type': packedBatchType };
 
 const withdrawn = new Error('The request was withdrawn.');
 
@@ -77,15 +59,25 @@ const withdrawn = new Error('The request was withdrawn.');
  *
  * Sequence numbers count per partition. So the client computes a topic message's partition and sends it along. If the
  * topic was recreated meanwhile, the node refuses the message and the client fetches the topic again.
+ *
+ *     waiting ──number──▶ in an open request ──receipt or final error──▶ done
+ *        ▲                    │     │   ▲
+ *        │          not stored│     └───┘ repeated with its number
+ *        └───── returned ◀────┘
  */
 export class SendLane {
-  readonly #messages: Messages;
+  readonly #calls: Carrier;
   readonly #options: SendLaneOptions;
+  /** Partition → the next sequence number of `#producerId`. Invariant: it only grows, until the producer changes. */
   readonly #nextNumber = new Map<number, number>();
-  /** The open requests, oldest first. */
+  /** The open requests, oldest first. Invariant: they end in this order, and only the oldest is repeated. */
   readonly #open: OpenRequest[] = [];
+  /** The messages without a number, in the order of their sends. Invariant: no node has stored any of them. */
   #waiting: Unsent[] = [];
-  /** Messages that need a new sequence number. They are sent first, once no request is open. */
+  /**
+   * Messages that need a new sequence number. They are sent first, once no request is open. Invariant: no node has
+   * stored any of them, and no further request opens while there are some.
+   */
   #returned: Unsent[] = [];
   /** The `gaps` of the requests that have ended. No open request can have stored anything in these partitions. */
   readonly #gaps = new Set<number>();
@@ -105,8 +97,8 @@ export class SendLane {
   /** Current batch size limit. It is halved to isolate a message that fails its whole batch. */
   #batchMax: number = limits.batchMessagesMax;
 
-  constructor(messages: Messages, options: SendLaneOptions) {
-    this.#messages = messages;
+  constructor(calls: Carrier, options: SendLaneOptions) {
+    this.#calls = calls;
     this.#options = options;
   }
 
@@ -190,33 +182,47 @@ export class SendLane {
       firsts: new Map(),
       isSmooth: false,
     };
-    const earlier = this.#open.at(-1)?.ended;
     this.#open.push(request);
-    request.ended = this.#deliver(request, earlier);
+    if (this.#partitionCount !== undefined && items.every(({ route }) => route.spread !== undefined)) {
+      this.#begin(request, items);
+    } else void this.#beginUnrouted(request, items);
   }
 
-  async #deliver(request: OpenRequest, earlier: Promise<void> | undefined): Promise<void> {
-    const batch = request.items;
-    if (this.#partitionCount === undefined || batch.some(({ route }) => route.spread === undefined)) {
-      // The answer to an earlier request may change the routes and the producer.
-      await earlier;
-      await this.#learnRoutes(request);
-      this.#prepareTry(request);
-      this.#wake();
-    }
+  async #beginUnrouted(request: OpenRequest, batch: readonly Unsent[]): Promise<void> {
+    // The answer to an earlier request may change the routes and the producer.
+    await this.#untilOldest(request);
+    await this.#learnRoutes(request);
+    this.#prepareTry(request);
+    this.#wake();
+    this.#begin(request, batch);
+  }
+
+  /** Numbers a request and makes its first try. A plain success ends it, and anything else goes on in `#finish`. */
+  #begin(request: OpenRequest, batch: readonly Unsent[]): void {
     this.#number(request);
-    for (let tries = 1; request.items.length > 0; tries++) {
-      const delayMs = await this.#try(request);
+    void this.#try(request).then((delayMs) => {
       request.isSmooth &&= request.items.length + request.returned.length === 0;
-      if (request.items.length === 0) break;
-      await earlier;
-      await this.#pause(request, tries, delayMs);
+      if (!request.isSmooth || this.#open[0] !== request) return void this.#finish(request, batch, delayMs);
+      if (this.#returned.length === 0) this.#renumberings = 0;
+      this.#end(request, batch);
+    });
+  }
+
+  /** Waits for the earlier requests, repeats this one until each message has its answer, and ends it. */
+  async #finish(request: OpenRequest, batch: readonly Unsent[], delayMs: number): Promise<void> {
+    await this.#untilOldest(request);
+    for (let failures = 1; request.items.length > 0; failures++) {
+      await this.#pause(request, failures, delayMs);
       this.#prepareTry(request);
       findFirsts(request);
+      delayMs = await this.#try(request);
     }
-    await earlier;
     if (this.#returned.length === 0) await this.#slowRenumbering(request);
     this.#end(request, batch);
+  }
+
+  async #untilOldest(request: OpenRequest): Promise<void> {
+    if (this.#open[0] !== request) await new Promise<void>((resolve) => (request.onOldest = resolve));
   }
 
   #pause({ aborter }: OpenRequest, failures: number, leastMs = 0): Promise<void> {
@@ -234,6 +240,7 @@ export class SendLane {
   /** Ends the oldest request, which began with `batch`. */
   #end(request: OpenRequest, batch: readonly Unsent[]): void {
     this.#open.shift();
+    this.#open[0]?.onOldest?.();
     this.#wake();
     if (request.returned.length + this.#returned.length === 0) {
       this.#batchMax = Math.min(limits.batchMessagesMax, this.#batchMax * 2);
@@ -275,21 +282,29 @@ export class SendLane {
   }
 
   /** Sends the request once, and keeps the messages that must be repeated in it. Returns the pause that the node wants. */
-  async #try(request: OpenRequest): Promise<number> {
-    const { items } = request;
+  #try(request: OpenRequest): Promise<number> {
+    if (request.items.length === 0) return Promise.resolve(0);
     const isPacked = this.#isPacked;
-    let answer: SendAnswer;
-    try {
-      answer = await this.#call(request);
-    } catch (error) {
-      if (error !== withdrawn) this.#failed(request, error, isPacked && refusesPacked(error));
-      return 0;
-    }
+    return unlessAborted(this.#call(request), request.aborter.signal)
+      .then((answer) => this.#answered(request, answer))
+      .catch((error) => {
+        if (error !== withdrawn) this.#failed(request, error, isPacked && refusesPacked(error));
+        return 0;
+      });
+  }
+
+  /** Takes the results of a try. Returns the pause that the node wants. */
+  #answered(request: OpenRequest, given: MessageAnswer): number {
+    const { items } = request;
+    const answer = sendAnswerOf(given);
+    const results = expandRuns(answer.results, items.length);
+    if (results.length !== items.length)
+      throw new ChasquiError('outcome_unknown', { detail: 'The answer does not have one result per message.' });
     request.items = [];
     let delayMs = 0;
     for (let at = 0; at < items.length; at++) {
       const item = items[at]!;
-      const result = answer.results[at]!;
+      const result = results[at]!;
       if ('error' in result) {
         item.isUncertain ||= answer.repeated;
         delayMs = Math.max(delayMs, this.#refused(request, item, result, answer.requestId));
@@ -383,30 +398,22 @@ export class SendLane {
     return Math.max(1, batch.reduce((last, { until }) => Math.max(last, until), 0) - performance.now());
   }
 
-  /** Makes the REST call for a request. Returns one result per message. */
-  async #call(request: OpenRequest): Promise<SendAnswer> {
+  #call(request: OpenRequest): Promise<MessageAnswer> {
     const { items, producerId, firsts } = request;
-    const { signal } = request.aborter;
-    const call = {
+    return this.#calls.carry({
+      kind: this.#isPacked ? 'send' : 'sendJson',
+      body: this.#isPacked ? packedBody(producerId, items, this.#decidedBelow(request)) : jsonBody(producerId, items),
       repeatable: true,
       timeoutMs: this.#msLeft(items),
       // A batch for one partition goes straight to its leader.
       place: firsts.size === 1 ? { partition: items[0]!.partition } : undefined,
       // A request has one id, even if it carries the messages of several calls.
       requestId: items.find((item) => item.requestId !== undefined)?.requestId,
-      headers: this.#isPacked ? packedHeaders : undefined,
-      signal,
+      signal: request.aborter.signal,
       onSent: () => {
         for (const item of items) item.sent = true;
       },
-    };
-    const body = this.#isPacked
-      ? packedBody(producerId, items, this.#decidedBelow(request))
-      : jsonBody(producerId, items);
-    const answer = await unlessAborted(this.#messages.sendText(body, call), signal);
-    const results = expandRuns(answer.results, items.length);
-    if (results.length === items.length) return { ...answer, results };
-    throw new ChasquiError('outcome_unknown', { detail: 'The answer does not have one result per message.' });
+    });
   }
 
   /** Handles a request that failed as a whole: its messages are rejected, or returned for smaller requests. */
@@ -467,9 +474,4 @@ export class SendLane {
     this.#cancelSweep();
     this.#cancelSweep = undefined;
   }
-}
-
-function findFirsts({ items, firsts }: OpenRequest): void {
-  firsts.clear();
-  for (const { partition, sequence } of items) if (!firsts.has(partition)) firsts.set(partition, sequence);
 }

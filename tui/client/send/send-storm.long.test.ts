@@ -48,7 +48,9 @@ interface Storm {
 
 async function storm(seed: number, log: ScriptedLog, { script, send }: Storm) {
   const outcomes: { n: number; outcome: PromiseSettledResult<Receipt> }[] = [];
-  await withClient(script, async ({ client }) => {
+  let socketCalls = 0;
+  await withClient(script, async ({ client, node }) => {
+    node.offerSocket();
     let next = 0;
     const sender = async () => {
       while (next < 120) {
@@ -58,8 +60,9 @@ async function storm(seed: number, log: ScriptedLog, { script, send }: Storm) {
       }
     };
     await Promise.all(Array.from({ length: 12 }, sender));
+    socketCalls = node.socketCalls;
   });
-  return judge(seed, log, outcomes);
+  return { ...judge(seed, log, outcomes), socketCalls };
 }
 
 function judge(
@@ -87,14 +90,17 @@ function judge(
 
 async function storms(make: (log: ScriptedLog, roll: (below: number) => number) => Storm) {
   let confirmed = 0;
+  let socketCalls = 0;
   let unknown = 0;
   for (let seed = 1; seed <= 15; seed++) {
     const log = new ScriptedLog();
     const one = await storm(seed, log, make(log, dice(seed)));
     confirmed += one.confirmed;
     unknown += one.unknown;
+    socketCalls += one.socketCalls;
   }
   assert.is(confirmed + unknown, 15 * 120);
+  assert.ok(socketCalls >= 15, `only ${socketCalls} calls came on a socket`);
   // An outcome stays unknown only if the node forgot the producer between two tries, or left a gap.
   assert.ok(confirmed > unknown, `${confirmed} confirmed, ${unknown} unknown`);
 }

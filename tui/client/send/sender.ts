@@ -2,14 +2,13 @@ import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { reservedTopic } from '../../../proto/mqtt-names.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
-import type { Messages } from '../resources/messages.ts';
 import { traceHeaders } from '../tracing.ts';
 import { markRequest } from '../transport/mark-request.ts';
 import { after, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type EncodedMessage, encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';
 import { notConfirmed } from './send-errors.ts';
-import { SendLane, type SendLaneOptions } from './send-lane.ts';
+import { type Carrier, SendLane, type SendLaneOptions } from './send-lane.ts';
 import type { Route, Unsent } from './unsent.ts';
 
 export interface SenderOptions extends Omit<SendLaneOptions, 'onDone'> {
@@ -30,7 +29,7 @@ const namePattern = new RegExp(limits.namePattern);
 /** The send buffer of a client. It batches all sends into few requests of one producer. */
 export class Sender {
   readonly #options: SenderOptions;
-  readonly #messages: Messages;
+  readonly #calls: Carrier;
   #lane: SendLane | undefined;
   #isLaneUsable = () => false;
   readonly #queues = new Map<string, Route>();
@@ -39,9 +38,9 @@ export class Sender {
   #isClosed = false;
   readonly #capacityWaiters: (() => void)[] = [];
 
-  constructor(messages: Messages, options: SenderOptions) {
+  constructor(calls: Carrier, options: SenderOptions) {
     this.#options = options;
-    this.#messages = messages;
+    this.#calls = calls;
   }
 
   /** Whether the send buffer can take another message. */
@@ -88,7 +87,7 @@ export class Sender {
   #ownLane(): SendLane {
     if (this.#isLaneUsable()) return this.#lane!;
     this.#isLaneUsable = markRequest();
-    this.#lane = new SendLane(this.#messages, { ...this.#options, onDone: (item) => this.#release(item) });
+    this.#lane = new SendLane(this.#calls, { ...this.#options, onDone: (item) => this.#release(item) });
     return this.#lane;
   }
 

@@ -1,8 +1,10 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
+import { callSocket } from '../../../proto/call-socket.ts';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { clusterPaths, pollHeader, pollPaths } from '../../../proto/http/paths.ts';
+import { ScriptedSockets } from './scripted-sockets.ts';
 
 export interface Asked {
   readonly method: string;
@@ -47,6 +49,8 @@ export class ScriptedNode {
   /** The discovery requests. */
   readonly askedWho: Asked[] = [];
   script: Script;
+  /** The node's sockets, once `offerSocket` was called. */
+  #sockets: ScriptedSockets | undefined;
   readonly #told: () => ToldCluster | Scripted;
   /** Ends a poll that the script has not answered yet, by the path that asks for it. */
   readonly #polls = new Map<string, () => void>();
@@ -67,6 +71,19 @@ export class ScriptedNode {
     return this.#server !== undefined;
   }
 
+  /** The number of calls that came on a socket. */
+  get socketCalls(): number {
+    return this.#sockets?.calls ?? 0;
+  }
+
+  /** Announces the socket from now on. Its calls reach the script in their REST form. */
+  offerSocket(): void {
+    this.#sockets ??= new ScriptedSockets((asked) => {
+      this.asked.push(asked);
+      return this.script(asked);
+    });
+  }
+
   /** The requests to this path. */
   askedOf(path: string): readonly Asked[] {
     return [...this.asked, ...this.askedWho].filter((one) => one.path === path);
@@ -81,6 +98,7 @@ export class ScriptedNode {
   async start(onPort?: number): Promise<void> {
     const port = onPort ?? (await freePorts(1))[0]!;
     const server = createServer((request, response) => void this.#answer(request, response));
+    server.on('upgrade', (request, socket) => this.#sockets?.accept(request, socket));
     await once(server.listen(port, '127.0.0.1'), 'listening');
     this.#server = server;
     this.#url = `http://127.0.0.1:${port}`;
@@ -91,6 +109,7 @@ export class ScriptedNode {
     const server = this.#server;
     this.#server = undefined;
     server?.closeAllConnections();
+    this.#sockets?.cut();
     await new Promise((resolve) => (server === undefined ? resolve(0) : server.close(resolve)));
   }
 
@@ -110,6 +129,7 @@ export class ScriptedNode {
       this.#polls.get(path)?.();
       return reply(request, response, { body: { ended: this.#polls.has(path) } });
     }
+    if (this.#sockets !== undefined) response.setHeader(callSocket.protocolsHeader, callSocket.framesProtocol);
     const isWho = path === clusterPaths.cluster;
     (isWho ? this.askedWho : this.asked).push(one);
     await reply(request, response, isWho ? this.#who() : await this.#unlessEnded(one));

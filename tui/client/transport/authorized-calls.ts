@@ -1,7 +1,9 @@
+import type { Deliveries } from '../../../proto/http/messages.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
+import { type MessageAnswer, type MessageCall, restCallOf } from './message-call.ts';
 import type { TokenSource } from './token-source.ts';
-import type { Answer, Call, Transport } from './transport.ts';
+import type { Answer, Call, FirstTry, Transport } from './transport.ts';
 
 /** Errors that a new token may fix: the token expired, or the user logged in again in another window. */
 const renewable: ReadonlySet<string> = new Set(['token_expired', 'invalid_token']);
@@ -12,7 +14,6 @@ export class AuthorizedCalls {
   readonly #tokens: TokenSource;
   /** Longest long-poll to ask for. After a proxy cuts one off, it is half of the time that this poll lasted. */
   #longestPollMs: number;
-  #latest: { readonly token?: string | undefined; readonly header?: string | undefined } = {};
 
   constructor(transport: Transport, tokens: TokenSource, longestPollMs = Number.POSITIVE_INFINITY) {
     this.#transport = transport;
@@ -26,37 +27,53 @@ export class AuthorizedCalls {
   }
 
   /**
+   * Makes a send, receive or settle.
+   * @throws (rejects with) ChasquiError, or the reason of the call's signal.
+   */
+  carry(call: MessageCall): Promise<MessageAnswer> {
+    const token = this.#tokens.fresh;
+    return token === undefined ? this.#overRest(call) : this.#transport.tryOnSocket(call, token, this.#overRest);
+  }
+
+  readonly #overRest = async (call: MessageCall, first?: FirstTry): Promise<MessageAnswer> => {
+    if (call.kind !== 'receive') return this.call(restCallOf(call), first);
+    const isEmpty = ({ messages }: Deliveries) => messages.length === 0;
+    const body = await this.poll(call.waitMs ?? 0, (waitMs) => restCallOf(call, waitMs), isEmpty, first);
+    return { body, repeated: false, requestId: undefined };
+  };
+
+  /**
    * Makes a REST call with the access token. If the token is refused, renews it and retries once.
    * @throws ChasquiError, or the reason of the call's signal.
    */
-  async call(call: Call): Promise<Answer> {
-    const token = await this.#tokens.current();
+  async call(call: Call, first?: FirstTry): Promise<Answer> {
+    const token = first?.token ?? (await this.#tokens.current());
     try {
-      return await this.#transport.call(call, this.#authorizationOf(token));
+      return await this.#transport.call(call, token, first);
     } catch (error) {
       if (token === undefined || !(error instanceof ChasquiError) || !renewable.has(error.code)) throw error;
       const renewed = await this.#tokens.renew(token);
       if (renewed === undefined) throw error;
-      return this.#transport.call(call, this.#authorizationOf(renewed));
+      return this.#transport.call(call, renewed);
     }
-  }
-
-  /** The `Authorization` header for a token. It is built once, so that the socket sees at once that it is unchanged. */
-  #authorizationOf(token: string | undefined): string | undefined {
-    if (token !== this.#latest.token) this.#latest = { token, header: token && `Bearer ${token}` };
-    return this.#latest.header;
   }
 
   /**
    * Long-polls for up to `waitMs`, in several shorter polls if a proxy cuts one off. `callFor` builds the request for a
    * given wait, and `isEmpty` recognises a response without data.
    */
-  async poll<T>(waitMs: number, callFor: (waitMs: number) => Call, isEmpty: (body: T) => boolean): Promise<T> {
+  async poll<T>(
+    waitMs: number,
+    callFor: (waitMs: number) => Call,
+    isEmpty: (body: T) => boolean,
+    first?: FirstTry,
+  ): Promise<T> {
     const until = performance.now() + waitMs;
     for (let leftMs = waitMs; ; leftMs = Math.max(0, Math.round(until - performance.now()))) {
       const waits = Math.min(leftMs, this.#longestPollMs);
       const begun = performance.now();
-      const { status, body, bytes } = await this.call({ ...callFor(waits), waitMs: waits });
+      const { status, body, bytes } = await this.call({ ...callFor(waits), waitMs: waits }, first);
+      first = undefined;
       if (status === 504) this.#longestPollMs = Math.floor((performance.now() - begun) / 2);
       else if (waits === leftMs || !isEmpty(body as T)) return withPayloadText<T>(body, bytes);
     }

@@ -3,133 +3,196 @@ import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { decodeFrame, encodeFrame, frameKinds } from '../../../proto/call-frames.ts';
+import { callSocket, frameOf, opcodes } from '../../../proto/call-socket.ts';
+import { withClock } from '../test/with-clock.ts';
 import { CallSocket } from './call-socket.ts';
+import type { MessageCall } from './message-call.ts';
+import type { SocketTry } from './pool.ts';
+import { nextTurn } from './timers.ts';
 
-const { Receiver, Sender } = createRequire(import.meta.url)('ws');
+const { Receiver } = createRequire(import.meta.url)('ws');
+const kindNames = new Map(Object.entries(frameKinds).map(([name, kind]) => [kind as number, name]));
+const receive = { kind: 'receive', group: { queue: 'q' } } as const;
 
-/** A socket whose other end is the test. The library `ws` writes and reads the frames there. */
-function open() {
+/** A socket whose other end is the test. The library `ws` reads the frames there. The first call has the id 2. */
+function open({ echoes = true } = {}) {
   const written: string[] = [];
+  const seen = { writes: 0, holdsProcess: false };
   const receiver = new Receiver({ isServer: true });
-  receiver.on('message', (message: Buffer) => written.push(String(message)));
-  receiver.on('pong', (message: Buffer) => written.push(`pong ${message}`));
-  const stream = new Duplex({ read() {}, write: (chunk, _encoding, done) => receiver._write(chunk, 'buffer', done) });
-  const same = () => stream;
-  Object.assign(stream, { setNoDelay: same, unref: same, destroySoon: () => stream.destroy() });
-  const socket = new CallSocket(stream as Socket);
-  const call = (body: string, headers = { authorization: 'a' }) => {
-    const seen = { isTaken: false, answer: '', abort: (_reason: Error) => {} };
-    seen.isTaken = socket.call(
-      '/v1/messages',
-      { method: 'POST', path: '', headers, body },
-      {
-        onRequestStart: ({ abort }) => (seen.abort = abort),
-        onResponseStart: (_request, status) => (seen.answer += `${status} `),
-        onResponseData: (_request, chunk) => (seen.answer += chunk),
-        onResponseEnd() {},
-        onResponseError: (_request, { message }) => (seen.answer = message),
-      },
-    );
-    return seen;
+  receiver.on('message', (message: Buffer) => {
+    const { kind, id, head, body } = decodeFrame(message);
+    written.push([kindNames.get(kind), id, ...Object.values(head), body].join(' ').trim());
+  });
+  receiver.on('pong', (message: Buffer) => written.push(`pong ${message}`.trim()));
+  receiver.on('conclude', (status: number) => written.push(`close ${status}`));
+  const write = (chunk: Buffer, _encoding: string, done: () => void) => {
+    seen.writes += 1;
+    receiver._write(chunk, 'buffer', done);
   };
-  return { socket, stream, written, call, arrive: (bytes: Buffer) => stream.emit('data', bytes) };
+  const stream = new Duplex({ read() {}, write });
+  const hold = (holds: boolean) => () => (seen.holdsProcess = holds);
+  const socket = new CallSocket(
+    Object.assign(stream, { ref: hold(true), unref: hold(false), setTimeout() {} }) as never as Socket,
+    'a',
+  );
+  /** Passes bytes through a buffer that is overwritten afterwards, as the real one is. */
+  const arrive = (bytes: Buffer) => {
+    const reused = Buffer.from(bytes);
+    socket.read(reused);
+    reused.fill(0);
+  };
+  const answer = (id: number, body: string, status = 200) =>
+    arrive(encodeFrame('node', frameKinds.answer, id, '', body, status));
+  const call = (own: Partial<MessageCall> = {}, more: Partial<SocketTry> = {}) => {
+    const outcomes: ReturnType<typeof JSON.parse>[] = [];
+    const isTaken = socket.call({
+      call: { kind: 'send', body: '', repeatable: true, ...own },
+      token: 'a',
+      begun: performance.now(),
+      timeoutMs: 10_000,
+      onResult: (body) => outcomes.push(body),
+      onFailure: (outcome) => outcomes.push(outcome instanceof Error ? outcome.message : outcome),
+      ...more,
+    });
+    return { isTaken, outcomes };
+  };
+  if (echoes) answer(1, '');
+  written.length = 0;
+  return { socket, seen, written, call, arrive, answer };
 }
 
-const frame = (text: string, opcode = 2, fin = true) =>
-  Buffer.concat(Sender.frame(Buffer.from(text), { fin, opcode, mask: false, readOnly: true, rsv1: false }));
-
-test('calls of every size arrive as frames, and repeat their headers only when they change', () => {
-  const { written, call } = open();
-  const bodies = ['', 'é'.repeat(52), 'x'.repeat(105), 'x'.repeat(106), 'x'.repeat(65_500)];
-  for (const body of bodies) call(body);
-  call('new', { authorization: 'b' });
-  const headers = ['{"authorization":"a"}', '', '', '', '', '{"authorization":"b"}'];
-  const heads = headers.map((text, at) => `[${at + 1},"/v1/messages"${text && `,${text}`}]\n`);
-  assert.equal(
-    written,
-    [...bodies, 'new'].map((body, at) => heads[at] + body),
-  );
+test('calls arrive as frames, and the token is repeated only when it changes', () => {
+  const { socket, written, call } = open();
+  call({ body: 'é' });
+  call({ ...receive, body: '{}', requestId: 'r' });
+  call({ kind: 'sendJson', body: '{}', idempotencyKey: 'k' }, { token: 'b' });
+  call({}, { token: 'b' });
+  assert.equal(written, ['send 2 é', 'receive 3 q r {}', 'token 0 b', 'sendJson 4 k {}', 'send 5']);
+  socket.destroy();
 });
 
-test('a call that is too large, or one too many, is left to REST', () => {
-  const { call } = open();
-  assert.not(call('é'.repeat(33_000)).isTaken);
-  assert.is(Array.from({ length: 200 }, () => call('')).filter(({ isTaken }) => isTaken).length, 128);
+test('a call before the echo, a large call and one too many are left to REST', () => {
+  const { socket, call, answer } = open({ echoes: false });
+  assert.not(call().isTaken);
+  answer(1, '');
+  assert.not(call({ body: 'é'.repeat(33_000) }).isTaken);
+  assert.not(call({ requestId: '€'.repeat(30_000) }).isTaken);
+  assert.is(Array.from({ length: 200 }, () => call()).filter(({ isTaken }) => isTaken).length, 128);
+  socket.destroy();
 });
 
-test('answers are read however the network and proxies cut them', () => {
-  const bodies = ['{}', 'x'.repeat(300), 'y'.repeat(70_000), 'in three parts'];
-  const whole = bodies.slice(0, 3).map((body, at) => frame(`[${at + 1},200]\n${body}`));
-  const parts = [
-    frame('[4,2', 2, false),
-    frame('hi', 9),
-    frame('00]\nin three', 0, false),
-    frame('', 10),
-    frame(' parts', 0),
-  ];
-  const bytes = Buffer.concat([...whole.reverse(), ...parts]);
-  for (const size of [1, 3, 7, 1_000, bytes.length]) {
-    const { call, arrive, written } = open();
-    const calls = bodies.map(() => call(''));
-    for (let at = 0; at < bytes.length; at += size) arrive(bytes.subarray(at, at + size));
-    assert.equal(
-      calls.map(({ answer }) => answer),
-      bodies.map((body) => `200 ${body}`),
-    );
-    assert.is(written.at(-1), 'pong hi');
-  }
+test('a settle shares its write with the receive that follows it, and leaves alone otherwise', async () => {
+  const { socket, call, seen, written } = open();
+  seen.writes = 0;
+  call({ kind: 'settle' });
+  await Promise.resolve().then().then();
+  call(receive);
+  assert.equal([seen.writes, written], [1, ['settle 2', 'receive 3 q']]);
+  call({ kind: 'settle' });
+  await nextTurn();
+  assert.is(written.at(-1), 'settle 4');
+  socket.destroy();
 });
 
-test('an answer in parts is joined, and calls use REST while a large one arrives', () => {
-  const { socket, arrive } = open();
-  const chunks: Uint8Array[] = [];
-  const statuses: number[] = [];
-  const call = () =>
-    socket.call(
-      '/v1/messages',
-      { method: 'POST', path: '', headers: {}, body: '' },
-      {
-        onRequestStart() {},
-        onResponseStart: (_request, status) => statuses.push(status),
-        onResponseData: (_request, chunk) => chunks.push(chunk),
-        onResponseEnd() {},
-        onResponseError() {},
-      },
-    );
-  call();
-  for (let part = 0; part < 10; part++) arrive(frame(`[1,100]\n${'x'.repeat(16_384)}`));
-  assert.not(call());
-  arrive(frame('[1,200]\nend'));
-  assert.equal([String(Buffer.concat(chunks)), statuses.at(-1)], [`${'x'.repeat(163_840)}end`, 200]);
-  assert.ok(call());
+test('payloads and refusals outlive the read buffer, and calls use REST while a large answer arrives', () => {
+  const { socket, call, arrive, answer } = open();
+  const [small, refused, large] = [call(receive), call(), call(receive)];
+  answer(2, '{"messages":[{"payload":2}]}\nhi');
+  answer(3, '{"code":"forbidden"}', 403);
+  const parts = ['{"messages":[{"payload":12}]}\n', ...'123456789'];
+  for (const part of parts) arrive(encodeFrame('node', frameKinds.part, 4, '', part));
+  assert.not(call().isTaken);
+  answer(4, 'end');
+  assert.is(String(small.outcomes[0].messages[0].payload), 'hi');
+  assert.equal([refused.outcomes[0].status, String(refused.outcomes[0].body)], [403, '{"code":"forbidden"}']);
+  assert.is(String(large.outcomes[0].messages[0].payload), '123456789end');
+  assert.ok(call().isTaken);
+  socket.destroy();
 });
 
-test('an aborted call is cancelled at the node, and one that timed out also retires the socket', () => {
-  const { socket, call, written } = open();
-  call('').abort(Object.assign(new Error(), { reason: 'aborted' }));
-  assert.is(written.at(-1), '[1]\n');
-  assert.ok(socket.isUsable);
-  call('').abort(Object.assign(new Error(), { reason: 'timed out' }));
-  assert.not(socket.isUsable);
+test('an aborted send ends at once, and an aborted receive is cancelled and still gets its answer', () => {
+  const { socket, call, written, answer } = open();
+  const stop = new AbortController();
+  const [sent, polled] = [call({ signal: stop.signal }), call({ ...receive, signal: stop.signal })];
+  stop.abort();
+  assert.equal([sent.outcomes, polled.outcomes, written.at(-1)], [['aborted'], [], 'cancel 3']);
+  answer(2, '{}');
+  answer(3, '{"messages":[]}\n');
+  assert.equal([sent.outcomes, polled.outcomes, socket.isUsable], [['aborted'], [{ messages: [] }], true]);
+  socket.destroy();
+});
+
+test('a call times out at its own time, however short, and that fails the socket', () =>
+  withClock(async (pass) => {
+    const { socket, call, written } = open();
+    const [short, long] = [call({}, { timeoutMs: 20 }), call(receive, { timeoutMs: 600 })];
+    await pass(20);
+    assert.equal([short.outcomes, socket.isUsable], [['timed out'], false]);
+    await pass(575);
+    assert.equal(long.outcomes, []);
+    await pass(5);
+    assert.equal([long.outcomes, written.slice(-2)], [['timed out'], ['cancel 3', 'close 1000']]);
+    assert.ok(await socket.closed);
+  }));
+
+test('only a call that lasts is watched for a silent node', () =>
+  withClock(async (pass) => {
+    const { call, answer } = open();
+    const watches: (() => void)[] = [];
+    const onSilence = (callback: () => void) => {
+      watches.push(callback);
+      return () => {};
+    };
+    call({}, { onSilence });
+    const lasting = call({}, { onSilence });
+    answer(2, '{}');
+    await pass(250);
+    assert.is(watches.length, 1);
+    watches[0]!();
+    assert.equal(lasting.outcomes, ['does not answer']);
+  }));
+
+test('an idle socket stays open and does not keep the process alive', () =>
+  withClock(async (pass) => {
+    const { socket, call, answer, seen, written, arrive } = open();
+    call();
+    assert.ok(seen.holdsProcess);
+    answer(2, '{}');
+    assert.not(seen.holdsProcess);
+    arrive(frameOf('node', opcodes.ping, 'hi', ''));
+    await pass(callSocket.keepAliveMs * 2);
+    assert.equal(written.slice(1), ['pong hi', 'pong', 'pong']);
+    assert.ok(call().isTaken);
+    socket.destroy();
+  }));
+
+test('a socket takes no call after its process was suspended', () => {
+  const { socket, call } = open();
+  assert.not(call({}, { begun: performance.now() + 60_000 }).isTaken);
+  assert.not(socket.isOpen);
 });
 
 test('a socket that the node retires answers its open calls, takes no more, and closes', async () => {
-  const { socket, call, arrive } = open();
-  const first = call('');
-  arrive(frame('[0,0]\n'));
-  assert.not(call('').isTaken);
-  arrive(frame('[1,201]\n{}'));
-  await socket.closed;
-  assert.is(first.answer, '201 {}');
+  const { socket, call, arrive, answer } = open();
+  const first = call();
+  arrive(encodeFrame('node', frameKinds.retire, 0));
+  assert.not(call().isTaken);
+  answer(2, '{}', 201);
+  assert.equal([await socket.closed, first.outcomes], [false, [{}]]);
 });
 
 test('open calls fail when the socket closes or carries nonsense', async () => {
-  for (const bytes of [frame('', 8), frame('<html>')]) {
+  const nonsense = [
+    frameOf('node', opcodes.binary, '<html>', ''),
+    encodeFrame('node', frameKinds.answer, 2, '', '{', 200),
+  ];
+  for (const bytes of [frameOf('node', opcodes.close, '', ''), ...nonsense]) {
     const { socket, call, arrive } = open();
-    const lost = call('');
+    const lost = call();
     arrive(bytes);
-    await socket.closed;
-    assert.match(lost.answer, /connection lost|JSON/);
+    assert.ok(await socket.closed);
+    assert.match(lost.outcomes.join(), /connection lost|shorter|JSON/);
   }
 });
 

@@ -1,68 +1,77 @@
 import type { Socket } from 'node:net';
-import { type AnswerHead, type CallHead, callSocket, frameOf, opcodes } from '../../../proto/call-socket.ts';
-import { pollHeader } from '../../../proto/http/paths.ts';
-import type { PoolRequest, ResponseHandler } from './pool.ts';
+import { decodeFrame, encodeFrame, frameKinds, unpackDeliveries } from '../../../proto/call-frames.ts';
+import { callSocket, frameOf, MessageReader, opcodes } from '../../../proto/call-socket.ts';
+import { patienceMs } from './exchange-poll.ts';
+import { ExchangeError } from './http-exchange.ts';
+import type { MessageCall } from './message-call.ts';
+import type { SocketTry } from './pool.ts';
+import { after } from './timers.ts';
 
-/** A socket that was unused for this long is replaced, because a proxy or the node may be closing it. */
-const idleMs = 30_000;
-const noHeaders = {};
-const maskedHeaderBytes = 8;
-/** While an answer of this size is arriving, new calls use REST, so that they need not wait behind it. */
-const largeAnswerBytes = 128 * 1024;
+/** A call without an answer. */
+interface OpenCall {
+  /** Undefined once the try has ended. The map's discarded tables would keep its messages through two collections. */
+  attempt: SocketTry | undefined;
+  readonly onAbort: () => void;
+  /** Stops the call's timers. Only a call that lasts until a sweep has any. */
+  stopTimers: (() => void) | undefined;
+}
 
-/** The client's end of a WebSocket that carries calls. The SDK depends on no WebSocket library. */
+const sweepMs = 250;
+/** A socket without calls is closed after this long, so that a forgotten client does not hold it for ever. */
+const unusedMsMax = 15 * 60_000;
+/** While an answer has this many parts, new calls use REST, so that they need not wait behind it. */
+const largeAnswerParts = 8;
+const headLengthMax = 1_024;
+const frameBytesMax = callSocket.messageBytesMax + 8;
+const echoId = 1;
+const normalClosure = new Uint8Array([0x03, 0xe8]);
+
+/** The client's end of a WebSocket that carries calls. It keeps the process alive only while a try waits. */
 export class CallSocket {
-  /** Resolves with whether the socket failed: it broke with open calls, or left a call unanswered. */
+  /** Resolves with whether the socket failed: it lost its echo, broke with open calls, or left a call unanswered. */
   readonly closed: Promise<boolean>;
   /** The number of chunks received, heartbeats included. */
   heard = 0;
   readonly #socket: Socket;
-  /**
-   * The open calls. A cancelled or answered one loses its handler: the map's discarded tables would keep its messages
-   * alive through two garbage collections.
-   */
-  readonly #calls = new Map<number, { handler: ResponseHandler | undefined }>();
-  #lastId = 0;
-  #headers: PoolRequest['headers'] = noHeaders;
+  readonly #reader = new MessageReader('node', callSocket.messageBytesMax, (...message) => this.#take(...message));
+  /** The calls without an answer, by id. A call that was given up keeps its place, because the node still counts it. */
+  readonly #calls = new Map<number, OpenCall>();
+  /** The number of calls whose try has not ended. */
+  #waiting = 0;
+  #lastId = echoId;
+  #token: string;
   #usedAt = performance.now();
+  #keptAliveAt = this.#usedAt;
+  #hasEcho = false;
   #isRetired = false;
   #hasFailed = false;
-  /** The received bytes of an answer that comes in parts. */
-  #partBytes = 0;
-  /** The received bytes of an incomplete frame, and the length that they must reach before they are read again. */
-  #unread: Buffer[] = [];
-  #unreadBytes = 0;
-  #neededBytes = 0;
-  #fragments: Buffer[] = [];
+  #isSweepDue = false;
+  /** The parts of the answer that is arriving. */
+  readonly #parts: Buffer[] = [];
+  /** A settle's frame that waits for the next frame of this turn. */
+  #held: Buffer | undefined;
 
-  constructor(socket: Socket) {
-    // The timers of open calls keep the process alive.
-    this.#socket = socket.setNoDelay().unref();
+  /** `token` is the token of the upgrade. */
+  constructor(socket: Socket, token: string) {
+    this.#socket = socket;
+    this.#token = token;
+    const keepAlive = setInterval(() => this.#keepAlive(), callSocket.keepAliveMs).unref();
     let cause = new Error('connection lost');
     socket.on('error', (error) => (cause = error));
     socket.on('end', () => socket.destroy());
-    socket.on('data', (chunk: Buffer) => {
-      this.heard += 1;
-      try {
-        this.#receive(chunk);
-      } catch (error) {
-        socket.destroy(error as Error);
-      }
-    });
     this.closed = new Promise((resolve) => {
       socket.once('close', () => {
-        for (const { handler } of this.#calls.values()) handler?.onResponseError(unabortable, cause);
-        resolve(this.#hasFailed || (!this.#isRetired && this.isWaiting));
+        clearInterval(keepAlive);
+        resolve(this.#hasFailed || !this.#hasEcho || (!this.#isRetired && this.isWaiting));
+        for (const open of this.#calls.values()) this.#end(open)?.onFailure(new ExchangeError('failed', true, cause));
       });
     });
+    // The echo proves that a message of the size of a part passes both ways, before any call depends on that.
+    socket.write(encodeFrame('client', frameKinds.echo, echoId, '', ' '.repeat(callSocket.partBytes)));
   }
 
   get isOpen(): boolean {
     return !this.#socket.destroyed;
-  }
-
-  get isUsable(): boolean {
-    return !this.#isRetired && this.isOpen;
   }
 
   /** Whether a call waits for its answer. The node then sends heartbeats. */
@@ -70,124 +79,179 @@ export class CallSocket {
     return this.#calls.size > 0;
   }
 
-  /** Makes a call. Returns false if the socket cannot carry it. */
-  call(path: string, { headers: all, body }: PoolRequest, handler: ResponseHandler): boolean {
-    // A poll has the id of its call here, so the headers stay the same from call to call.
-    const { [pollHeader]: _, ...headers } = all;
-    const now = performance.now();
-    if (now - this.#usedAt > idleMs && this.#calls.size === 0) void this.retire();
-    const isFull = this.#calls.size >= callSocket.openCallsMax / 2 || this.#partBytes >= largeAnswerBytes;
-    if (!this.isUsable || isFull || body === null || body.length > callSocket.messageBytesMax) return false;
-    const id = this.#lastId + 1;
-    const head: CallHead = areEqual(headers, this.#headers) ? [id, path] : [id, path, headers];
-    const frame = frameOf('client', opcodes.binary, `${JSON.stringify(head)}\n`, body);
-    if (frame.length > maskedHeaderBytes + callSocket.messageBytesMax) return false;
-    this.#lastId = id;
-    this.#usedAt = now;
-    this.#headers = headers;
-    this.#calls.set(id, { handler });
-    handler.onRequestStart({ abort: (reason) => this.#cancel(id, reason), endPoll: () => this.#writeCancel(id) });
-    // A worker's next receive follows its ack at once, and both leave in one write.
-    if (path.endsWith('/settle')) {
-      this.#socket.cork();
-      process.nextTick(() => this.#socket.uncork());
-    }
-    this.#socket.write(frame);
+  /** Whether the socket takes calls, or will after its echo. */
+  get isUsable(): boolean {
+    return !this.#isRetired && this.isOpen;
+  }
+
+  /** Writes a call. Returns false if the socket cannot carry it. */
+  call(attempt: SocketTry): boolean {
+    const { call, token, begun, timeoutMs } = attempt;
+    this.#retireIfStale(begun);
+    const isFull = this.#calls.size >= callSocket.openCallsMax / 2 || this.#parts.length >= largeAnswerParts;
+    const head = headOf(call);
+    const isLarge = head.length > headLengthMax || call.body.length > frameBytesMax;
+    if (!this.#hasEcho || !this.isUsable || isFull || isLarge) return false;
+    const id = ++this.#lastId;
+    const frame = encodeFrame('client', frameKinds[call.kind], id, head, call.body);
+    if (frame.length > frameBytesMax) return false;
+    if (token !== this.#token) this.#write(encodeFrame('client', frameKinds.token, 0, '', token));
+    this.#token = token;
+    this.#usedAt = begun;
+    if (call.kind === 'settle') this.#writeSoon(frame);
+    else this.#write(frame);
+    const open: OpenCall = { attempt, onAbort: () => this.#abort(id, open), stopTimers: undefined };
+    this.#calls.set(id, open);
+    if (++this.#waiting === 1) this.#socket.ref();
+    call.signal?.addEventListener('abort', open.onAbort);
+    if (timeoutMs < sweepMs) this.#startTimers(id, open);
+    if (!this.#isSweepDue) setTimeout(this.#sweep, sweepMs).unref();
+    this.#isSweepDue = true;
+    call.onSent?.();
     return true;
+  }
+
+  /** Reads the next bytes from the node. It keeps no reference to `chunk`. */
+  read(chunk: Buffer): void {
+    this.heard += 1;
+    try {
+      this.#reader.read(chunk);
+    } catch (error) {
+      this.#socket.destroy(error as Error);
+    }
   }
 
   /** Takes no more calls, and closes once the open ones are answered. */
   retire(): Promise<unknown> {
     this.#isRetired = true;
-    if (![...this.#calls.values()].some(({ handler }) => handler)) this.#socket.destroySoon();
+    if (this.#waiting === 0) this.destroy();
     return this.closed;
   }
 
   destroy(): void {
+    this.#write(frameOf('client', opcodes.close, '', normalClosure));
     this.#socket.destroy();
   }
 
   /** Breaks a silent socket. Its calls are cancelled first: if the node still reads, it releases their messages. */
   giveUp(): void {
     this.#hasFailed = true;
-    for (const id of this.#calls.keys()) this.#writeCancel(id);
+    for (const [id, { attempt }] of this.#calls) if (attempt?.call.kind === 'receive') this.#cancel(id);
     this.#socket.destroy(new Error('the connection has gone silent'));
   }
 
-  /** Tells the node that the call's answer will be ignored. The call keeps its place until that answer comes. */
-  #cancel(id: number, reason: Error): void {
-    if (this.#takeHandler(id) === undefined || this.#socket.destroyed) return;
-    this.#writeCancel(id);
-    this.#hasFailed ||= (reason as { reason?: string }).reason === 'timed out';
-    // A call without an answer may mean that the connection is dead. The retry must take another.
-    if (this.#isRetired || (reason as { reason?: string }).reason !== 'aborted') void this.retire();
+  #write(frame: Buffer | undefined): void {
+    const bytes = this.#held && frame ? Buffer.concat([this.#held, frame]) : (this.#held ?? frame);
+    this.#held = undefined;
+    if (bytes !== undefined && this.isOpen) this.#socket.write(bytes);
   }
 
-  #writeCancel(id: number): void {
-    this.#socket.write(frameOf('client', opcodes.binary, `[${id}]\n`, ''));
+  /** Writes a frame after the pending promises. A worker's next receive follows its ack, and both share a write. */
+  #writeSoon(frame: Buffer): void {
+    if (this.#held !== undefined) this.#write(undefined);
+    this.#held = frame;
+    void Promise.resolve().then(() => process.nextTick(() => this.#write(undefined)));
   }
 
-  #takeHandler(id: number): ResponseHandler | undefined {
-    const call = this.#calls.get(id);
-    const handler = call?.handler;
-    if (call !== undefined) call.handler = undefined;
-    return handler;
+  #keepAlive(): void {
+    const now = performance.now();
+    this.#retireIfStale(now);
+    this.#write(frameOf('client', opcodes.pong, '', ''));
+    this.#keptAliveAt = now;
   }
 
-  #receive(chunk: Buffer): void {
-    this.#unread.push(chunk);
-    this.#unreadBytes += chunk.length;
-    if (this.#unreadBytes < this.#neededBytes) return;
-    let bytes = this.#unread.length === 1 ? chunk : Buffer.concat(this.#unread);
-    for (;;) {
-      const [start, end] = payloadOf(bytes);
-      this.#neededBytes = end;
-      if (bytes.length < end) break;
-      this.#takeFrame(bytes[0]!, bytes.subarray(start, end));
-      bytes = bytes.subarray(end);
-    }
-    this.#unread = bytes.length === 0 ? [] : [bytes];
-    this.#unreadBytes = bytes.length;
+  /** Retires a socket that is long unused, or that a proxy or the node may have dropped while the process was suspended. */
+  #retireIfStale(now: number): void {
+    if (now - this.#usedAt > unusedMsMax || now - this.#keptAliveAt > callSocket.keepAliveMs * 1.5) void this.retire();
   }
 
-  #takeFrame(first: number, payload: Buffer): void {
-    const opcode = first & 15;
-    if (opcode === opcodes.close) this.#socket.destroy();
-    else if (opcode === opcodes.ping) this.#socket.write(frameOf('client', opcodes.pong, '', payload));
-    else if (opcode === opcodes.pong) return;
-    else if (first < 128) this.#fragments.push(payload);
-    else
-      this.#takeAnswer(
-        opcode === opcodes.continuation ? Buffer.concat([...this.#fragments.splice(0), payload]) : payload,
-      );
+  /** Gives timers to the calls that are still open. Most calls are answered before. */
+  readonly #sweep = (): void => {
+    this.#isSweepDue = false;
+    for (const [id, open] of this.#calls) this.#startTimers(id, open);
+  };
+
+  #startTimers(id: number, open: OpenCall): void {
+    if (open.attempt === undefined || open.stopTimers !== undefined) return;
+    const { begun, timeoutMs, onSilence } = open.attempt;
+    const cancelTimeout = after(begun + timeoutMs - performance.now(), () => this.#giveUpCall(id, open, 'timed out'));
+    const stopWatching = onSilence?.(() => this.#giveUpCall(id, open, 'does not answer'));
+    open.stopTimers = () => {
+      cancelTimeout();
+      stopWatching?.();
+    };
   }
 
-  #takeAnswer(message: Buffer): void {
-    const headEnd = message.indexOf(10);
-    const [id, status, headers = noHeaders] = JSON.parse(message.toString('latin1', 0, headEnd)) as AnswerHead;
-    const isPart = status === callSocket.partStatus;
-    const handler = isPart ? this.#calls.get(id)?.handler : this.#takeHandler(id);
-    handler?.onResponseStart(unabortable, status, headers);
-    handler?.onResponseData(unabortable, message.subarray(headEnd + 1));
-    this.#partBytes = isPart ? this.#partBytes + message.length : 0;
-    if (isPart) return;
+  /** Ends an aborted call. A receive still waits for its answer, which may already carry leased messages. */
+  #abort(id: number, open: OpenCall): void {
+    const giveUp = () => this.#giveUpCall(id, open, 'aborted');
+    if (open.attempt?.call.kind !== 'receive') return void giveUp();
+    this.#cancel(id);
+    // This timer also runs in a test with a fake clock.
+    AbortSignal.timeout(patienceMs.usual).addEventListener('abort', giveUp);
+  }
+
+  #giveUpCall(id: number, open: OpenCall, reason: ExchangeError['reason']): void {
+    const attempt = this.#end(open);
+    if (attempt === undefined) return;
+    if (attempt.call.kind === 'receive') this.#cancel(id);
+    this.#hasFailed ||= reason === 'timed out';
+    // A call without an answer may mean that the connection is dead.
+    if (this.#isRetired || reason !== 'aborted') void this.retire();
+    attempt.onFailure(new ExchangeError(reason, true));
+  }
+
+  #cancel(id: number): void {
+    this.#write(encodeFrame('client', frameKinds.cancel, id));
+  }
+
+  /** Ends the try of a call. Returns it, unless it had ended before. */
+  #end(open: OpenCall): SocketTry | undefined {
+    const { attempt } = open;
+    if (attempt === undefined) return undefined;
+    open.attempt = undefined;
+    open.stopTimers?.();
+    attempt.call.signal?.removeEventListener('abort', open.onAbort);
+    if (--this.#waiting === 0) this.#socket.unref();
+    return attempt;
+  }
+
+  #take(opcode: number, payload: Buffer): void {
+    if (opcode === opcodes.close) this.destroy();
+    else if (opcode === opcodes.ping) this.#write(frameOf('client', opcodes.pong, '', payload));
+    else if (opcode !== opcodes.pong) this.#takeFrame(payload);
+  }
+
+  #takeFrame(message: Buffer): void {
+    const { kind, id, status, head, body } = decodeFrame(message);
+    if (kind === frameKinds.retire) this.#isRetired = true;
+    else if (kind === frameKinds.part) this.#parts.push(Buffer.from(body));
+    else if (kind !== frameKinds.answer) throw new Error(`the node sent a message of the unknown kind ${kind}`);
+    else if (id === echoId) {
+      this.#parts.length = 0;
+      this.#hasEcho = true;
+      this.#socket.setTimeout(0);
+    } else this.#takeAnswer(id, status, head.requestId, body);
+    if (this.#isRetired) void this.retire();
+  }
+
+  #takeAnswer(id: number, status: number, requestId: string | undefined, lastPart: Buffer): void {
+    const open = this.#calls.get(id);
+    const isReceive = open?.attempt?.call.kind === 'receive';
+    const isResult = status < 300;
+    // Payloads and refusals outlive the buffer that they were read into.
+    const needsCopy = isReceive || !isResult || this.#parts.length > 0;
+    const body = needsCopy ? Buffer.concat([...this.#parts.splice(0), lastPart]) : lastPart;
+    if (open?.attempt !== undefined && isResult) {
+      const result = isReceive ? { messages: unpackDeliveries(body) } : JSON.parse(body.toString());
+      this.#end(open)!.onResult(result, requestId);
+    } else if (open !== undefined) this.#end(open)?.onFailure({ status, body, header: () => undefined });
     this.#calls.delete(id);
-    handler?.onResponseEnd(unabortable);
-    if (id === 0 || this.#isRetired) void this.retire();
   }
 }
 
-const unabortable = { abort() {} };
-
-function areEqual(one: PoolRequest['headers'], other: PoolRequest['headers']): boolean {
-  const names = Object.keys(one);
-  return names.length === Object.keys(other).length && names.every((name) => one[name] === other[name]);
-}
-
-/** Where the payload of a node's frame starts and ends. If its header is incomplete, both are the header's end. */
-function payloadOf(frame: Buffer): readonly [start: number, end: number] {
-  const code = (frame[1] ?? 0) & 127;
-  if (code < 126) return [2, 2 + code];
-  const [start, size] = code === 126 ? [4, 2] : [10, 6];
-  return [start, frame.length < start ? start : start + frame.readUIntBE(start - size, size)];
+function headOf({ group, requestId, idempotencyKey }: MessageCall): string {
+  if (requestId === undefined && idempotencyKey === undefined) return group === undefined ? '' : JSON.stringify(group);
+  // The node closes a socket for a value that is no text.
+  return JSON.stringify({ ...group, requestId: requestId?.toString(), idempotencyKey: idempotencyKey?.toString() });
 }

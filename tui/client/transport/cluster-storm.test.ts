@@ -117,7 +117,8 @@ async function sendAll(client: Chasqui, roll: Roll) {
   return Promise.allSettled(sent);
 }
 
-async function storm(seed: number): Promise<void> {
+/** Returns the number of calls that came on a socket. */
+async function storm(seed: number): Promise<number> {
   const cluster = new StormyCluster(dice(seed));
   let nodes: ClusterRig['nodes'] = [];
   await withCluster(
@@ -125,12 +126,14 @@ async function storm(seed: number): Promise<void> {
     (asked) => cluster.answer(asked, nodes),
     async (rig) => {
       nodes = rig.nodes;
+      for (const node of nodes) node.offerSocket();
       const client = await rig.connect({ nodes: nodes.slice(0, 2).map(({ url }) => url) });
       const outcomes = await sendAll(client, dice(seed + 1));
       await cluster.settled();
       judge(seed, cluster.log, outcomes);
     },
   );
+  return nodes.reduce((sum, { socketCalls }) => sum + socketCalls, 0);
 }
 
 function judge(seed: number, log: ScriptedLog, outcomes: readonly PromiseSettledResult<unknown>[]): void {
@@ -153,7 +156,9 @@ function judge(seed: number, log: ScriptedLog, outcomes: readonly PromiseSettled
 
 test('under random faults of three nodes, each message is confirmed and stored once, in order', async () => {
   const seeds = Number(process.env.STORM_SEEDS ?? 10);
-  for (let seed = 1; seed <= seeds; seed++) await storm(seed);
+  let socketCalls = 0;
+  for (let seed = 1; seed <= seeds; seed++) socketCalls += await storm(seed);
+  assert.ok(socketCalls >= seeds, `only ${socketCalls} calls came on a socket`);
 });
 
 test.run();

@@ -3,11 +3,10 @@ import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
 import { Aborter } from './aborter.ts';
 import { exchange, type HttpAnswer, type HttpRequest } from './http-exchange.ts';
 import type { Node } from './node.ts';
-import type { OpenRequest } from './pool.ts';
 import { sleep } from './timers.ts';
 
 /** How long an aborted poll waits for its answer. The wait is shorter if the node cannot end polls. */
-const patienceMs = { usual: 3_000, olderNode: 500 };
+export const patienceMs = { usual: 3_000, olderNode: 500 };
 const askAgainMs = 100;
 
 const processName = Math.random().toString(36).slice(2);
@@ -24,17 +23,16 @@ export async function exchangePoll(node: Node, request: HttpRequest): Promise<Ht
   const giveUp = () => over.abort(undefined);
   // This timer also runs in a test with a fake clock.
   const giveUpAfter = (ms: number) => AbortSignal.timeout(ms).addEventListener('abort', giveUp);
-  let sent: OpenRequest | undefined;
+  let isSent = false;
   const end = () => {
-    if (sent === undefined) return giveUp();
+    if (!isSent) return giveUp();
     giveUpAfter(patienceMs.usual);
-    if (sent.endPoll !== undefined) return sent.endPoll();
     askToEnd(node, id, request, over.signal).catch(() => giveUpAfter(patienceMs.olderNode));
   };
   const headers = { ...request.headers, [pollHeader]: id };
   request.signal?.addEventListener('abort', end);
   try {
-    return await exchange(node.pool, { ...request, headers, signal: over.signal, onSent: (open) => (sent = open) });
+    return await exchange(node.pool, { ...request, headers, signal: over.signal, onSent: () => (isSent = true) });
   } finally {
     request.signal?.removeEventListener('abort', end);
     giveUp();

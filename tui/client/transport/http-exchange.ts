@@ -1,6 +1,6 @@
 import type { Dispatcher } from 'undici/index.js';
 import { joinBytes } from '../../../proto/bytes.ts';
-import type { OpenRequest, Pool } from './pool.ts';
+import type { Pool } from './pool.ts';
 import { after } from './timers.ts';
 
 export interface HttpRequest {
@@ -13,7 +13,7 @@ export interface HttpRequest {
   readonly timeoutMs?: number;
   readonly signal: AbortSignal | undefined;
   /** Called when the request begins to leave this machine. */
-  readonly onSent?: ((request: OpenRequest) => void) | undefined;
+  readonly onSent?: (() => void) | undefined;
   /**
    * Registers a callback for when the node stops responding during this request. Returns a function that unregisters
    * it.
@@ -98,7 +98,7 @@ class Exchange implements Dispatcher.DispatchHandler {
       return;
     }
     this.#controller = controller;
-    this.#onSent?.(controller);
+    this.#onSent?.();
   }
 
   onResponseStart(_: Dispatcher.DispatchController, status: number, headers: Record<string, unknown>): void {

@@ -59,11 +59,15 @@ export class NodeList {
     this.#turn = Math.floor(Math.random() * this.#nodes.length);
   }
 
-  /** The addresses of all nodes that the client knows, the configured ones first. */
+  get count(): number {
+    return this.#nodes.length;
+  }
+
   get areAllDown(): boolean {
     return this.#nodes.every(({ isDown }) => isDown);
   }
 
+  /** The addresses of all nodes that the client knows, the configured ones first. */
   get urls(): readonly string[] {
     return this.#nodes.map((node) => node.url);
   }
@@ -83,10 +87,11 @@ export class NodeList {
    * all nodes have failed, picks the one whose cooldown ends first.
    */
   next(tried: ReadonlySet<Node>, best?: string): Node {
-    const usable = this.#usable();
-    const fresh = usable.filter((node) => !tried.has(node));
-    const wanted = fresh.find(({ url, isDown, isPreferred }) => url === best && !isDown && isPreferred);
-    const chosen = wanted ?? this.#choose(fresh.length > 0 ? fresh : usable);
+    if (this.#nodes.length === 1) return this.#nodes[0]!;
+    const wanted = this.#nodes.find(
+      (node) => node.url === best && !node.isDown && node.isPreferred && !tried.has(node),
+    );
+    const chosen = wanted ?? this.#choose(tried);
     if (wanted === undefined) this.#turn = (this.#nodes.indexOf(chosen) + 1) % this.#nodes.length;
     for (const node of this.#nodes) if (node !== chosen) node.probe();
     return chosen;
@@ -139,7 +144,10 @@ export class NodeList {
     else if (this.#nodes.every((node) => node.isDown)) this.#outage?.failed(this.troubles());
   };
 
-  #choose(candidates: readonly Node[]): Node {
+  #choose(tried: ReadonlySet<Node>): Node {
+    const usable = this.#usable();
+    const fresh = usable.filter((node) => !tried.has(node));
+    const candidates = fresh.length > 0 ? fresh : usable;
     const inTurn = [...this.#nodes.slice(this.#turn), ...this.#nodes.slice(0, this.#turn)];
     const choice = inTurn.filter((node) => candidates.includes(node));
     const healthy = choice.filter((node) => !node.isDown);

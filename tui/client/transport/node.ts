@@ -32,6 +32,7 @@ export class Node {
     this.#onChange = onChange;
     this.pool = openPool({
       origin: address.origin,
+      prefix: address.prefix,
       probePath: address.prefix + clusterPaths.healthz,
       onHeard: () => this.isDown && this.answered(),
       onSilent: () => this.failed('does not answer'),

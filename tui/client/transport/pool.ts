@@ -1,6 +1,13 @@
-/** The connections to one node. The interface is the part of undici's pool that the client uses. */
+import type { ExchangeError, HttpAnswer, HttpRequest } from './http-exchange.ts';
+import type { MessageCall } from './message-call.ts';
+
+/** The connections to one node. For REST, the interface is the part of undici's pool that the client uses. */
 export interface Pool {
   dispatch(request: PoolRequest, handler: ResponseHandler): boolean;
+  /** Notes whether a REST answer announces a socket. */
+  noteAnswer?(answer: HttpAnswer): void;
+  /** Writes a call to the node's socket. Returns false if no socket can carry it. */
+  callOnSocket?(attempt: SocketTry): boolean;
   /** Makes the next requests on new connections. The running ones finish on theirs. */
   renew?(): void;
   /** Closes the connections after the running requests have finished. */
@@ -9,9 +16,23 @@ export interface Pool {
   destroy(): Promise<void>;
 }
 
+/** A try of a call on a socket. It ends with one call of `onResult` or `onFailure`. */
+export interface SocketTry extends Pick<HttpRequest, 'onSilence'> {
+  readonly call: MessageCall;
+  readonly token: string;
+  /** When the try began, in `performance.now()` ms. */
+  readonly begun: number;
+  readonly timeoutMs: number;
+  onResult(body: unknown, requestId: string | undefined): void;
+  /** Gets the node's refusal, or the reason why no answer came. */
+  onFailure(outcome: HttpAnswer | ExchangeError): void;
+}
+
 /** The way to a node, as its pool needs to know it. */
 export interface NodePath {
   readonly origin: string;
+  /** The path before `/v1`. */
+  readonly prefix: string;
   /** A path that the node answers at once. */
   readonly probePath: string;
   /** Called when the node answers a probe while it holds a long-poll. */
@@ -35,14 +56,8 @@ interface Abortable {
   abort(reason: Error): void;
 }
 
-/** A request that has left. */
-export interface OpenRequest extends Abortable {
-  /** Asks the node to answer this receive call at once. Only a socket can do that without another request. */
-  endPoll?(): void;
-}
-
 export interface ResponseHandler {
-  onRequestStart(request: OpenRequest): void;
+  onRequestStart(request: Abortable): void;
   onResponseStart(request: Abortable, status: number, headers: Record<string, unknown>): void;
   onResponseData(request: Abortable, chunk: Uint8Array): void;
   onResponseEnd(request: Abortable): void;

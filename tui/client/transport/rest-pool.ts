@@ -47,10 +47,6 @@ export class RestPool implements Pool {
     return this.#dispatchOn(this.#reusing, request, handler);
   }
 
-  upgrade(request: Dispatcher.UpgradeOptions): Promise<Dispatcher.UpgradeData> {
-    return this.#reusing.upgrade({ ...request, origin: this.#path.origin } as Dispatcher.UpgradeOptions);
-  }
-
   renew(): void {
     if (this.#isEnded) return;
     this.#leave(this.#reusing);

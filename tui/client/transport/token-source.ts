@@ -5,6 +5,8 @@ import type { Answer } from './transport.ts';
 /** Supplies the access token for each call. */
 export interface TokenSource {
   readonly hasToken: boolean;
+  /** The token that `current` would return without waiting. Undefined if there is none. */
+  readonly fresh: string | undefined;
   /** The token to send; `undefined` for a call without one. Renews it first when it is about to expire. */
   current(): Promise<string | undefined>;
   /** Gets a new access token to replace the one that a node refused. Undefined if there is no way to get one. */
@@ -12,12 +14,16 @@ export interface TokenSource {
 }
 
 export function fixedToken(token: string | undefined): TokenSource {
-  let trimmed: string | undefined;
-  const current = async () => {
-    if (token !== undefined) trimmed ??= trimmedToken(token);
-    return trimmed;
+  const source = {
+    hasToken: token !== undefined,
+    fresh: undefined as string | undefined,
+    async current() {
+      if (token !== undefined) source.fresh ??= trimmedToken(token);
+      return source.fresh;
+    },
+    renew: async () => undefined,
   };
-  return { hasToken: token !== undefined, current, renew: async () => undefined };
+  return source;
 }
 
 /**
@@ -72,10 +78,13 @@ export class RefreshedToken implements TokenSource {
     if (held.accessToken !== undefined) this.#hold(held);
   }
 
+  get fresh(): string | undefined {
+    return performance.now() < this.#renewAt ? this.#token : undefined;
+  }
+
   async current(): Promise<string> {
-    if (this.#token !== undefined && performance.now() < this.#renewAt) return this.#token;
     try {
-      return await this.renew(this.#token);
+      return this.fresh ?? (await this.renew(this.#token));
     } catch (error) {
       if (this.#token === undefined || performance.now() >= this.#expiresAt) throw error;
       this.#renewAt = performance.now() + againAfterMs;

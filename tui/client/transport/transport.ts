@@ -8,8 +8,10 @@ import { exchangePoll } from './exchange-poll.ts';
 import { foreignFailure } from './foreign-answer.ts';
 import { ExchangeError, exchange, type HttpAnswer, type HttpRequest, userAgent } from './http-exchange.ts';
 import { Leaders, type Place, type ReportedLeaders } from './leaders.ts';
+import type { MessageAnswer, MessageCall } from './message-call.ts';
 import type { Node } from './node.ts';
 import { type KnownNodes, NodeList, type ReportedNode } from './node-list.ts';
+import type { SocketTry } from './pool.ts';
 import { type Failure, lostRule, retryRules } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
@@ -104,6 +106,15 @@ export interface NodeWatcher {
   lost(): void;
 }
 
+/** The first try of a call that the socket did not complete. */
+export interface FirstTry {
+  readonly node: Node;
+  readonly token: string;
+  readonly begun: number;
+  /** The node's refusal, or the reason why no answer came. Undefined if no socket took the call. */
+  readonly outcome: HttpAnswer | ExchangeError | undefined;
+}
+
 /** The retry state of one call. */
 interface RetryState {
   readonly deadline: number;
@@ -122,6 +133,7 @@ const attemptTimeoutMs = 10_000;
 const quietMs = { call: 1_000, poll: 2_000 } as const;
 /** A request that times out marks its node as failed only if it waited at least this long. */
 const conclusiveMs = 1_000;
+const noNodes: ReadonlySet<Node> = new Set();
 
 /** Sends calls to the nodes round robin, with failover. It retries only where that cannot repeat an effect. */
 export class Transport {
@@ -168,27 +180,54 @@ export class Transport {
     this.#leaders.learn(leaders);
   }
 
+  /** Makes the first try of a call on the socket. If that brings no result, `overRest` goes on with the call. */
+  tryOnSocket(
+    call: MessageCall,
+    token: string,
+    overRest: (call: MessageCall, first?: FirstTry) => Promise<MessageAnswer>,
+  ): Promise<MessageAnswer> {
+    if (this.#closed || call.signal?.aborted) return overRest(call);
+    return new Promise((resolve) => {
+      const node = this.#nodes.next(noNodes, this.#leaders.urlOf(call.place));
+      const begun = performance.now();
+      const goOn = (outcome?: FirstTry['outcome']) => resolve(overRest(call, { node, token, begun, outcome }));
+      const attempt: SocketTry = {
+        call,
+        token,
+        begun,
+        timeoutMs: tryTimeoutMs(call, this.#timeoutMs(call)),
+        onSilence: this.#onSilence(node, call),
+        onFailure: goOn,
+        onResult: (body, requestId) => {
+          resolve({ body, requestId, repeated: false });
+          this.#answered(node);
+        },
+      };
+      if (!node.pool.callOnSocket?.(attempt)) goOn();
+    });
+  }
+
   /**
-   * Makes a REST call, with retries and failover to other nodes until its timeout.
+   * Makes a REST call, with retries and failover to other nodes until its timeout. The outcome of `first` counts as
+   * that of its first try.
    * @throws ChasquiError, or the reason of `signal`.
    */
-  async call(call: Call, authorization?: string): Promise<Answer> {
+  async call(call: Call, token?: string, first?: FirstTry): Promise<Answer> {
     checkCall(call, callFields);
-    const timeoutMs = call.timeoutMs ?? this.#options.timeoutMs + (call.waitMs ?? 0);
     const retry: RetryState = {
-      deadline: performance.now() + timeoutMs,
+      deadline: (first?.begun ?? performance.now()) + this.#timeoutMs(call),
       tried: new Set(),
       pauses: 0,
       isRepeated: false,
     };
-    const headers = headersOf(call, authorization);
+    const headers = headersOf(call, token);
     let repeated = false;
     let before: ChasquiError | undefined;
     for (let failures = 1; ; failures++) {
-      call.signal?.throwIfAborted();
-      if (this.#closed) throw closedError();
-      const node = this.#nodes.next(retry.tried, this.#leaders.urlOf(call.place));
-      const outcome = await this.#try(node, call, headers, retry.deadline);
+      const given = failures === 1 ? first : undefined;
+      if (given?.outcome === undefined) this.#throwIfEnded(call);
+      const node = given?.node ?? this.#nodes.next(retry.tried, this.#leaders.urlOf(call.place));
+      const outcome = await this.#try(node, call, headers, retry.deadline, given);
       if (!('error' in outcome)) {
         const { status, body, bytes, sentAt, requestId } = outcome;
         return { status, body, bytes, sentAt, requestId, repeated, node: node.url };
@@ -210,6 +249,15 @@ export class Transport {
     await this.#nodes.close();
   }
 
+  #throwIfEnded({ signal }: Call): void {
+    signal?.throwIfAborted();
+    if (this.#closed) throw closedError();
+  }
+
+  #timeoutMs({ timeoutMs, waitMs = 0 }: Call | MessageCall): number {
+    return timeoutMs ?? this.#options.timeoutMs + waitMs;
+  }
+
   /**
    * The delay before the next try: 0 if another node may do better, otherwise a growing pause. `undefined` means no
    * retry.
@@ -226,7 +274,7 @@ export class Transport {
     retry.tried.add(node);
     const backoff = backoffMs(this.#options.backoff, ++retry.pauses);
     // One node's Retry-After applies to that node only. Other nodes may be back sooner.
-    return oneByOne && this.#nodes.urls.length > 1 ? backoff : Math.max(backoff, error.retryAfterMs ?? 0);
+    return oneByOne && this.#nodes.count > 1 ? backoff : Math.max(backoff, error.retryAfterMs ?? 0);
   }
 
   #mayRepeat({ repeatable }: Call, retry: RetryState): boolean {
@@ -241,12 +289,13 @@ export class Transport {
     call: Call,
     headers: HttpRequest['headers'],
     deadline: number,
+    given: FirstTry | undefined,
   ): Promise<Omit<Answer, 'repeated' | 'node'> | Failure> {
-    const begun = performance.now();
-    const left = deadline - begun;
-    // A call that cannot be retried waits until its deadline.
-    const timeoutMs = call.repeatable === true ? Math.min(left, attemptTimeoutMs + (call.waitMs ?? 0)) : left;
+    const begun = given?.begun ?? performance.now();
+    const timeoutMs = tryTimeoutMs(call, deadline - begun);
+    if (given?.outcome instanceof ExchangeError) return this.#lost(node, given.outcome, timeoutMs);
     try {
+      if (given?.outcome !== undefined) return this.#classify(node, call, given.outcome, 0);
       const request = {
         method: call.method,
         path: node.address.prefix + call.path + queryText(call.query),
@@ -259,6 +308,7 @@ export class Transport {
         onSilence: this.#onSilence(node, call),
       };
       const answer = await (call.leases && call.signal ? exchangePoll(node, request) : exchange(node.pool, request));
+      node.pool.noteAnswer?.(answer);
       return this.#classify(node, call, answer, performance.now() - begun);
     } catch (error) {
       return this.#lost(node, error, timeoutMs);
@@ -269,8 +319,8 @@ export class Transport {
    * Returns the hook that tells a waiting request that its node is frozen. Undefined if failover is impossible: there
    * is no other node, or the call cannot be retried.
    */
-  #onSilence({ silence }: Node, { repeatable, waitMs = 0 }: Call): HttpRequest['onSilence'] {
-    if (this.#nodes.urls.length === 1 || repeatable === false) return undefined;
+  #onSilence({ silence }: Node, { repeatable, waitMs = 0 }: Call | MessageCall): HttpRequest['onSilence'] {
+    if (this.#nodes.count === 1 || repeatable === false) return undefined;
     const isPoll = waitMs > 0;
     return (callback) => silence.watch(isPoll ? quietMs.poll : quietMs.call, callback);
   }
@@ -341,12 +391,17 @@ export class Transport {
   }
 }
 
-function headersOf({ body, headers, requestId }: Call, authorization: string | undefined): HttpRequest['headers'] {
+/** The timeout of one try of a call that has `leftMs` in all. A call that cannot be retried waits until its deadline. */
+function tryTimeoutMs({ repeatable, waitMs = 0 }: Call | MessageCall, leftMs: number): number {
+  return repeatable === true ? Math.min(leftMs, attemptTimeoutMs + waitMs) : leftMs;
+}
+
+function headersOf({ body, headers, requestId }: Call, token: string | undefined): HttpRequest['headers'] {
   const all: Record<string, string> = { 'user-agent': userAgent };
   if (body !== undefined) all['content-type'] = 'application/json';
   if (requestId !== undefined) all['x-request-id'] = requestId;
   Object.assign(all, headers);
-  if (authorization !== undefined) all.authorization = authorization;
+  if (token !== undefined) all.authorization = `Bearer ${token}`;
   return all;
 }
 

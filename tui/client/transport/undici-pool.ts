@@ -2,9 +2,11 @@ import { readFileSync } from 'node:fs';
 import * as tls from 'node:tls';
 // Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
 import { EnvHttpProxyAgent, Pool } from 'undici/index.js';
+import { callSocket } from '../../../proto/call-socket.ts';
 import type { OpenPool } from './pool.ts';
 import { type OpenConnections, RestPool } from './rest-pool.ts';
 import { SocketPool } from './socket-pool.ts';
+import { upgrade } from './upgrade.ts';
 
 const connectTimeoutMs = 3_000;
 
@@ -19,7 +21,8 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
     const open: OpenConnections = (own) =>
       isProxied ? new EnvHttpProxyAgent({ ...proxied, ...own }) : new Pool(path.origin, { ...options, ...own });
     const rest = new RestPool(path, open, () => pool.renew());
-    const pool: RestPool | SocketPool = transport === 'rest' ? rest : new SocketPool(rest);
+    const openSocket = (token: string) => upgrade(new URL(path.origin + path.prefix + callSocket.path), connect, token);
+    const pool: RestPool | SocketPool = transport === 'rest' || isProxied ? rest : new SocketPool(rest, openSocket);
     return pool;
   };
 }

@@ -1,0 +1,27 @@
+import type { Aborter } from '../transport/aborter.ts';
+import type { Unsent } from './unsent.ts';
+
+/** A batch that is being sent, until each of its messages has a final answer or needs a new sequence number. */
+export interface OpenRequest {
+  /** The messages without a final answer. */
+  items: Unsent[];
+  /** The messages that were not stored, and need a new sequence number. */
+  readonly returned: Unsent[];
+  readonly bytes: number;
+  producerId: string;
+  /** The first sequence number of `items` in each of their partitions. */
+  readonly firsts: Map<number, number>;
+  /** The partitions that will never see the numbers of returned messages, because the whole request was refused. */
+  gaps?: readonly number[];
+  /** Whether the first try is on its way or has succeeded. Only then may a further request follow. */
+  isSmooth: boolean;
+  /** Cancels the current try or pause. */
+  aborter: Aborter;
+  /** Called when all earlier requests have ended. */
+  onOldest?: () => void;
+}
+
+export function findFirsts({ items, firsts }: OpenRequest): void {
+  firsts.clear();
+  for (const { partition, sequence } of items) if (!firsts.has(partition)) firsts.set(partition, sequence);
+}

@@ -146,10 +146,11 @@ function accessCalls({ users, grants }: Api, call: CallOptions): Record<'user' |
         listAll(users, call, (page) => page.users.map((user) => ({ item: { ...user, name: user.username } }))),
       async create(username, { passwordHash, ...fields }) {
         // Nobody learns the random password. An admin sets a real one later.
+        const password = crypto.randomUUID();
         const create = () =>
           typeof passwordHash === 'string'
             ? users.importUser({ username, passwordHash }, call)
-            : users.register({ username, password: crypto.randomUUID() }, call);
+            : users.register({ username, password }, call);
         await repeatIfLost(create).catch(ignoring('user_exists'));
         // Even without fields, this call refuses the reserved name of a deleted user.
         await users.update(username, fields, call);

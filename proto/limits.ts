@@ -173,6 +173,8 @@ export const limits = {
   /** Bytes of a node's MQTT messages that wait for slow clients, and that wait for their commit. */
   mqttQueuedBytesMax: 256 * 1024 * 1024,
   mqttUncommittedBytesMax: 64 * 1024 * 1024,
+  /** Bytes on their way to a node's MQTT clients. Its answers over HTTP have the same limit. */
+  unsentBytesMax: 1024 * 1024 * 1024,
   /** MQTT sessions that are persistent or have a will. */
   clientSessionsMax: 100_000,
   sessionFiltersMax: 1_000,

@@ -32,7 +32,7 @@ function partOfHeap(name: string, part: number, bytesMax = Number.POSITIVE_INFIN
   return new Budget(name, Math.min(getHeapStatistics().heap_size_limit * part, bytesMax), stored);
 }
 
-/** The budgets for the memory that users can make a node hold. The last four count mostly payloads, which lie outside the heap. */
+/** The budgets for the memory that users can make a node hold. Those from `uploads` on count mostly payloads, which lie outside the heap. */
 export class NodeMemory {
   readonly connections = partOfHeap('connections', 0.3);
   readonly definitions = partOfHeap('definitions', 0.2, undefined, () => this.#catalog?.().bytes ?? new Tally());
@@ -41,6 +41,8 @@ export class NodeMemory {
   readonly uploads = partOfHeap('uploads', 0.15, limits.bodiesBytesMax);
   readonly feeds = partOfHeap('feeds', 0.05, limits.feedsBytesMax);
   readonly queued = partOfHeap('queued', 0.07, limits.mqttQueuedBytesMax);
+  readonly outgoing = partOfHeap('outgoing', 0.2, limits.unsentBytesMax);
+  readonly answers = partOfHeap('answers', 0.2, limits.unsentBytesMax);
   readonly uncommitted = partOfHeap('uncommitted', 0.02, limits.mqttUncommittedBytesMax);
   readonly #catalog: (() => CatalogFold) | undefined;
   #retained = new Tally();
@@ -53,8 +55,9 @@ export class NodeMemory {
     this.#catalog = catalog;
   }
 
-  /** Throws `too_many_requests` if the user may not send or receive, having used up the budget `messages`. */
+  /** Throws `too_many_requests` if the user may not send or receive, having used up `messages` or `answers`. */
   mustHaveRoom(user: string, use: keyof typeof waysOut): void {
+    if (use === 'receive' && this.answers.total > 0) this.answers.hold(user, 1, 'too_many_requests')[Symbol.dispose]();
     if (this.#overdrawn[use] !== user) return;
     const detail = `The user's share of the node's memory budget "messages" is used up. ${waysOut[use]}`;
     throw new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });

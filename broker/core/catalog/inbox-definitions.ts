@@ -1,7 +1,7 @@
 import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { IInboxDefined } from '../../../proto/log-messages.ts';
 import type { ClientRecord } from '../session/client-record.ts';
-import { placesOfRoute } from '../session/client-records.ts';
+import { isPlaceOfRoute } from '../session/client-records.ts';
 import type { Inbox } from '../session/inbox.ts';
 import { type Inboxes, qos0Rules } from '../session/inboxes.ts';
 import type { CatalogFold } from './catalog-fold.ts';
@@ -48,7 +48,7 @@ function isOutdated(inbox: Inbox | undefined, record: ClientRecord, qos0Rule: nu
 function difference(catalog: CatalogFold, record: ClientRecord, inbox: Inbox | undefined, partition: number) {
   const known = new Set(inbox?.routes);
   const wanted = new Set(record.filters.flatMap(({ routes }) => routes));
-  const added = [...wanted].filter((route) => !known.has(route) && placesOfRoute(catalog, route).includes(partition));
+  const added = [...wanted].filter((route) => !known.has(route) && isPlaceOfRoute(catalog, route, partition));
   const removed = [...known].filter((route) => !wanted.has(route));
   const { id: session, version, epoch, isConnected } = record;
   return { session, version, added, removed, ...(catalog.settings.dropsAbsentQos0 && { epoch, isConnected }) };

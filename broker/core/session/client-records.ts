@@ -72,6 +72,11 @@ export function placesOfRoute({ topics, cluster }: Topology, route: string): num
   return partitionsOfTopic(topic ?? '', topic === undefined ? all : (topics.get(topic)?.partitions ?? 1), all);
 }
 
+/** Whether a partition is among the places of a route. It is quick for a route that covers all partitions. */
+export function isPlaceOfRoute(topology: Topology, route: string, partition: number): boolean {
+  return topicOfRoute(route) === undefined || placesOfRoute(topology, route).includes(partition);
+}
+
 /** Copies an MQTT session's record with a new version, and adds the partitions that new subscriptions need. */
 export function placed(
   topology: Topology,

@@ -39,6 +39,7 @@ import { subscriptionRoutes } from './routes/subscriptions.ts';
 import { topicRoutes } from './routes/topics.ts';
 import { userRoutes } from './routes/users.ts';
 import { CallSockets } from './socket-upgrade.ts';
+import { limitAnswers } from './unsent-answers.ts';
 import { WaitingCalls } from './waiting-calls.ts';
 
 type AppContext = 'router' | 'auth' | 'log' | 'version' | 'metrics' | 'trustedProxies' | 'now' | 'steady';
@@ -118,6 +119,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
   measureRequests(app, metrics);
   recordChanges(app, log);
   limitUploads(app, router.memory.uploads);
+  limitAnswers(app, router.memory.answers);
   app.setSerializerCompiler(() => JSON.stringify);
   parseJsonBodies(app);
   const sockets = new CallSockets(app, edge, options.idleMs ?? limits.connectionIdleMs);

@@ -14,6 +14,7 @@ import { readAny, readBody, readMessages, type Validate } from './request-body.t
 import { bearerToken, type HttpEdge, identify, requestIdOf } from './request-handling.ts';
 import { SendHeaders } from './routes/send.ts';
 import type { SocketProtocol } from './socket-protocols.ts';
+import { holdAnswer } from './unsent-answers.ts';
 import { WebSocketEnd } from './web-socket.ts';
 
 /** The number of answers with leased messages that a client can still cancel. */
@@ -181,6 +182,7 @@ export class SocketCalls {
     const { partBytes } = callSocket;
     const protocol = this.#protocol;
     let rest = Buffer.isBuffer(body) ? body : Buffer.from(JSON.stringify(body));
+    const unsent = holdAnswer(this.#edge.router.memory.answers, call.receive?.identity.user ?? '', rest.length, false);
     if (call.receive?.onLeave) this.#acks.delivered();
     if (this.#open.size > 1 || rest.length > partBytes) this.#webSocket.gatherWrites();
     for (; protocol.readsParts && rest.length > partBytes; rest = rest.subarray(partBytes))
@@ -188,7 +190,10 @@ export class SocketCalls {
     // Other refusals have the request's id in their body.
     const requestId = status === 207 ? requestIdOf(call.requestId) : undefined;
     const frame = protocol.encode(frameKinds.answer, call.id, status, rest, requestId);
-    this.#webSocket.write(frame, (error) => this.#end(call, status, error));
+    this.#webSocket.write(frame, (error) => {
+      unsent?.[Symbol.dispose]();
+      this.#end(call, status, error);
+    });
   }
 
   #end(call: OpenCall, status: number, error: Error | null | undefined): void {

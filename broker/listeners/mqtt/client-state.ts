@@ -6,6 +6,7 @@ import type { ClientCounts } from './client-counts.ts';
 import type { Connection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import type { Outbox } from './outbox.ts';
+import type { OutgoingMemory } from './outgoing-memory.ts';
 
 /** The objects that all parts of a connected client share. */
 export interface ClientState {
@@ -20,6 +21,7 @@ export interface ClientState {
   /** The client's parts of the budgets `connections` and `queued`. They are given back when the connection has ended. */
   readonly memory: Holding;
   readonly queued: Holding;
+  readonly outgoing: OutgoingMemory;
   readonly counts: ClientCounts;
   /** Aborts when the node begins to shut down. */
   readonly stopping: AbortSignal;

@@ -14,6 +14,7 @@ import type { LiveDelivery } from './live-delivery.ts';
 import { type MqttContext, revivedError } from './mqtt-context.ts';
 import { heapBytes, mqttLimits, packetBytesOf } from './mqtt-limits.ts';
 import { Outbox } from './outbox.ts';
+import { OutgoingMemory } from './outgoing-memory.ts';
 import { decodePacket } from './packets/decode.ts';
 import { pingResponse } from './packets/encode.ts';
 import {
@@ -63,6 +64,7 @@ export class Client implements ClientState, ConnectionHandler {
   readonly outbox: Outbox;
   readonly memory: ClientState['memory'];
   readonly queued: ClientState['queued'];
+  readonly outgoing: OutgoingMemory;
   readonly counts: ClientCounts;
   readonly stopping: AbortSignal;
   readonly wantsReasons: boolean;
@@ -103,6 +105,8 @@ export class Client implements ClientState, ConnectionHandler {
     this.memory = this.context.router.memory.connections.hold(this.actor.user, 0);
     this.queued = this.context.router.memory.queued.hold(this.actor.user, 0);
     this.#input = this.context.router.memory.uploads.hold(this.actor.user, 0);
+    this.outgoing = new OutgoingMemory(this.context.router.memory.outgoing, this.actor.user, this.counts);
+    connection.outgoing = this.outgoing;
     this.outbox = new Outbox(connection, this.context, this.counts, this.queued, properties.receiveMaximum);
     this.wantsReasons = properties.requestProblemInformation !== 0;
     this.connectedAt = this.context.now();
@@ -123,7 +127,7 @@ export class Client implements ClientState, ConnectionHandler {
     const { id, connection } = this;
     const stored = will &&
       !this.#stateWill && { message: toStored(will, id), delayMs: (will.properties.willDelay ?? 0) * 1000 };
-    this.memory.take(heapBytes.connection);
+    this.memory.take(heapBytes.connection + (this.#stateWill?.payload.length ?? 0));
     this.#attaching = this.context.router.sessions.attach(this.actor, {
       client: id,
       from: connection.from,

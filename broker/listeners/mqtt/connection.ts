@@ -1,6 +1,8 @@
 import type { Duplex } from 'node:stream';
+import { inTurns } from './in-turns.ts';
 import { type MqttContext, toMqttError } from './mqtt-context.ts';
 import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
+import { type OutgoingMemory, shortText, smallBytes } from './outgoing-memory.ts';
 import { encodeConnack, encodeDisconnect } from './packets/encode.ts';
 import {
   MqttError,
@@ -54,6 +56,8 @@ const urgentTypes: ReadonlySet<PacketType> = new Set(['pingreq', 'puback', 'pubr
 
 /** The byte stream of one client: splits it into packets, batches writes, applies back-pressure and detects silence. */
 export class Connection {
+  /** The connections that have packets to write. */
+  static readonly #due: Connection[] = [];
   readonly peer: Peer;
   handler: ConnectionHandler;
   /** The client's protocol level. Undefined until a valid CONNECT has arrived. */
@@ -62,6 +66,8 @@ export class Connection {
   label: { readonly client?: string; readonly user?: string } = {};
   /** The size of the largest packet that the client takes. */
   packetBytesMax = Number.POSITIVE_INFINITY;
+  /** Counts the bytes that wait to be sent. Undefined before the log-in. */
+  outgoing: OutgoingMemory | undefined;
   isClosed = false;
   readonly #socket: Duplex;
   readonly #context: MqttContext;
@@ -78,11 +84,16 @@ export class Connection {
   #silenceMs: number = mqttLimits.connectMs;
   #heardAt: number;
   #packetBeganAt: number;
-  #batch: Buffer[] = [];
+  #batch: Uint8Array[] = [];
   #batchBytes = 0;
   /** Bytes in the batch, and bytes that the socket has not passed to the system yet. */
   #unsentBytes = 0;
   #unsentReplyBytes = 0;
+  /** The unsent bytes that `outgoing` counts, and whether its memory was short at that time. */
+  #countedBytes = 0;
+  #isShort = false;
+  /** The bytes of a WebSocket message that is still arriving. */
+  #framedBytes = 0;
 
   constructor(socket: Duplex, peer: Peer, context: MqttContext, handler: ConnectionHandler) {
     this.#socket = socket;
@@ -111,7 +122,7 @@ export class Connection {
   }
 
   get takesMessages(): boolean {
-    return this.isAccepted && !this.isClosed && this.#unsentBytes < mqttLimits.unsentBytesMax;
+    return this.isAccepted && !this.isClosed && !this.#isShort && this.#unsentBytes < mqttLimits.unsentBytesMax;
   }
 
   /** Sends a successful CONNACK. */
@@ -142,20 +153,30 @@ export class Connection {
     this.#deferring = work.then(resume, (error) => this.close(error));
   }
 
-  /** Sends a packet. The packets of one turn of the event loop share one system call. */
-  write(packet: Buffer): void {
+  /** Sends a packet, which may end with a separate `payload`. The packets of one turn share one system call. */
+  write(packet: Buffer, payload?: Uint8Array): void {
     if (this.isClosed) return;
-    if (this.#batch.push(packet) === 1) process.nextTick(() => this.#flush());
-    this.#batchBytes += packet.length;
-    this.#unsentBytes += packet.length;
+    if (this.#batch.push(packet) === 1 && Connection.#due.push(this) === 1) process.nextTick(Connection.#flushDue);
+    if (payload !== undefined) this.#batch.push(payload);
+    const bytes = packet.length + (payload?.length ?? 0);
+    this.#context.counts.packets.out += 1;
+    this.#batchBytes += bytes;
+    this.#countUnsent(bytes);
+  }
+
+  /** Counts input that the WebSocket library holds. A negative number gives bytes back. */
+  countFramed(bytes: number): void {
+    this.#framedBytes = Math.max(0, this.#framedBytes + bytes);
+    if (this.#framedBytes > smallBytes) this.#readPackets();
   }
 
   /** Sends a packet that cannot wait or be dropped. Closes the connection if the client cannot take it. */
   reply(packet: Buffer): void {
     if (!this.takesMessages) this.#unsentReplyBytes += packet.length + writeOverheadBytes;
+    const bytesMax = this.#isShort ? mqttLimits.shortReplyBytesMax : mqttLimits.unsentReplyBytesMax;
     if (packet.length > this.packetBytesMax) {
       this.close(new MqttError('packetTooLarge', "A reply is larger than the client's maximum packet size."));
-    } else if (this.#unsentReplyBytes > mqttLimits.unsentReplyBytesMax) {
+    } else if (this.#unsentReplyBytes > bytesMax) {
       this.close(new MqttError('quotaExceeded', 'The client keeps sending, but does not read the replies.'));
     } else this.write(packet);
   }
@@ -166,8 +187,10 @@ export class Connection {
     return packet.length > this.packetBytesMax ? encode() : packet;
   }
 
-  /** Closes the connection if the client has been silent for too long, or does not finish a packet. */
+  /** Closes the connection if the client has been silent for too long, does not finish a packet, or does not read. */
   checkTimeouts(now: number): void {
+    if (this.outgoing?.isStalled(now, this.#unsentBytes))
+      this.close(new MqttError('quotaExceeded', `The client does not read. ${shortText}`));
     if (this.#holds > 0) {
       if (this.#hasPeerLeft && this.isAccepted && now - this.#heardAt > mqttLimits.afterCloseMs) this.#cutOff();
       return;
@@ -189,7 +212,10 @@ export class Connection {
     this.isClosed = true;
     this.#flush();
     const socket = this.#socket;
-    if (!socket.destroyed) {
+    const giveBack = () => this.outgoing?.[Symbol.dispose]();
+    if (socket.destroyed) giveBack();
+    else {
+      socket.once('close', giveBack);
       // Destroying a socket with unread input resets it, and the client might lose the last packet.
       const timer = setTimeout(() => socket.destroy(), lingerMs);
       socket.once('close', () => clearTimeout(timer));
@@ -266,7 +292,7 @@ export class Connection {
         if (this.#deferring === undefined) this.handler.onPacket(packet);
         else this.#handleOrDefer(packet, this.#deferring);
       }
-      if (this.#holds === 0) this.handler.onBuffered?.(this.#splitter.bufferedBytes);
+      if (this.#holds === 0) this.handler.onBuffered?.(this.#inputBytes);
     } catch (error) {
       this.close(error);
     }
@@ -274,6 +300,10 @@ export class Connection {
     else if (this.#holds === 0) this.#socket.resume();
     // A held connection still reads a little, to notice when the client leaves.
     else if (this.#splitter.bufferedBytes > mqttLimits.connectBytesMax) this.#socket.pause();
+  }
+
+  get #inputBytes(): number {
+    return this.#splitter.heldBytes + this.#framedBytes + (this.#deferred?.bytes ?? 0);
   }
 
   #nextPacket(): PacketReader | undefined {
@@ -315,19 +345,32 @@ export class Connection {
     else if (type === 'disconnect') this.holdUntil(work);
   }
 
+  /** Counts unsent bytes in steps, so that most packets cost no work in the budget. */
+  #countUnsent(change: number): void {
+    this.#unsentBytes += change;
+    const counted = this.#unsentBytes - (this.#unsentBytes % smallBytes);
+    if (counted === this.#countedBytes || this.outgoing === undefined) return;
+    this.outgoing.add(counted - this.#countedBytes);
+    this.#countedBytes = counted;
+    this.#isShort = counted > 0 && this.outgoing.isShort;
+  }
+
+  static #flushDue(): void {
+    void inTurns(Connection.#due.splice(0), (connection) => connection.#flush());
+  }
+
   #flush(): void {
     const [batch, bytes] = [this.#batch, this.#batchBytes];
     this.#batch = [];
     this.#batchBytes = 0;
     if (bytes === 0 || !this.#socket.writable) return;
-    this.#context.counts.packets.out += batch.length;
     this.#context.counts.bytes.out += bytes;
     const joined = batch.length === 1 ? batch[0]! : Buffer.concat(batch, bytes);
     // A small buffer that has to wait is copied. Otherwise it would keep a whole block of Node's buffer pool in memory.
     const mustCopy = this.#socket.writableLength > 0 && bytes < joined.buffer.byteLength;
     this.#socket.write(mustCopy ? new Uint8Array(joined) : joined, () => {
       const wasCongested = !this.takesMessages;
-      this.#unsentBytes -= bytes;
+      this.#countUnsent(-bytes);
       if (!wasCongested || !this.takesMessages) return;
       this.#unsentReplyBytes = 0;
       this.handler.onDrain?.();

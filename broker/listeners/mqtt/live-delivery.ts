@@ -16,6 +16,9 @@ function levelsOf(text: string): string[] {
   });
 }
 
+/** After so many offers of a message to a filter, the rest of a page waits for the next turn of the event loop. */
+const offersPerTurn = 20_000;
+
 /** Reads each new message once for the whole node, and passes it to the connected clients whose filters match. */
 export class LiveDelivery {
   readonly reader: LiveReader;
@@ -51,6 +54,10 @@ export class LiveDelivery {
     this.#all.delete(subscription);
   }
 
+  matching(topic: string): readonly Subscription[] {
+    return this.#trie.matches(levelsOf(topic));
+  }
+
   /** The present values of the `$SYS` topics. They have the names that monitoring tools know from Mosquitto. */
   systemMessages(): Publication[] {
     const { counts, version, steady } = this.#context;
@@ -78,19 +85,24 @@ export class LiveDelivery {
     return new Set(Array.from(this.#all, ({ subscriber }) => subscriber));
   }
 
-  #deliver(messages: readonly LiveMessage[]): void {
+  /** Returns the first message that is left for a later turn, if any. */
+  #deliver(messages: readonly LiveMessage[]): LiveMessage | undefined {
     let previous: string | undefined;
+    let offers = 0;
     for (const message of messages) {
+      if (offers >= offersPerTurn) return message;
       const publication = new Publication(message);
       const level = firstLevel(publication.topic);
       if (level !== previous) this.#run += 1;
       previous = level;
-      this.#route(publication, message);
+      offers += this.#route(publication, message);
     }
+    return undefined;
   }
 
-  #route(publication: Publication, position: LiveMessage | undefined): void {
-    const subscriptions = this.#trie.matches(levelsOf(publication.topic));
+  /** Offers a message to its subscribers. Returns the number of filters that fit it. */
+  #route(publication: Publication, position: LiveMessage | undefined): number {
+    const subscriptions = this.matching(publication.topic);
     for (const subscription of subscriptions) {
       const { subscriber } = subscription;
       const isChecked = subscription.checkedRun === this.#run;
@@ -104,5 +116,6 @@ export class LiveDelivery {
       subscriber.matched = undefined;
       if (matched !== undefined && !matched.isDurable) subscriber.offer(publication, matched, position);
     }
+    return subscriptions.length;
   }
 }

@@ -20,6 +20,8 @@ export const mqttLimits = {
   restoreMs: 15_000,
   clientIdBytesMax: 256,
   filtersMax: 10_000,
+  /** The filters, or the properties, of one packet. */
+  packetItemsMax: 20_000,
   topicAliasMax: 10,
   /** The most QoS 2 messages that may wait for their PUBREL. The limit is high because some clients, such as mqtt.js, ignore it. */
   receiveMaximum: 10_000,
@@ -36,6 +38,8 @@ export const mqttLimits = {
   unsentBytesMax: 256 * 1024,
   /** Bytes of acks and other replies for a client that does not read. Beyond this, it is disconnected. */
   unsentReplyBytesMax: 8 * mebibyte,
+  /** The same limit while the user's share of the budget `outgoing` is used up. */
+  shortReplyBytesMax: mebibyte,
   /** Bytes of messages in a slow client's queue. Later messages are read from the log when the client is ready. */
   queuedBytesMax: 8 * mebibyte,
 } as const;

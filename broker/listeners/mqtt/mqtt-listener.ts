@@ -86,6 +86,9 @@ function createTcpServer(service: MqttService, secure: tls.TlsOptions | undefine
   return secure ? tls.createServer({ ...socketOptions, ...secure }, accept) : net.createServer(socketOptions, accept);
 }
 
+/** The header of a client's WebSocket ping or pong. */
+const controlHeadBytes = 6;
+
 /** Creates a server that takes MQTT over WebSocket on every path, because clients differ: `/`, `/mqtt`, `/ws`. */
 function createWebServer(
   service: MqttService,
@@ -139,6 +142,10 @@ function createWebServer(
         // A proxy's certificate says nothing about the clients behind it.
         ...(isProxy(peer.ip) && { certifiedUser: undefined }),
       });
+      socket.prependListener('data', ({ length }: Buffer) => connection.countFramed(length));
+      webSocket.prependListener('message', () => connection.countFramed(-Number.MAX_SAFE_INTEGER));
+      for (const event of ['ping', 'pong'])
+        webSocket.on(event, ({ length }: Buffer) => connection.countFramed(-length - controlHeadBytes));
       // The library collects a whole frame before it passes it on, so the limit before CONNECT is checked here.
       socket.on('data', () => {
         if (connection.isAccepted || socket.bytesRead <= 2 * connectBytesMax) return;

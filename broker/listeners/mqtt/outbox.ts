@@ -115,7 +115,8 @@ export class Outbox {
       return false;
     }
     const packet = publication.encode(connection.version!, how, packetId, secondsLeft);
-    if (packet.length > connection.packetBytesMax) {
+    const payload = publication.separatePayload(how);
+    if (packet.length + (payload?.length ?? 0) > connection.packetBytesMax) {
       const limit = `the client's maximum packet size of ${connection.packetBytesMax} bytes`;
       this.#counts.noteDrop('too_large', `A message on ${publication.topic} was larger than ${limit}.`);
       return false;
@@ -125,7 +126,7 @@ export class Outbox {
     this.#context.counts.messages.out += 1;
     // The totals count a shared message at its ack, as for any subscription.
     if (!isShared && !publication.topic.startsWith('$SYS/')) this.#counts.deliveries.count();
-    connection.write(packet);
+    connection.write(packet, payload);
     return true;
   }
 

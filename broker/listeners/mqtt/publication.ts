@@ -5,6 +5,7 @@ import { nameOfAddress } from '../../../proto/mqtt-names.ts';
 import { contentFault } from '../../router/input-checks.ts';
 import type { StoredMessage } from '../../router/messages/message-types.ts';
 import type { LiveMessage, MqttMessage } from '../../router/mqtt-topics.ts';
+import { smallBytes } from './outgoing-memory.ts';
 import { isTopicName } from './packets/decode.ts';
 import { encodePublish } from './packets/encode.ts';
 import {
@@ -150,6 +151,12 @@ export class Publication {
     return this.#compact;
   }
 
+  /** A large payload that `encode` leaves out, so that it is copied for each client only when it is written. */
+  separatePayload({ qos, subscriptionIds }: Sending): Uint8Array | undefined {
+    const { payload, expiresAt } = this.message;
+    return payload.length > smallBytes && (qos > 0 || subscriptionIds.length > 0 || expiresAt) ? payload : undefined;
+  }
+
   /** Returns the PUBLISH packet. `secondsLeft` is the time until the message expires. */
   encode(version: Version, how: Sending, packetId: number, secondsLeft: number | undefined): Buffer {
     const hasOwnProperties = how.subscriptionIds.length > 0 || secondsLeft !== undefined;
@@ -161,18 +168,12 @@ export class Publication {
     return version === 5 ? this.#sharedPacket5! : this.#sharedPacket3!;
   }
 
-  #encode(version: Version, { qos, retain, dup = false }: Sending, packetId: number, own?: Properties): Buffer {
+  #encode(version: Version, how: Sending, packetId: number, own?: Properties): Buffer {
+    const { qos, retain, dup = false } = how;
     const { topic, message } = this;
     if (version === 5) this.#properties ??= propertiesOf(message);
     const properties = own ? { ...this.#properties, ...own } : (this.#properties ?? noProperties);
-    return encodePublish(version, {
-      topic,
-      payload: message.payload,
-      qos,
-      retain,
-      dup: dup && qos > 0,
-      packetId,
-      properties,
-    });
+    const publish = { topic, payload: message.payload, qos, retain, dup: dup && qos > 0, packetId, properties };
+    return encodePublish(version, publish, this.separatePayload(how) !== undefined);
   }
 }

@@ -8,6 +8,7 @@ import type { InboxSteps, SessionInbox } from '../../router/sessions/session-inb
 import { withinTime } from '../../runtime/time/clock.ts';
 import { heapBytes } from './mqtt-limits.ts';
 import type { AckStep, Outbox, Source } from './outbox.ts';
+import { memoryOf, type OutgoingMemory } from './outgoing-memory.ts';
 import { type Position, Publication, type Sending } from './publication.ts';
 
 /** The parts of a connected client that the delivery of its persistent session uses. */
@@ -18,6 +19,7 @@ export interface PumpedClient {
   >;
   readonly subscriptions: { match(publication: Publication, position: Position): Sending | undefined };
   readonly memory: Pick<Holding, 'add' | 'hasRoom'>;
+  readonly outgoing?: OutgoingMemory;
   mayRead(topic: string): boolean;
   close(reason: 'unspecifiedError', text: string): void;
 }
@@ -132,6 +134,10 @@ class InboxSource implements Source {
   #buffer: SessionMessage[] = [];
   /** The bytes that this source has in the client's memory. */
   #bytes = 0;
+  /** The memory of the buffer's page, which counts until all of it is sent. */
+  #pageBytes = 0;
+  /** Whether the buffer's payloads are views, which keep the pages of other sessions in memory. */
+  #hasViews = false;
   #next = 0;
   #hasMore = true;
   #state: 'new' | 'idle' | 'running' | 'stopped' = 'new';
@@ -174,10 +180,13 @@ class InboxSource implements Source {
 
   async sendRetained(publication: Publication, how: Sending): Promise<void> {
     if (this.#state === 'stopped') return;
+    const bytes = memoryOf([publication.message]);
+    this.#shared.client.outgoing?.add(bytes);
     await new Promise<void>((done) => {
       this.#retained.push({ publication, how, done });
       this.pump();
     });
+    this.#shared.client.outgoing?.add(-bytes);
   }
 
   pump(): void {
@@ -226,10 +235,21 @@ class InboxSource implements Source {
         const batch = this.#prepare();
         if (batch.length === 0) break;
         await this.#send(batch);
+        if (this.#buffer.length === 0) this.#fillBuffer([]);
       }
     }
     if (this.#state === 'running') this.#state = 'idle';
+    if (this.#hasViews) this.#buffer = this.#buffer.map((one) => ({ ...one, payload: new Uint8Array(one.payload) }));
+    this.#hasViews = false;
     this.#countMemory();
+  }
+
+  #fillBuffer(messages: SessionMessage[]): void {
+    const bytes = memoryOf(messages);
+    this.#shared.client.outgoing?.add(bytes - this.#pageBytes);
+    this.#pageBytes = bytes;
+    this.#buffer = messages;
+    this.#hasViews = true;
   }
 
   #countMemory(): void {
@@ -253,18 +273,22 @@ class InboxSource implements Source {
     if (this.#due.length > 0) return this.#readDue();
     // Cleared first, so that an arrival during the read causes another one.
     this.#hasMore = false;
-    const { memory } = this.#shared.client;
-    const page = await this.#inbox.read(this.#next, memory.hasRoom() ? pageMax : smallPageMax);
+    const { memory, outgoing } = this.#shared.client;
+    const hasRoom = () => memory.hasRoom() && !outgoing?.isShort;
+    const page = await this.#inbox.read(this.#next, hasRoom() ? pageMax : smallPageMax);
     // Many sessions read at once, so the memory may have run out meanwhile.
-    const messages = memory.hasRoom() ? page.messages : page.messages.slice(0, smallPageMax);
+    const messages = hasRoom() ? page.messages : page.messages.slice(0, smallPageMax);
+    const wait = outgoing?.waitFor(messages);
+    if (wait !== undefined) {
+      this.#hasMore = true;
+      return wait;
+    }
     const firstLeft = page.messages[messages.length]?.offset;
     const { now } = this.#shared.session.clock;
     this.#hasMore ||= page.hasMore || firstLeft !== undefined;
     this.#next = firstLeft ?? page.next;
-    for (const message of messages) {
-      if (message.dueAt <= now) this.#buffer.push(message);
-      else this.#delayed.push({ offset: message.offset, dueAt: message.dueAt });
-    }
+    this.#fillBuffer(messages.filter(({ dueAt }) => dueAt <= now));
+    for (const { offset, dueAt } of messages) if (dueAt > now) this.#delayed.push({ offset, dueAt });
     // The inbox has dropped the older ones.
     this.#delayed.splice(0, this.#delayed.length - limits.connectedInboxMessagesMax);
     this.#countMemory();
@@ -274,8 +298,10 @@ class InboxSource implements Source {
   async #readDue(): Promise<void> {
     const offset = this.#due[0]!;
     const { messages, next, hasMore } = await this.#inbox.read(offset, 1);
+    const wait = this.#shared.client.outgoing?.waitFor(messages);
+    if (wait !== undefined) return wait;
     if (next > offset || !hasMore) this.#due.shift();
-    this.#buffer = messages.filter((message) => message.offset === offset);
+    this.#fillBuffer(messages.filter((message) => message.offset === offset));
   }
 
   #awaitDelayed(): void {

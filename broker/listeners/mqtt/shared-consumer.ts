@@ -6,6 +6,7 @@ import { pause, systemAfter } from '../../runtime/time/clock.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
 import type { Source } from './outbox.ts';
+import { memoryOf } from './outgoing-memory.ts';
 import type { Qos } from './packets/packet.ts';
 import { Publication } from './publication.ts';
 import { type Match, sendingOf } from './subscriber.ts';
@@ -42,6 +43,8 @@ export class SharedConsumer implements Source {
   readonly #inFlightById = new Map<string, Omit<Held, 'publication'>>();
   readonly #acks: string[] = [];
   #isReceiving = false;
+  /** The memory of the last receive, which counts until all its messages are sent. */
+  #unsentBytes = 0;
   /** Whether the subscription must be looked up, and the right to it checked, before the next receive. */
   #mustFind = true;
   /** The size of the next receive. It grows only while there is a backlog, so that a few messages spread over all members. */
@@ -64,6 +67,7 @@ export class SharedConsumer implements Source {
   pump(): void {
     if (this.#stopped.signal.aborted) return;
     while (this.#unsent.length > 0 && this.#client.outbox.room > 0) this.#send(this.#unsent.shift()!);
+    if (this.#unsent.length === 0) this.#countUnsent(0);
     const held = this.#inFlight.size;
     // A member without messages always asks for one. That shows the other nodes that the subscription is in use.
     const { outbox } = this.#client;
@@ -87,6 +91,7 @@ export class SharedConsumer implements Source {
     this.#stopped.abort();
     clearInterval(this.#extending);
     outbox.removeSource(this);
+    this.#countUnsent(0);
     const release = this.#unsent.splice(0).map(({ lease }) => lease);
     const nack = [...(connection.isClosed ? this.#inFlight.values() : [])].map(({ lease }) => ({
       lease,
@@ -104,10 +109,7 @@ export class SharedConsumer implements Source {
     try {
       if (this.#mustFind) await this.#find();
       const request = { max, waitMs: limits.waitMsMax, leaseMs, consumer: id.slice(0, limits.consumerLengthMax) };
-      const deliveries = await this.#source!.receive(request, signal);
-      this.#batchSize = deliveries.length < max ? 1 : Math.min(this.#batchSize + 1, batchMax);
-      if (signal.aborted) await this.#source!.release(deliveries);
-      else for (const delivery of deliveries) this.#take(delivery);
+      await this.#source!.receive(request, signal).then((deliveries) => this.#takeAll(deliveries, max));
     } catch (error) {
       if (signal.aborted) return;
       this.#mustFind = true;
@@ -126,6 +128,22 @@ export class SharedConsumer implements Source {
     if (notice !== undefined) this.#client.counts.noteProblem(`${this.#filter}: ${notice}`);
     this.#source = new GroupConsumer(consumer, name, { calls: router.subscriptions, log, steady, stopping });
     this.#mustFind = false;
+  }
+
+  /** Keeps the messages of a receive. Without memory, it leaves them to other members, and waits. */
+  async #takeAll(deliveries: readonly Delivery[], max: number): Promise<unknown> {
+    const isStopped = this.#stopped.signal.aborted;
+    const wait = isStopped ? undefined : this.#client.outgoing.waitFor(deliveries);
+    this.#batchSize = deliveries.length < max || wait ? 1 : Math.min(this.#batchSize + 1, batchMax);
+    if (isStopped || wait) return Promise.all([this.#settle({ release: deliveries.map(({ lease }) => lease) }), wait]);
+    this.#countUnsent(memoryOf(deliveries));
+    for (const delivery of deliveries) this.#take(delivery);
+    return undefined;
+  }
+
+  #countUnsent(bytes: number): void {
+    this.#client.outgoing.add(bytes - this.#unsentBytes);
+    this.#unsentBytes = bytes;
   }
 
   #take(delivery: Delivery): void {

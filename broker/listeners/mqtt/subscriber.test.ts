@@ -5,6 +5,7 @@ import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { ClientCounts } from './client-counts.ts';
 import { mqttLimits } from './mqtt-limits.ts';
+import { OutgoingMemory } from './outgoing-memory.ts';
 import type { MqttError, Qos } from './packets/packet.ts';
 import { Publication } from './publication.ts';
 import { Subscriber } from './subscriber.ts';
@@ -43,12 +44,14 @@ async function catchUp(qos: Qos, topicWithGap: string) {
     {
       actor: { user: 'ana' },
       queued: context.router.memory.queued.hold('ana', 0),
+      outgoing: new OutgoingMemory(context.router.memory.outgoing, 'ana', counts),
       context,
       counts,
       connection,
       outbox,
     } as never,
     reader as LiveReader,
+    () => [],
   );
   const options = { qos, noLocal: false, retainAsPublished: false, subscriptionIds: [], isDurable: false };
   subscriber.add({ ...options, filter: 'home/a' });

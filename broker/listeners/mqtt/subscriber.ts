@@ -2,8 +2,9 @@ import { matchesMqttFilter, topicOfMqttFilter, topicOfName } from '../../../prot
 import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
 import { revivedError } from './mqtt-context.ts';
-import { heapBytes, messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
+import { mqttLimits } from './mqtt-limits.ts';
 import type { AckStep, Source } from './outbox.ts';
+import { memoryOf, smallBytes } from './outgoing-memory.ts';
 import { isTopicName } from './packets/decode.ts';
 import { MqttError, type Qos } from './packets/packet.ts';
 import { type Position, Publication, type Sending } from './publication.ts';
@@ -64,12 +65,10 @@ interface Queued {
   next: Queued | undefined;
 }
 
-function sizeOf({ topic, message: { payload, headers } }: Publication): number {
-  return headers.reduce(
-    (sum, { name, value }) => sum + name.length + value.length,
-    messageOverheadBytes + topic.length + payload.length,
-  );
-}
+const sizeOf = ({ topic, message }: Publication): number => topic.length + memoryOf([message]);
+
+/** A client with more filters finds the ones of a message in the node's index, and does not try each. */
+const triedFiltersMax = 100;
 
 /**
  * Holds one client's filters, and sends it live and retained messages. Messages for a slow client wait in a queue. When
@@ -82,6 +81,7 @@ export class Subscriber implements Source {
   matched: Match | undefined;
   readonly #client: ClientState;
   readonly #reader: LiveReader;
+  readonly #matching: (topic: string) => readonly Subscription[];
   readonly #byFilter = new Map<string, Subscription>();
   #withWildcards: readonly Subscription[] | undefined;
   #first: Queued | undefined;
@@ -91,9 +91,11 @@ export class Subscriber implements Source {
   /** Partition → the next offset to read from the log. Undefined unless the client is behind. */
   #behind: Map<number, number> | undefined;
 
-  constructor(client: ClientState, reader: LiveReader) {
+  /** `matching` finds the filters of all clients that fit a topic. */
+  constructor(client: ClientState, reader: LiveReader, matching: (topic: string) => readonly Subscription[]) {
     this.#client = client;
     this.#reader = reader;
+    this.#matching = matching;
     client.outbox.addSource(this);
   }
 
@@ -160,11 +162,12 @@ export class Subscriber implements Source {
 
   /** Takes a new message from live delivery. `position` is undefined for a message that is not in the log. */
   offer(publication: Publication, match: Match, position: LiveMessage | undefined): void {
-    const isFull =
-      this.#first !== undefined && (this.#queuedBytes > mqttLimits.queuedBytesMax || !this.#client.queued.hasRoom());
+    const { queued, outgoing } = this.#client;
+    const isFull = this.#first !== undefined && (this.#queuedBytes > mqttLimits.queuedBytesMax || !queued.hasRoom());
+    const mustWait = publication.message.payload.length > smallBytes && position?.dueAt === 0 && outgoing.isShort;
     const readsFrom = position && this.#behind?.get(position.partition);
     if (readsFrom !== undefined && readsFrom <= position!.offset) return;
-    if (!isFull) this.send(publication, sendingOf(publication, match));
+    if (!isFull && !mustWait) this.send(publication, sendingOf(publication, match));
     // A delayed message comes long after its offset, so reading from there would repeat others.
     else if (position?.dueAt === 0) this.#fallBehind(position);
     else if (position !== undefined) this.missed([topicOfName(publication.topic)], 1);
@@ -188,13 +191,6 @@ export class Subscriber implements Source {
     if (this.#first === undefined) return;
     this.#emptied ??= Promise.withResolvers();
     await this.#emptied.promise;
-  }
-
-  /** Waits until a page of the log has left the queue. Rejects if the user has no memory for it. */
-  async sendPage(length: number): Promise<void> {
-    const { context, actor } = this.#client;
-    using _page = context.router.memory.connections.hold(actor.user, Math.min(length, this.waiting) * heapBytes.queued);
-    await this.emptied();
   }
 
   /** Reports that these topics dropped messages before they were sent. A QoS 1 or 2 client learns of it by a disconnect. */
@@ -249,9 +245,14 @@ export class Subscriber implements Source {
     this.#queuedBytes += bytes;
     this.#client.context.counts.waitingBytes.out += bytes;
     this.#client.queued.add(bytes);
+    this.#client.outgoing.add(bytes);
   }
 
   #subscriptionsOf(publication: Publication): Subscription[] {
+    if (this.#byFilter.size > triedFiltersMax)
+      return this.#matching(publication.topic).filter(
+        (one) => one.subscriber === this && this.accepts(one, publication),
+      );
     this.#withWildcards ??= [...this.#byFilter.values()].filter(({ filter }) => !isTopicName(filter));
     const fitting = this.#withWildcards.filter(({ filter }) => matchesMqttFilter(filter, publication.topic));
     const exact = this.#byFilter.get(publication.topic);
@@ -273,24 +274,35 @@ export class Subscriber implements Source {
     for (const [partition, from] of behind) {
       await this.emptied();
       if (this.#client.connection.isClosed) return;
-      const { messages, next, missed } = await this.#reader.readAgain(partition, from);
-      if (missed !== undefined) this.missed(missed.topics, missed.atMost);
-      for (const message of messages) this.#sendFromLog(message);
-      behind.delete(partition);
-      if (next < this.#reader.position(partition)) behind.set(partition, next);
-      await this.sendPage(messages.length);
+      await this.#sendPage(behind, partition, from);
     }
     this.#behind = undefined;
   }
 
-  #sendFromLog(message: LiveMessage): void {
+  /** Sends the next page of a partition, or waits for memory. The page is not kept during that wait. */
+  async #sendPage(behind: Map<number, number>, partition: number, from: number): Promise<void> {
+    const { actor, outgoing } = this.#client;
+    const { messages, next, missed } = await this.#reader.readAgain(partition, from, actor.user);
+    const wanted = messages.flatMap((message) => this.#fromLog(message) ?? []);
+    const wait = outgoing.waitFor(wanted.map(({ publication }) => publication.message));
+    behind.delete(partition);
+    if (wait !== undefined) {
+      behind.set(partition, from);
+      return wait;
+    }
+    if (missed !== undefined) this.missed(missed.topics, missed.atMost);
+    for (const { publication, how } of wanted) this.send(publication, how);
+    if (next < this.#reader.position(partition)) behind.set(partition, next);
+  }
+
+  #fromLog(message: LiveMessage): Omit<Queued, 'next'> | undefined {
     const publication = new Publication(message);
     const subscriptions = this.#subscriptionsOf(publication).filter(
       ({ startsAt }) => message.offset >= (startsAt?.get(message.partition) ?? 0),
     );
     const match = subscriptions.reduce<Match | undefined>(combine, undefined);
-    if (match === undefined || subscriptions.some((one) => isDurableAt(one, message))) return;
+    if (match === undefined || subscriptions.some((one) => isDurableAt(one, message))) return undefined;
     // A filter that is durable now still had QoS 0 at this position.
-    this.send(publication, sendingOf(publication, match.isDurable ? { ...match, qos: 0 } : match));
+    return { publication, how: sendingOf(publication, match.isDurable ? { ...match, qos: 0 } : match) };
   }
 }

@@ -4,6 +4,7 @@ import { coreFilters } from '../../core/routing/filter.ts';
 import { filterBytes } from '../../core/routing/filter-trie.ts';
 import type { Positions } from '../../router/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
+import { inTurns } from './in-turns.ts';
 import type { LiveDelivery } from './live-delivery.ts';
 import { toMqttError } from './mqtt-context.ts';
 import { heapBytes, mqttLimits } from './mqtt-limits.ts';
@@ -33,6 +34,8 @@ interface RetainedRequest {
 
 /** The bits in which a persistent session stores the options of a filter. */
 const flagBits = { noLocal: 1, retainAsPublished: 2 };
+/** The number of filters that are stored or watched at once, and that begin together with the SUBACK. */
+const filtersAtOnce = 100;
 const noIds: readonly number[] = [];
 
 /** The reasons for which one filter is refused. Any other failure ends the connection: clients retry only after a reconnect. */
@@ -45,6 +48,8 @@ const filterRefusals: { readonly [Name in Reason]?: Reason } = {
 };
 
 const tooManyFilters = () => new MqttError('quotaExceeded', `A client may have ${mqttLimits.filtersMax} filters.`);
+const groupsOf = <T>(items: readonly T[]) =>
+  Map.groupBy(items, (_, index) => Math.floor(index / filtersAtOnce)).values();
 const bytesOf = (filter: string) =>
   filterBytes(filter) + (parseShare(filter) ? heapBytes.sharedFilter : heapBytes.filter);
 
@@ -60,18 +65,19 @@ export class Subscriptions {
   readonly #watched = new Set<string>();
   /** The filters that count towards the limits: the active ones, and the ones that are being added. */
   readonly #counted = new Set<string>();
-  /** Subscriptions whose retained messages are still to be sent, by filter. Undefined while none are being sent. */
-  #retainedDue: Map<string, RetainedRequest> | undefined;
+  /** Subscriptions whose retained messages are still to be sent, by filter. */
+  readonly #retainedDue = new Map<string, RetainedRequest>();
+  #isSendingRetained = false;
 
   constructor(client: ClientState, live: LiveDelivery) {
     this.#client = client;
     this.#live = live;
-    this.subscriber = new Subscriber(client, live.reader);
-    const { session, outbox, connection, queued: memory } = client;
+    this.subscriber = new Subscriber(client, live.reader, (topic) => live.matching(topic));
+    const { session, outbox, connection, queued: memory, outgoing } = client;
     const close = (reason: Reason, text: string) => connection.close(new MqttError(reason, text));
     const mayRead = (topic: string) => client.context.router.mqttTopics.mayRead(client.actor, topic);
     this.#pump = session.isPersistent
-      ? new SessionPump(session, { outbox, subscriptions: this.subscriber, mayRead, close, memory })
+      ? new SessionPump(session, { outbox, subscriptions: this.subscriber, mayRead, close, memory, outgoing })
       : undefined;
   }
 
@@ -86,8 +92,8 @@ export class Subscriptions {
       };
       return { filter, qos: qos as Qos, subscriptionId, sendRetained: 'never', ...options };
     });
-    await Promise.all(requests.map((request) => this.#watch(request)));
-    if (!this.#client.connection.isClosed) for (const request of requests) this.#activate(request);
+    await this.#watchAll(requests);
+    await inTurns(requests, (request) => this.#activate(request));
   }
 
   start(): void {
@@ -103,10 +109,14 @@ export class Subscriptions {
     const refusals = await this.#check(requests);
     const granted = () => requests.filter(({ filter }) => !refusals.has(filter));
     const resume = this.#pump?.pause();
-    await this.#store(granted(), refusals);
+    await inTurns(groupsOf(granted()), (group) => this.#store(group, refusals));
     for (const filter of refusals.keys()) if (!this.active.has(filter)) this.#uncount(filter);
     const newlyWatched = granted().filter(({ filter }) => !this.#watched.has(filter));
-    await Promise.all(granted().map((request) => this.#watch(request)));
+    await this.#watchAll(granted());
+    // A filter must be in force when the client gets the SUBACK. Retained messages follow that packet.
+    const early = granted();
+    const last = early.splice(-filtersAtOnce);
+    await inTurns(early, (request) => this.#activate(request));
     if (connection.isClosed) return;
     const codes = requests.map(({ filter, qos }) =>
       refusals.has(filter) ? reasons[refusals.get(filter)!.reason] : qos,
@@ -116,7 +126,8 @@ export class Subscriptions {
     connection.reply(
       connection.withReason(text, (reasonString) => encodeSuback(connection.version!, packetId, codes, reasonString)),
     );
-    if (!connection.isClosed) for (const request of granted()) this.#activate(request);
+    for (const request of last) this.#activate(request);
+    if (!this.#isSendingRetained) this.#sendAllRetained().catch((error) => connection.close(error));
     for (const { filter } of newlyWatched) {
       const active = this.active.get(filter);
       if (!(active instanceof SharedConsumer) && active?.isDurable) this.#unwatch(filter);
@@ -131,26 +142,22 @@ export class Subscriptions {
       [],
       [...new Set(filters)].filter((filter) => this.active.has(filter)),
     );
-    await Promise.all(filters.map((filter) => this.#deactivate(filter)));
+    await this.#deactivateAll(filters);
     connection.reply(encodeUnsuback(connection.version!, packetId, codes));
   }
 
   /** Ends all delivery after the connection has closed. Resolves when the client's last acks are stored. */
   async stop(): Promise<void> {
     this.subscriber.pump();
-    await Promise.all([
-      this.#pump?.stop(),
-      ...[...this.active.keys(), ...this.#watched].map((filter) => this.#deactivate(filter)),
-    ]);
+    await Promise.all([this.#pump?.stop(), this.#deactivateAll([...this.active.keys(), ...this.#watched])]);
   }
 
   /** Checks filters and creates their topics. Returns the refusals, by filter. */
   async #check(requests: readonly FilterRequest[]): Promise<Map<string, MqttError>> {
     const { context, actor, connection } = this.#client;
-    if (requests.length > 2 * mqttLimits.filtersMax) throw tooManyFilters();
     const refusals = new Map<string, MqttError>();
-    for (const { filter } of requests) {
-      if (connection.isClosed) break;
+    await inTurns(requests, async ({ filter }) => {
+      if (connection.isClosed) return;
       try {
         this.#count(filter);
         if (parseShare(filter)) await context.router.sharedSubscriptions.find(actor, filter);
@@ -160,7 +167,7 @@ export class Subscriptions {
         refusals.set(filter, this.#refusal(filter, error));
         if (!this.active.has(filter)) this.#uncount(filter);
       }
-    }
+    });
     return refusals;
   }
 
@@ -231,11 +238,16 @@ export class Subscriptions {
     else this.#watched.add(filter);
   }
 
+  #watchAll(requests: readonly FilterRequest[]): Promise<void> {
+    return inTurns(groupsOf(requests), (group) => Promise.all(group.map((request) => this.#watch(request))));
+  }
+
   #unwatch(filter: string): void {
     if (this.#watched.delete(filter)) this.#live.reader.unwatch(filter);
   }
 
   #activate(request: FilterRequest): void {
+    if (this.#client.connection.isClosed) return;
     const { filter, qos, noLocal, retainAsPublished, subscriptionId, sendRetained } = request;
     const path = this.#pathOf(request);
     const match: Match = {
@@ -253,15 +265,21 @@ export class Subscriptions {
       this.#live.add(subscription);
       this.active.set(filter, subscription);
       if (sendRetained === 'always' || (sendRetained === 'ifNew' && earlier === undefined))
-        this.#queueRetained(subscription);
+        this.#retainedDue.set(filter, { subscription, subscribedAt: this.#live.reader.positions });
     }
+  }
+
+  async #deactivateAll(filters: readonly string[]): Promise<void> {
+    const stopping: Promise<void>[] = [];
+    await inTurns(filters, (filter) => stopping.push(this.#deactivate(filter)));
+    await Promise.all(stopping);
   }
 
   async #deactivate(filter: string): Promise<void> {
     const active = this.active.get(filter);
     this.active.delete(filter);
     this.#uncount(filter);
-    this.#retainedDue?.delete(filter);
+    this.#retainedDue.delete(filter);
     this.#unwatch(filter);
     if (active instanceof SharedConsumer) await active.stop();
     else if (active !== undefined) {
@@ -270,47 +288,45 @@ export class Subscriptions {
     }
   }
 
-  #queueRetained(subscription: Subscription): void {
-    const isSending = this.#retainedDue !== undefined;
-    this.#retainedDue ??= new Map();
-    this.#retainedDue.set(subscription.filter, { subscription, subscribedAt: this.#live.reader.positions });
-    if (!isSending) this.#sendAllRetained(this.#retainedDue).catch((error) => this.#client.connection.close(error));
-  }
-
   /** Sends retained messages, one filter and one page at a time. The session waits, so an address's newest message comes last. */
-  async #sendAllRetained(due: Map<string, RetainedRequest>): Promise<void> {
+  async #sendAllRetained(): Promise<void> {
     const resume = this.#pump?.pause();
-    for (const [filter, request] of due) {
-      due.delete(filter);
-      await this.#sendRetained(request);
+    this.#isSendingRetained = true;
+    while (this.#retainedDue.size > 0) {
+      await inTurns(
+        this.#retainedDue,
+        ([filter, request]) => this.#retainedDue.delete(filter) && this.#sendRetained(request),
+      );
     }
-    this.#retainedDue = undefined;
+    this.#isSendingRetained = false;
     resume?.();
   }
 
-  #sendRetained({ subscription, subscribedAt }: RetainedRequest): Promise<void> {
+  #sendRetained({ subscription, subscribedAt }: RetainedRequest): Promise<unknown> {
     const { filter, subscriber } = subscription;
-    const send = async (publications: readonly Publication[]) => {
+    // The function must not await, because it would keep its page in memory meanwhile.
+    const send = (publications: readonly Publication[]) => {
       const recorded: Promise<void>[] = [];
       for (const publication of this.active.has(filter) ? publications : []) {
         if (!subscriber.accepts(subscription, publication)) continue;
         const how = { ...sendingOf(publication, subscription), retain: true };
-        if (how.qos === 2 && subscription.isDurable) recorded.push(this.#pump!.sendRetained(publication, how));
+        if (how.qos === 2 && subscription.isDurable) recorded.push(this.#pump!.sendRetained(publication.compact, how));
         else subscriber.send(publication, how);
       }
-      await Promise.all([...recorded, subscriber.sendPage(publications.length)]);
+      return Promise.all([...recorded, subscriber.emptied()]);
     };
     if (isSystemTopic(filter)) {
       const values = [...this.#live.systemMessages(), ...this.#live.bridges.candidatesFor(filter)];
       return send(values.filter(({ topic }) => matchesMqttFilter(filter, topic)));
     }
-    const { actor, login } = this.#client;
+    const { actor, login, outgoing } = this.#client;
     return this.#live.reader.retained(
       actor,
       filter,
       login.signal,
       (page) => send(page.map((message) => new Publication(message))),
       subscribedAt,
+      (page) => outgoing.waitFor(page),
     );
   }
 }

@@ -11,6 +11,7 @@ import { createFastify } from '../http/app.ts';
 import { open } from '../http/http-listener.ts';
 import { limitUploads } from '../http/request-body.ts';
 import { addLifecycle } from '../http/request-handling.ts';
+import { countAnswer } from '../http/unsent-answers.ts';
 import { WaitingCalls } from '../http/waiting-calls.ts';
 import type { OpenListener } from '../listener.ts';
 import { requireTls } from '../server-setup.ts';
@@ -117,7 +118,9 @@ class Exchange {
     const isRepeatable = name in sendOperations ? call.invocationId !== undefined : !/^(Purge|Delete)Queue/.test(name);
     const result: Result = await this.#holding(() => operation(call), isRepeatable);
     this.#finish(200);
-    return encodeResult(this.#target !== undefined, name, result, this.#request.id);
+    const answer = encodeResult(this.#target !== undefined, name, result, this.#request.id);
+    countAnswer(this.#context.router.memory.answers, identity.user, this.#reply, answer.length);
+    return answer;
   }
 
   fail(cause: unknown): void {

@@ -32,8 +32,11 @@ export interface LiveMessage extends StoredMessage {
 }
 
 export interface LiveListener {
-  /** Takes new messages, each once and in the order of its partition. They may include private and unwatched topics. */
-  deliver(messages: LiveMessage[]): void;
+  /**
+   * Takes new messages, each once and in the order of its partition. They may include private and unwatched topics.
+   * It may return a message other than the first, to get that one and the rest in a later turn of the event loop.
+   */
+  deliver(messages: LiveMessage[]): unknown;
   /** Reports that messages of these topics were dropped before they could be delivered. */
   missed(topics: string[], atMost: number): void;
   /** Reports that a partition was revived. The offsets of its next messages may be lower than those delivered. */
@@ -59,6 +62,8 @@ const pollMs = 5_000;
 /** If MQTT clients subscribe to more topics than this, the node polls for all topics instead of naming each. */
 const namedTopicsMax = 100;
 const retainedPageMax = 500;
+/** The most pages that the clients of one user read from a partition at once. No budget knows their size before. */
+const readLanes = 8;
 /** The memory for delayed messages until they are due. Each counts with its size plus `delayedOverheadBytes`. */
 const delayedBytesMax = 64 * 1024 * 1024;
 const delayedOverheadBytes = 1024;
@@ -78,6 +83,9 @@ export class LiveReader {
   /** The functions that cancel the timers of delayed messages. */
   readonly #delayed = new Map<LiveMessage, () => void>();
   #delayedBytes = 0;
+  /** The last read of each lane, by user, partition and lane. */
+  readonly #reads = new Map<string, Promise<unknown>>();
+  #lane = 0;
   /** The topics whose new messages this node reads for its MQTT subscribers. Undefined means all. */
   #topics: ReadonlySet<string> | undefined = new Set();
   #isClosed = false;
@@ -123,14 +131,15 @@ export class LiveReader {
   /**
    * Passes the retained messages that match an MQTT filter to `onPage`. Skips any that the subscriber also gets live,
    * or that a live message has replaced, so that an old value never follows a newer one. `subscribedAt` is where the
-   * subscriber began to get new messages.
+   * subscriber began to get new messages. If `waitFor` returns a promise for a page, the page is read again after it.
    */
   async retained(
     actor: Actor,
     filter: string,
     signal: AbortSignal,
-    onPage: (messages: LiveMessage[]) => void | Promise<void>,
+    onPage: (messages: LiveMessage[]) => unknown,
     subscribedAt: Positions = [],
+    waitFor?: (messages: LiveMessage[]) => Promise<void> | undefined,
   ): Promise<void> {
     const topic = topicOfMqttFilter(filter);
     const isWanted = (message: LiveMessage) => {
@@ -144,8 +153,10 @@ export class LiveReader {
     };
     /** The addresses that were passed on. Only needed if the filter has several readable parts, which may overlap. */
     let seen: Set<string> | undefined;
-    const passOn = (messages: LiveMessage[]) => {
+    const passOn = (messages: LiveMessage[], goBack: () => void) => {
       const wanted = messages.filter((message) => isWanted(message) && !seen?.has(message.address));
+      const wait = waitFor?.(wanted);
+      if (wait !== undefined) return wait.then(goBack);
       for (const { address } of wanted) seen?.add(address);
       return wanted.length === 0 || signal.aborted ? undefined : onPage(wanted);
     };
@@ -157,11 +168,12 @@ export class LiveReader {
       if (parts.length > 1) seen = new Set();
       for (const scan of parts.flatMap((part) => this.#scansOf(actor, part))) {
         while (scan.position !== undefined && !signal.aborted) {
-          await retrying(
-            this.#directory.runtime,
-            () => !signal.aborted,
-            () => this.#readRetained(scan, passOn),
-          );
+          const { partition } = scan.position;
+          const goBack = scan.mark();
+          const read = () => this.#readRetained(scan, actor.user, (messages) => passOn(messages, goBack));
+          await retrying(this.#directory.runtime, () => !signal.aborted, read);
+          // A long scan without matches reads nothing from the store, and would not let other clients in.
+          if (scan.position?.partition === partition) await nextTurn();
         }
       }
     } finally {
@@ -182,10 +194,15 @@ export class LiveReader {
   async readAgain(
     partition: number,
     from: number,
+    user = '',
   ): Promise<{ messages: LiveMessage[]; next: number; missed: Answers['live']['missed'] }> {
     const { runtime, ports } = this.#directory;
     const read = () => ports.of(partition)!.query({ type: 'live', topics: this.#topics, from, waitMs: 0 });
-    const page = await retrying(runtime, () => !this.#isClosed, read);
+    const page = await retrying(
+      runtime,
+      () => !this.#isClosed,
+      () => this.#inLane(user, partition, read),
+    );
     const next = Math.min(page.next, this.position(partition));
     const messages = page.rows.filter(({ offset }) => offset < next).map((row) => liveMessage(partition, row));
     const due = messages.filter((message) => message.dueAt <= runtime.now && this.#hasKnownRights(message));
@@ -213,18 +230,30 @@ export class LiveReader {
     if (isWider) for (const tail of this.#tails) tail.restartPoll();
   }
 
-  #take(partition: number, { rows, messages, missed, isRevived }: LivePage): void {
-    if (this.#isClosed) return;
+  #inLane<T>(user: string, partition: number, read: () => Promise<T>): Promise<T> {
+    this.#lane = (this.#lane + 1) % readLanes;
+    const key = `${user}/${partition}/${this.#lane}`;
+    const reading = this.#reads.get(key)?.then(read) ?? read();
+    const forget = () => this.#reads.get(key) === ended && this.#reads.delete(key);
+    const ended: Promise<unknown> = reading.then(forget, forget);
+    this.#reads.set(key, ended);
+    return reading;
+  }
+
+  /** Delivers a page. Returns the offset from which it must be read again, if the listener took only a part. */
+  #take(partition: number, { rows, messages, missed, isRevived }: LivePage): number | undefined {
+    if (this.#isClosed) return undefined;
     if (isRevived) this.#listener.revived?.(partition);
     if (missed !== undefined) this.#listener.missed([...missed.topics], missed.atMost);
     const { now } = this.#directory.runtime;
-    const due: LiveMessage[] = [];
+    const due = messages.filter((message) => message.dueAt <= now && this.#hasKnownRights(message));
+    const left = due.length > 0 ? this.#listener.deliver(due) : undefined;
     for (const [index, message] of messages.entries()) {
+      if (message === left) return message.offset;
       if (message.retain) for (const addresses of this.#replaced) addresses.add(message.address);
       if (message.dueAt > now) this.#delay(message, rows[index]!.bytes.length + delayedOverheadBytes);
-      else if (this.#hasKnownRights(message)) due.push(message);
     }
-    if (due.length > 0) this.#listener.deliver(due);
+    return undefined;
   }
 
   /**
@@ -268,21 +297,24 @@ export class LiveReader {
     return Array.from(byFilter, ([one, own]) => new RetainedScan(directory, own, one));
   }
 
-  async #readRetained(scan: RetainedScan, onPage: (messages: LiveMessage[]) => void | Promise<void>): Promise<void> {
+  /** Reads a page, and returns the result of `onPage`. To await that here would keep the page in memory. */
+  async #readRetained(
+    scan: RetainedScan,
+    user: string,
+    onPage: (messages: LiveMessage[]) => unknown,
+  ): Promise<unknown> {
     const { partition } = scan.position!;
     const replaced = new Set<string>();
     this.#replaced.add(replaced);
     let rows: readonly ReadRow[];
     try {
-      rows = await scan.next(retainedPageMax);
+      rows = await this.#inLane(user, partition, () => scan.next(retainedPageMax));
     } finally {
       this.#replaced.delete(replaced);
     }
     const liveFrom = this.#tails[partition - 1]!.position ?? Number.POSITIVE_INFINITY;
     const messages = rows.map((row) => liveMessage(partition, row));
-    await onPage(messages.filter(({ offset, address }) => offset < liveFrom && !replaced.has(address)));
-    // A long scan without matches reads nothing from the store, and would not let other clients in.
-    if (scan.position?.partition === partition) await nextTurn();
+    return onPage(messages.filter(({ offset, address }) => offset < liveFrom && !replaced.has(address)));
   }
 }
 
@@ -299,7 +331,7 @@ class PartitionTail {
   readonly #runtime: NodeRuntime;
   readonly #port: PartitionPort;
   readonly #topics: () => ReadonlySet<string> | undefined;
-  readonly #onPage: (page: LivePage) => void;
+  readonly #onPage: (page: LivePage) => number | undefined;
   /** The next offset to read. Undefined before the first answer, and while no topic is watched. */
   position: number | undefined;
   /** The epoch of the leader that gave `position`. Release 0.2.0 does not tell it. */
@@ -315,7 +347,7 @@ class PartitionTail {
     runtime: NodeRuntime,
     port: PartitionPort,
     topics: () => ReadonlySet<string> | undefined,
-    onPage: (page: LivePage) => void,
+    onPage: (page: LivePage) => number | undefined,
   ) {
     this.#runtime = runtime;
     this.#port = port;
@@ -347,7 +379,7 @@ class PartitionTail {
       if (page === undefined) await pauseAfter(this.#runtime, failures);
       else {
         this.#advance(page);
-        if (page.next < page.end) await nextTurn();
+        if (this.position! < page.end) await nextTurn();
       }
     }
     for (const waiter of [...this.#waiters.splice(0), this.#newWaiters]) waiter?.resolve();
@@ -386,8 +418,8 @@ class PartitionTail {
   #advance(page: LivePage): void {
     this.position = page.next;
     this.#leaderEpoch = page.leaderEpoch;
-    this.#onPage(page);
+    this.position = this.#onPage(page) ?? page.next;
     for (const waiter of this.#waiters) if (waiter.end === undefined || page.isRevived) waiter.end = page.end;
-    while (this.#waiters.length > 0 && this.#waiters[0]!.end! <= page.next) this.#waiters.shift()!.resolve();
+    while (this.#waiters.length > 0 && this.#waiters[0]!.end! <= this.position) this.#waiters.shift()!.resolve();
   }
 }

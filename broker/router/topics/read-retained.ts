@@ -46,6 +46,16 @@ export class RetainedScan {
     return partition === this.#start.partition ? this.#start : { ...beginning, partition };
   }
 
+  /** Returns a function that moves the scan back to its present position. It works until the second `next`. */
+  mark(): () => void {
+    const first = this.#left[0]!;
+    const start = this.#start;
+    return () => {
+      if (this.#left[0] !== first) this.#left.unshift(first);
+      this.#start = start;
+    };
+  }
+
   /** Reads the next page, which may be empty. After a failure, the next call tries the same page again. */
   async next(limit: number) {
     const [port, ids] = this.#left[0]!;

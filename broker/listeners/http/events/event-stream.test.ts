@@ -5,6 +5,7 @@ import { limits } from '../../../../proto/limits.ts';
 import { GroupConsumer } from '../../../router/group-consumer.ts';
 import type { GroupCalls } from '../../../router/group-types.ts';
 import type { Delivery } from '../../../router/messages/message-types.ts';
+import { NodeMemory } from '../../../runtime/node-memory.ts';
 import { alice } from '../../../test/rig/with-http-edge.ts';
 import { EventStream } from './event-stream.ts';
 import { SentEvents } from './sent-events.ts';
@@ -86,7 +87,11 @@ async function withStream(body: (streaming: Streaming) => Promise<void>): Promis
     ...{ path: 'queues/q', group: 'q', source, identity: alice, autoAck: false },
     ...{ max: 10, leaseMs: undefined, consumer: 'alice' },
   };
-  const edge = { clock: { now: () => now + setBy, steady: () => now }, log: {} as never };
+  const edge = {
+    clock: { now: () => now + setBy, steady: () => now },
+    log: {} as never,
+    router: { memory: new NodeMemory() },
+  };
   const sent = new SentEvents(new Map());
   const stream = new EventStream({ edge, options, raw: connection as never, signal: gone.signal, sent });
   const done = stream.run({}, [1, 2, 3].map(delivery));

@@ -5,6 +5,7 @@ import type { GroupConsumer } from '../../../router/group-consumer.ts';
 import type { Delivery } from '../../../router/messages/message-types.ts';
 import type { ListenerContext } from '../../listener.ts';
 import { deliveryEvent } from '../message-json.ts';
+import { holdAnswer } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
 import { endEvent, failureOf, heartbeat } from './event-format.ts';
 import type { SentEvent, SentEvents } from './sent-events.ts';
@@ -29,7 +30,11 @@ export interface StreamOptions {
 }
 
 interface StreamContext {
-  readonly edge: { readonly log: ListenerContext['log']; readonly clock: EdgeClock };
+  readonly edge: {
+    readonly log: ListenerContext['log'];
+    readonly clock: EdgeClock;
+    readonly router: Pick<ListenerContext['router'], 'memory'>;
+  };
   readonly options: StreamOptions;
   readonly raw: ServerResponse;
   readonly signal: AbortSignal;
@@ -156,7 +161,9 @@ export class EventStream {
   #write(bytes: Buffer | string, whenSent = () => {}): void {
     this.#wroteAt = this.#edge.clock.steady();
     if (this.#raw.destroyed) return;
+    const unsent = holdAnswer(this.#edge.router.memory.answers, this.options.identity.user, bytes.length, false);
     this.#raw.write(bytes, (error) => {
+      unsent?.[Symbol.dispose]();
       if (!error) whenSent();
     });
   }

@@ -8,6 +8,7 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedOf, FeedView } from '../../../router/messages/feed-types.ts';
 import { feedEvent } from '../message-json.ts';
 import type { HttpEdge } from '../request-handling.ts';
+import { holdAnswer } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
 import { endEvent, failureOf, heartbeat, streamHeaders } from './event-format.ts';
 
@@ -126,6 +127,7 @@ class FeedStream {
   }
 
   async #write(bytes: Buffer | string): Promise<void> {
+    using _unsent = holdAnswer(this.#edge.router.memory.answers, this.#options.identity.user, bytes.length, true);
     if (!this.#raw.write(bytes)) await once(this.#raw, 'drain', { signal: this.#signal });
     this.#wroteAt = this.#edge.clock.steady();
   }

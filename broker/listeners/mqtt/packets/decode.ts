@@ -1,6 +1,7 @@
 // The codec is our own, because `mqtt-packet` loses the order of user properties and hides invalid UTF-8. The tests use
 // that package as an independent reference.
 import { parseShare } from '../../../../proto/mqtt-names.ts';
+import { mqttLimits } from '../mqtt-limits.ts';
 import {
   type Ack,
   type Connect,
@@ -145,7 +146,7 @@ function readSubscribe(reader: PacketReader, version: Version): Subscribe {
   const [subscriptionId] = readProperties(reader, version, 'subscribe').subscriptionIds ?? [];
   if (subscriptionId === 0) throw malformed('A subscription identifier is 0.');
   const filters: FilterRequest[] = [];
-  do filters.push(readFilterRequest(reader, version, subscriptionId));
+  do checkCount(filters.push(readFilterRequest(reader, version, subscriptionId)), 'filters');
   while (reader.remaining > 0);
   return { type: 'subscribe', packetId, filters };
 }
@@ -176,7 +177,7 @@ function readUnsubscribe(reader: PacketReader, version: Version): Unsubscribe {
   const packetId = readPacketId(reader);
   readProperties(reader, version, 'unsubscribe');
   const filters: string[] = [];
-  do filters.push(readFilter(reader));
+  do checkCount(filters.push(readFilter(reader)), 'filters');
   while (reader.remaining > 0);
   if (filters.some((filter) => misplacedWildcard.test(filter)))
     throw malformed('In a filter, + and # must fill a whole level, and # must come last.');
@@ -187,6 +188,12 @@ function readDisconnect(reader: PacketReader, version: Version): Disconnect {
   const reasonCode = version === 5 && reader.remaining > 0 ? reader.byte() : 0;
   const properties = reader.remaining > 0 ? readProperties(reader, version, 'disconnect') : noProperties;
   return { type: 'disconnect', reasonCode, properties };
+}
+
+/** Refuses a packet with so many items that reading them would block the node. */
+function checkCount(count: number, items: string): void {
+  const { packetItemsMax } = mqttLimits;
+  if (count > packetItemsMax) throw new MqttError('quotaExceeded', `A packet may have ${packetItemsMax} ${items}.`);
 }
 
 function readFilter(reader: PacketReader): string {
@@ -219,7 +226,7 @@ function readProperties(packet: PacketReader, version: Version, place: PacketTyp
   const reader = packet.section(length);
   // All are read first, because a malformed packet takes precedence over a protocol error.
   const found: Property[] = [];
-  while (reader.remaining > 0) found.push(readProperty(reader));
+  while (reader.remaining > 0) checkCount(found.push(readProperty(reader)), 'properties');
   const properties: Record<string, unknown> = {};
   for (const { rule, value } of found) {
     checkProperty({ rule, value }, place);

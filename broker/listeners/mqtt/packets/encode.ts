@@ -90,20 +90,21 @@ export function encodeConnack(
 export function encodePublish(
   version: Version,
   publish: Omit<Publish, 'isCut' | 'type' | 'size' | 'payload'> & { payload: Uint8Array },
+  omitsPayload = false,
 ): Buffer {
   const { topic, payload, qos, retain, dup, packetId } = publish;
   const properties = encodeProperties(version, publish.properties);
   const topicBytes = Buffer.byteLength(topic);
   const length = 2 + topicBytes + (qos === 0 ? 0 : 2) + properties.length + payload.length;
   const lengthBytes = varint(length);
-  const bytes = Buffer.allocUnsafe(1 + lengthBytes.length + length);
+  const bytes = Buffer.allocUnsafe(1 + lengthBytes.length + length - (omitsPayload ? payload.length : 0));
   let at = bytes.writeUInt8(0x30 | (Number(dup) << 3) | (qos << 1) | Number(retain));
   for (const byte of lengthBytes) bytes[at++] = byte;
   at = bytes.writeUInt16BE(topicBytes, at);
   at += bytes.write(topic, at);
   if (qos > 0) at = bytes.writeUInt16BE(packetId, at);
   bytes.set(properties, at);
-  bytes.set(payload, at + properties.length);
+  if (!omitsPayload) bytes.set(payload, at + properties.length);
   return bytes;
 }
 

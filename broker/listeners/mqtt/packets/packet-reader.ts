@@ -5,6 +5,9 @@ const noBytes: Buffer = Buffer.alloc(0);
 /** The bytes that are kept of an oversized MQTT 3 PUBLISH: enough for the longest topic, its length and a packet id. */
 const headBytes = 0xffff + 4;
 
+/** The most that one read from a socket returns. */
+const chunkBytes = 64 * 1024;
+
 /** Reads the fields of one packet, and never past its end. Methods throw `MqttError`. */
 export class PacketReader {
   /** The packet's first byte: its type and flags. */
@@ -93,9 +96,16 @@ export class PacketSplitter {
   #end = 0;
   /** The bytes that were dropped from the unfinished packet. */
   #dropped = 0;
+  /** The size that the unfinished packet claims, or 0 if it is not known. */
+  #claimed = 0;
 
   get bufferedBytes(): number {
     return this.#end - this.#start;
+  }
+
+  /** The memory of the unfinished packets, with the room that is reserved for their rest. */
+  get heldBytes(): number {
+    return this.#bytes.length > chunkBytes ? this.#bytes.length : this.bufferedBytes;
   }
 
   push(chunk: Buffer): void {
@@ -106,7 +116,9 @@ export class PacketSplitter {
     }
     if (this.#end + chunk.length > this.#bytes.length) {
       // Doubling keeps the copying linear when a large packet arrives byte by byte.
-      const larger = Buffer.allocUnsafe(2 * held + chunk.length);
+      const larger = Buffer.allocUnsafe(
+        (this.#claimed > held ? Math.min(2 * held, this.#claimed) : 2 * held) + chunk.length,
+      );
       this.#use(larger, this.#bytes.copy(larger, 0, this.#start, this.#end));
     }
     this.#end += chunk.copy(this.#bytes, this.#end);
@@ -134,11 +146,15 @@ export class PacketSplitter {
       this.#drop(at + headBytes, length - headBytes - this.#dropped);
     }
     const end = at + length - this.#dropped;
+    this.#claimed = end > this.#end ? size : 0;
     if (end > this.#end) return undefined;
     const packet = new PacketReader(header, bytes, at, end);
     packet.isCut = this.#dropped > 0;
     this.#dropped = 0;
     if (end === this.#end) this.#use(noBytes, 0);
+    // A small rest must not keep the buffer of a large packet.
+    else if (size > chunkBytes && this.#end - end <= chunkBytes)
+      this.#use(Buffer.from(bytes.subarray(end, this.#end)), this.#end - end);
     else this.#start = end;
     return packet;
   }

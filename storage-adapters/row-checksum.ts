@@ -15,9 +15,10 @@ interface CheckpointPlace {
 
 /** crc32 over the numbers (f64, little-endian) and then the bytes. */
 export function rowChecksum(numbers: readonly number[], bytes: Uint8Array): number {
-  const view = new DataView(new ArrayBuffer(numbers.length * 8));
-  for (const [i, number] of numbers.entries()) view.setFloat64(i * 8, number, true);
-  return crc32(bytes, crc32(new Uint8Array(view.buffer)));
+  const numberBytes = Buffer.allocUnsafe(numbers.length * 8);
+  let end = 0;
+  for (const number of numbers) end = numberBytes.writeDoubleLE(number, end);
+  return crc32(bytes, crc32(numberBytes));
 }
 
 export function headerChecksum({ partition, checkpoint }: CheckpointPlace, header: Uint8Array): number {

@@ -1,29 +1,32 @@
 import { createRequire } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import type { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { Counter, Gauge, Registry } from 'prom-client';
 import type { QueueFigures, QueueMetricsQuery } from '../runtime/figures/queue-figures.ts';
 import type { NodeFigures } from '../runtime/node-runtime.ts';
 import type { ExpiryWatch } from '../runtime/time/expiry-watch.ts';
+import { Histogram } from './histogram.ts';
 import { type Metric, nodeMetricTable, queueMetricTable } from './metric-table.ts';
 import { MqttCounts } from './mqtt-counts.ts';
 
 /** Loads one class of prom-client. The package's entry would load 80 more files, which a node does not use. */
 const load = <Class>(name: string): Class => createRequire(import.meta.url)(`prom-client/lib/${name}.js`);
 const MetricRegistry = load<typeof Registry>('registry');
-const metricClasses = {
-  counter: load<typeof Counter>('counter'),
-  gauge: load<typeof Gauge>('gauge'),
-  histogram: load<typeof Histogram>('histogram'),
-};
+const metricClasses = { counter: load<typeof Counter>('counter'), gauge: load<typeof Gauge>('gauge') };
 
 type Table = Readonly<Record<string, Metric>>;
-type Metrics<T extends Table> = { readonly [Name in keyof T]: InstanceType<(typeof metricClasses)[T[Name]['type']]> };
+type MetricOfType = { counter: Counter; gauge: Gauge; histogram: Histogram };
+type Metrics<T extends Table> = { readonly [Name in keyof T]: MetricOfType[T[Name]['type']] };
 
 /** Creates and registers the metrics that a table describes. */
 function createMetrics<T extends Table>(table: T, registry: Registry): Metrics<T> {
-  const entries = Object.entries(table).map(([name, { type, help, labels = [], buckets = [] }]) => {
-    const configuration = { name, help, labelNames: labels, buckets: [...buckets], registers: [registry] };
-    return [name, new metricClasses[type](configuration)];
+  const entries = Object.entries(table).map(([name, metric]) => {
+    const { type, help, labels: labelNames = [] } = metric;
+    const created =
+      type === 'histogram'
+        ? new Histogram(name, metric)
+        : new metricClasses[type]({ name, help, labelNames, registers: [] });
+    registry.registerMetric(created as Counter);
+    return [name, created];
   });
   return Object.fromEntries(entries);
 }
@@ -52,6 +55,8 @@ export class NodeMetrics {
   health: HealthFigures | undefined;
   readonly #registry = new MetricRegistry();
   readonly #metrics = createMetrics(nodeMetricTable, this.#registry);
+  readonly #writeSeconds = this.#metrics.chasqui_journal_write_seconds.of();
+  readonly #writeBytes = this.#metrics.chasqui_journal_write_bytes.of();
   readonly #figures: () => NodeFigures;
   readonly #queues: (query: QueueMetricsQuery) => Promise<readonly QueueFigures[]>;
   /** Measures the event loop's delay. It starts with the first scrape, because measuring keeps waking an idle process. */
@@ -63,12 +68,12 @@ export class NodeMetrics {
   }
 
   readonly journalWrote = (seconds: number, bytes: number): void => {
-    this.#metrics.chasqui_journal_write_seconds.observe(seconds);
-    this.#metrics.chasqui_journal_write_bytes.observe(bytes);
+    this.#writeSeconds.observe(seconds);
+    this.#writeBytes.observe(bytes);
   };
 
   answered(method: string, route: string, status: number, seconds: number): void {
-    this.#metrics.chasqui_http_request_seconds.observe({ method, route, status }, seconds);
+    this.#metrics.chasqui_http_request_seconds.of(`${method} ${route} ${status}`).observe(seconds);
   }
 
   refused(code: string): void {

@@ -36,6 +36,7 @@ const unknownNameCodes: readonly ErrorCode[] = ['queue_not_found', 'topic_not_fo
 /** Errors that a stale catalog can cause: another node may have created or deleted the name, or granted a right. */
 const outdatedCodes: readonly ErrorCode[] = [...unknownNameCodes, 'forbidden', 'queue_exists', 'topic_exists'];
 
+const mayBeOutdated = (error: unknown): boolean => error instanceof BrokerError && outdatedCodes.includes(error.code);
 export const isUnknownName = (code: ErrorCode): boolean => unknownNameCodes.includes(code);
 export const isNotFound = (error: unknown): error is BrokerError =>
   error instanceof BrokerError && isUnknownName(error.code);
@@ -71,7 +72,7 @@ export class Directory {
     try {
       return await attempt(false);
     } catch (error) {
-      if (!(error instanceof BrokerError && outdatedCodes.includes(error.code))) throw error;
+      if (!mayBeOutdated(error)) throw error;
     }
     await this.catchUp();
     return attempt(true);
@@ -112,29 +113,39 @@ export class Directory {
    * Finds a queue, topic or subscription by name, checks the caller's rights and runs a callback on its partitions. The
    * callback runs a second time only if the name was deleted and created again.
    */
-  use<K extends Kind, T>(
+  async use<K extends Kind, T>(
     actor: Actor,
     action: Action,
     kind: K,
     name: string,
     work: (target: Target<RecordOf<K>>) => Promise<T>,
   ): Promise<T> {
-    let tried: { readonly id: number; readonly result: Promise<T> } | undefined;
-    return this.retryIfOutdated(async (isCaughtUp) => {
-      const record = this.find(actor, action, kind, name);
-      const { id } = record;
-      const isDefined = () => this.records(kind).get(name)?.id === id;
-      const ports = this.ports.ofRecord(record);
-      if (ports.length === 0) throw beingCreated(kind);
-      if (tried?.id !== id) tried = { id, result: work(new Target(record, ports, isDefined)) };
-      try {
-        return await tried.result;
-      } catch (error) {
-        if (!isCaughtUp || !isNotFound(error)) throw error;
-        // A partition cannot tell the kind of an unknown id, nor whether it is new or deleted.
-        throw isDefined() ? beingCreated(kind) : new BrokerError(`${kind}_not_found`);
-      }
-    });
+    let tried: Target<RecordOf<K>> | undefined;
+    let failure: unknown;
+    try {
+      tried = this.#target(actor, action, kind, name);
+      return await work(tried);
+    } catch (error) {
+      if (!mayBeOutdated(error)) throw error;
+      failure = error;
+    }
+    await this.catchUp();
+    const target = this.#target(actor, action, kind, name);
+    try {
+      if (target.record.id === tried?.record.id) throw failure;
+      return await work(target);
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+      // A partition cannot tell the kind of an unknown id, nor whether it is new or deleted.
+      throw target.isDefined() ? beingCreated(kind) : new BrokerError(`${kind}_not_found`);
+    }
+  }
+
+  #target<K extends Kind>(actor: Actor, action: Action, kind: K, name: string): Target<RecordOf<K>> {
+    const record = this.find(actor, action, kind, name);
+    const ports = this.ports.ofRecord(record);
+    if (ports.length === 0) throw beingCreated(kind);
+    return new Target(record, ports, () => this.records(kind).get(name)?.id === record.id);
   }
 
   /** Finds a queue, topic or subscription by name, and returns its settings and statistics. */
@@ -279,13 +290,13 @@ function beingCreated(kind: Kind): BrokerError {
 export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
   readonly record: R;
   readonly ports: readonly PartitionPort[];
-  readonly #isDefined: () => boolean;
+  readonly isDefined: () => boolean;
 
   /** Pairs a queue, topic or subscription with handles on its partitions. `isDefined` tells whether it still exists. */
   constructor(record: R, ports: readonly PartitionPort[], isDefined: () => boolean) {
     this.record = record;
     this.ports = ports;
-    this.#isDefined = isDefined;
+    this.isDefined = isDefined;
   }
 
   port(partition: number): PartitionPort | undefined {
@@ -300,7 +311,7 @@ export class Target<R extends RecordOf<Kind> = RecordOf<Kind>> {
     try {
       return await answer;
     } catch (error) {
-      if (isNotFound(error) && this.#isDefined()) return undefined;
+      if (isNotFound(error) && this.isDefined()) return undefined;
       throw error;
     }
   }

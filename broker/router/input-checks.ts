@@ -40,6 +40,11 @@ export function checkName(name: string): void {
 /** Compiled schemas. Interpreting a schema would add about 30 µs to every receive and settle call. */
 const validators = new Map<XSchema, Validator>();
 
+function fitsSchema(schema: XSchema, value: object): boolean {
+  if (!validators.has(schema)) validators.set(schema, Compile(schema));
+  return validators.get(schema)!.Check(value);
+}
+
 /**
  * Checks `fields` against a schema of the REST API. Returns a copy without undefined fields, which would override
  * defaults when merged.
@@ -51,8 +56,7 @@ export function checkFields<T extends object>(schema: XSchema, fields: T): T {
     if (fault) throw invalidField(path, fault);
     if (value !== undefined) given[path] = value;
   }
-  if (!validators.has(schema)) validators.set(schema, Compile(schema));
-  if (validators.get(schema)!.Check(given)) return given as T;
+  if (fitsSchema(schema, given)) return given as T;
   const { instancePath, keyword, message } = Errors(schema, given)[1][0]!;
   throw invalidField(instancePath.slice(1), schemaFaults[keyword] ?? message);
 }
@@ -72,7 +76,7 @@ export function checkReceive(request: api.ReceiveRequest, user: string): api.Rec
   if (typeof waitMs !== 'number' || !(waitMs >= 0)) throw invalidField('waitMs', 'is not a number of 0 or more');
   const name = isString(consumer) ? consumer.toWellFormed() : consumer;
   const checked = { max: Math.min(max, limits.receiveMax), leaseMs, consumer: name || user };
-  checkFields(ReceiveRequest, checked);
+  if (!fitsSchema(ReceiveRequest, checked)) checkFields(ReceiveRequest, checked);
   return {
     ...checked,
     waitMs,
@@ -85,9 +89,10 @@ export function checkReceive(request: api.ReceiveRequest, user: string): api.Rec
 export function checkSettle(request: SettleRequest | Partial<api.SettleRequest>): api.SettleRequest {
   const { ack = [], nack = [], reject = [], extend = [], release = [], ackWithResult, late } = request ?? {};
   // Acks are the hot path, so they skip the schema. A string that is not a lease is answered with `stale_lease`.
-  for (const [path, leases] of Object.entries({ ack, release })) {
-    if (!Array.isArray(leases) || !leases.every(isString)) throw invalidField(path, 'is not a list of leases');
-  }
+  checkLeases('ack', ack);
+  checkLeases('release', release);
+  if (isEmptyList(nack) && isEmptyList(reject) && isEmptyList(extend) && (ackWithResult ?? late) === undefined)
+    return { ack, nack, reject, extend, release };
   checkFields(SettleRequest, { nack, reject, extend, late });
   const issues: Issue[] = [];
   const checkReason = (path: string, text = '') => {
@@ -105,6 +110,12 @@ export function checkSettle(request: SettleRequest | Partial<api.SettleRequest>)
   if (issues.length > 0) throw new InvalidFields(issues.slice(0, issuesMax));
   const optional = { ...(ackWithResult && { ackWithResult }), ...(late && { late }) };
   return { ack, nack: nacks, reject: rejects, extend, release, ...optional };
+}
+
+const isEmptyList = (list: unknown): list is readonly [] => Array.isArray(list) && list.length === 0;
+
+function checkLeases(path: string, leases: readonly string[]): void {
+  if (!Array.isArray(leases) || !leases.every(isString)) throw invalidField(path, 'is not a list of leases');
 }
 
 /** Validates the fields that deduplicate a retried publish: producer id, sequence numbers and idempotency key. */
@@ -140,7 +151,8 @@ function decidedFault(decidedBelow: Readonly<Record<number, number>>, hasProduce
 
 type Message = api.OutgoingMessage;
 
-const checkedBatches = new WeakSet<readonly Message[]>();
+/** Marks a list of messages that is validated. */
+const isChecked = Symbol();
 
 /**
  * Collects and validates the messages of one publish request, so that one error can list all invalid fields. A finished
@@ -148,7 +160,7 @@ const checkedBatches = new WeakSet<readonly Message[]>();
  */
 export class MessageBatch {
   readonly issues: Issue[] = [];
-  readonly #messages: Message[] = [];
+  readonly #messages: Message[] & { [isChecked]?: true } = [];
   readonly #now: number;
   readonly #fieldNames: Readonly<Record<string, string>>;
   #bytes = 0;
@@ -206,7 +218,7 @@ export class MessageBatch {
    */
   finish(): readonly Message[] {
     if (this.issues.length > 0) throw new InvalidFields(this.issues);
-    checkedBatches.add(this.#messages);
+    this.#messages[isChecked] = true;
     return this.#messages;
   }
 
@@ -224,8 +236,8 @@ export class MessageBatch {
 
 /** Validates the messages and deduplication ids of a publish request. Returns the messages to store. */
 export function checkSend(messages: readonly Message[], identity: api.SendIdentity, now: number): readonly Message[] {
-  if (checkedBatches.has(messages)) return messages;
   if (!Array.isArray(messages)) throw invalidField('messages', 'is not a list');
+  if (isChecked in messages) return messages;
   if (messages.length > limits.batchMessagesMax) throw new BrokerError('batch_too_large');
   const copies = Array.from(messages, (message) => copyWithDefaults(message ?? {}));
   checkSendIdentity(identity, copies);

@@ -155,7 +155,7 @@ export class NodeRouter implements Router {
     for (const { topic } of checked) {
       if (topic && this.#automatic.awaits(actor, topic)) await this.#automatic.ensure(actor, topic.name, 'send');
     }
-    return sendMessages(this.#directory, actor, checked, identity);
+    return await sendMessages(this.#directory, actor, checked, identity);
   }
 
   async messageStatus(actor: Actor, id: string, { history = false } = {}): Promise<MessageStatus> {

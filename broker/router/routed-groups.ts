@@ -62,11 +62,12 @@ export class RoutedGroups implements GroupCalls {
     const turn = ++this.#turn;
     const { after, memory } = this.#directory.runtime;
     memory.mustHaveRoom(actor.user, 'receive');
-    return this.#use(actor, 'receive', name, async (target): Promise<readonly Delivery[]> => {
+    return await this.#use(actor, 'receive', name, async (target): Promise<readonly Delivery[]> => {
       const giveBack = (granted: readonly Granted[]) => this.#release(actor, target, granted);
       const granted = await receiveMessages(target, consumer, { signal, turn, after, giveBack });
       const lostRight = granted.length === 0 ? undefined : this.#lostRight(actor, name);
-      const released = giveBack(granted.splice(signal.aborted || lostRight ? 0 : consumer.max));
+      const surplus = granted.splice(signal.aborted || lostRight ? 0 : consumer.max);
+      const released = surplus.length > 0 ? giveBack(surplus) : undefined;
       // A stopping node waits for its open calls, and so stays connected until the messages are released.
       if (signal.aborted) await released;
       if (lostRight) throw lostRight;
@@ -86,7 +87,7 @@ export class RoutedGroups implements GroupCalls {
       await this.#directory.runtime.featureLevel.ensure(progressFeatureLevel);
     }
     const withResults = ackWithResult.length === 0 ? [] : await resultAcks(this.#directory, this.#kind, ackWithResult);
-    return this.#use(actor, 'settle', name, (target) =>
+    return await this.#use(actor, 'settle', name, (target) =>
       this.#settle(actor, target, actionsOf(checked, withResults), rules),
     );
   }
@@ -214,7 +215,7 @@ export class RoutedGroups implements GroupCalls {
         results[indexes[at]!] = 'refused' in outcome ? refusal(outcome.refused, outcome.detail) : outcome;
       }
     });
-    await Promise.all(settling);
+    await (settling.length === 1 ? settling[0] : Promise.all(settling));
     return results;
   }
 

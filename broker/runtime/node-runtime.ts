@@ -447,9 +447,11 @@ export class NodeRuntime {
     this.version += 1;
     this.definitions.catalogMoved();
     this.membership.leaders.stirred((partition) => this.#hosted.runnerOf(partition)?.isServing === true);
-    const watchers = [...this.#watchers];
-    this.#watchers.clear();
-    for (const watcher of watchers) watcher();
+    if (this.#watchers.size > 0) {
+      const watchers = [...this.#watchers];
+      this.#watchers.clear();
+      for (const watcher of watchers) watcher();
+    }
     if (this.#state === 'starting') this.#createCluster();
   }
 

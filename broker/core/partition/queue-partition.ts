@@ -236,7 +236,8 @@ export class QueuePartition {
   }
 
   #retry(kind: keyof LeaderState['deferred']): void {
-    for (const input of this.#leader.deferred[kind].splice(0)) this.#handle(input);
+    const deferred = this.#leader.deferred[kind];
+    if (deferred.length > 0) for (const input of deferred.splice(0)) this.#handle(input);
   }
 
   #read(input: InputOf<'scanned' | 'rowsRead'>): void {
@@ -407,6 +408,7 @@ export class QueuePartition {
     this.#retry('publishes');
     this.#parts.seeking.retryWaiting();
     this.#retry('topicPurges');
+    if (this.#leader.wake.size === 0) return;
     for (const dispatcher of this.#leader.wake) {
       dispatcher.pump(this.#leader);
       this.#leader.dropIfIdle(dispatcher);

@@ -32,12 +32,16 @@ const graceMs = 200;
  * Leases messages from the partitions of a queue or subscription in turn. If none is ready, waits in all partitions
  * until one delivers. Several may deliver at once, so the caller must release messages beyond `consumer.max`.
  */
-export async function receiveMessages(target: Target, consumer: Consumer, call: ReceiveCall): Promise<Granted[]> {
-  const { signal, turn } = call;
-  const [only, ...others] = target.ports;
-  if (only === undefined || signal.aborted) return [];
-  if (others.length === 0) return receiveIn(target, only, consumer, signal);
-  const ready = await takeReady(target, consumer, call, turn % target.ports.length);
+export function receiveMessages(target: Target, consumer: Consumer, call: ReceiveCall): Promise<Granted[]> {
+  const { ports } = target;
+  if (ports.length === 0 || call.signal.aborted) return Promise.resolve([]);
+  return ports.length === 1
+    ? receiveIn(target, ports[0]!, consumer, call.signal)
+    : receiveInAny(target, consumer, call);
+}
+
+async function receiveInAny(target: Target, consumer: Consumer, call: ReceiveCall): Promise<Granted[]> {
+  const ready = await takeReady(target, consumer, call, call.turn % target.ports.length);
   return ready.length > 0 || consumer.waitMs === 0 ? ready : waitEverywhere(target, consumer, call);
 }
 

@@ -5,7 +5,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { PublishMessage } from '../../core/partition/partition-input.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
-import { Directory } from '../directory.ts';
+import type { Directory } from '../directory.ts';
 import { NodeRouter } from '../node-router.ts';
 import { override } from '../test/override.ts';
 import type { OutgoingMessage, SendResult } from './message-types.ts';
@@ -35,7 +35,6 @@ function staleNode(
   };
   const directory = {
     runtime: { inFlightBytes: 0, memory: new NodeMemory() },
-    retryIfOutdated: Directory.prototype.retryIfOutdated,
     catalog: { queues: { get: (name: string) => (name in names ? recordOf(name, names[name]!) : undefined) } },
     ports: { ofQueue: () => port, ofName: () => port },
     catchUp: async () => {

@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { resultsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { IMessage, IRetry } from '../../../proto/log-messages.ts';
 import { toMessageUuid } from '../../../proto/message-uuid.ts';
@@ -28,6 +29,16 @@ export function refusal(code: Refusal['error']['code'], detail?: string, retryAf
   return { error: { code, detail, retryAfterMs } };
 }
 
+/** One call of `sendMessages`. `results` has a gap for each message that is not decided yet. */
+interface Send {
+  readonly directory: Directory;
+  readonly actor: Actor;
+  readonly messages: readonly OutgoingMessage[];
+  readonly identity: SendIdentity;
+  readonly producer: Producer | undefined;
+  readonly results: SendResult[];
+}
+
 /** Splits a request by partition and publishes the batches in parallel. Returns one result per message, in order. */
 export async function sendMessages(
   directory: Directory,
@@ -39,27 +50,41 @@ export async function sendMessages(
   directory.runtime.memory.mustHaveRoom(actor.user, 'send');
   const results = new Array<SendResult>(messages.length);
   const producer = producerOf(directory, actor, messages, identity);
-  let hasPublished = false;
-  const attempt = async (isCaughtUp: boolean) => {
-    const routes = messages.map((message, index) => (results[index] ? undefined : routeOf(directory, actor, message)));
-    if (!isCaughtUp && routes.some((route) => route?.stream === 0)) throw new BrokerError('queue_not_found');
-    hasPublished = true;
-    const batches = splitByPartition(actor, messages, routes, producer, results);
-    if (actor.token && directory.runtime.featureLevel.current >= resultsFeatureLevel) noteToken(batches, actor.token);
-    const known = await Promise.all(batches.map((batch) => publish(batch, identity, results)));
-    // The name may have been deleted and created again through another node.
-    if (known.includes(false)) throw new BrokerError(isCaughtUp ? 'partition_unavailable' : 'queue_not_found');
-  };
+  const send: Send = { directory, actor, messages, identity, producer, results };
+  const routes = messages.map((message) => routeOf(directory, actor, message));
+  const areKnown = routes.every(({ stream }) => stream !== 0);
+  if (!areKnown || !(await publishAll(send, routes))) await sendAfterCatchUp(send, areKnown);
+  messages.forEach((message, index) => {
+    if ('error' in results[index]! && isForbidden(directory, actor, message)) results[index] = refusal('forbidden');
+  });
+  return results;
+}
+
+/**
+ * Updates this node's catalog, and publishes the undecided messages. A destination may have been created, or deleted and
+ * created again, through another node. Rejects only if nothing was published.
+ */
+async function sendAfterCatchUp(send: Send, hasPublished: boolean): Promise<void> {
+  const { directory, actor, messages, results } = send;
+  let code: ErrorCode = 'partition_unavailable';
   try {
-    await directory.retryIfOutdated(attempt);
+    await directory.catchUp();
+    const routes = messages.map((message, index) => (results[index] ? undefined : routeOf(directory, actor, message)));
+    await publishAll(send, routes);
   } catch (error) {
     if (!hasPublished || !(error instanceof BrokerError)) throw error;
-    for (const index of messages.keys()) results[index] ??= refusal(error.code);
+    code = error.code;
   }
-  for (const [index, message] of messages.entries()) {
-    if ('error' in results[index]! && isForbidden(directory, actor, message)) results[index] = refusal('forbidden');
-  }
-  return results;
+  for (const index of messages.keys()) results[index] ??= refusal(code);
+}
+
+/** Publishes the messages that have a route. Resolves with whether each partition knew their destinations. */
+function publishAll(send: Send, routes: readonly (Route | undefined)[]): Promise<boolean> {
+  const { directory, actor } = send;
+  const batches = splitByPartition(send, routes);
+  if (actor.token && directory.runtime.featureLevel.current >= resultsFeatureLevel) noteToken(batches, actor.token);
+  if (batches.length === 1) return publish(batches[0]!, send);
+  return Promise.all(batches.map((batch) => publish(batch, send))).then((known) => !known.includes(false));
 }
 
 /** Records in each message to a queue which service token sent it. That token may read the message's result. */
@@ -83,10 +108,10 @@ const addressOf = ({ name, path }: { name: string; path: string }) => (path === 
  * Publishes a batch to one partition, and writes each message's outcome to `results` at its position in `indexes`.
  * Returns false if the partition took nothing because it does not know a queue or topic.
  */
-async function publish(batch: PartitionBatch, identity: SendIdentity, results: SendResult[]): Promise<boolean> {
+async function publish(batch: PartitionBatch, { identity, results }: Send): Promise<boolean> {
   const { port, messages, indexes } = batch;
   const decidedBelow = identity.decidedBelow?.[port.partition];
-  const producer = decidedBelow === undefined ? batch.producer : { ...batch.producer!, decidedBelow };
+  const producer = batch.producer && decidedBelow !== undefined ? { ...batch.producer, decidedBelow } : batch.producer;
   const reply = await port.request({ type: 'publish', messages, producer });
   if (reply.type === 'refused' && isUnknownName(reply.refused)) return false;
   for (const [at, index] of indexes.entries()) {
@@ -151,13 +176,8 @@ function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: Outg
  * Groups the messages of a publish request into batches by partition. A message without a valid destination is refused
  * here, unless a partition must see its sequence number.
  */
-function splitByPartition(
-  { user }: Actor,
-  messages: readonly OutgoingMessage[],
-  routes: readonly (Route | undefined)[],
-  producer: Producer | undefined,
-  results: SendResult[],
-): PartitionBatch[] {
+function splitByPartition(send: Send, routes: readonly (Route | undefined)[]): PartitionBatch[] {
+  const { actor, messages, producer, results } = send;
   const batches = new Map<string | number, PartitionBatch>();
   for (const [index, route] of routes.entries()) {
     if (route === undefined) continue;
@@ -169,7 +189,7 @@ function splitByPartition(
     const batch = batchFor(batches, route.port, message, producer);
     const sequence = producer?.oneShot ? batch.messages.length : (message.sequence ?? 0);
     const { ttlMs, keepsKeyOrder } = message;
-    const item = { message: toEntry(message, route, user), sequence, ttlMs, keepsKeyOrder };
+    const item = { message: toEntry(message, route, actor.user), sequence, ttlMs, keepsKeyOrder };
     batch.messages.push(route.replace ? { ...item, replace: route.replace } : item);
     batch.indexes.push(index);
   }

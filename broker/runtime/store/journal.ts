@@ -98,10 +98,13 @@ export class Journal {
     this.#writing = undefined;
   }
 
-  async #perform(items: readonly Item[]): Promise<void> {
-    const [{ owner, write }] = items as [Item];
-    if (write.type === 'truncate') await this.#storage.truncate(owner.partition, write.end);
-    else await this.#storage.append(items.flatMap(({ write }) => (write.type === 'append' ? write.batches : [])));
+  #perform(items: readonly Item[]): Promise<void> {
+    const { owner, write } = items[0]!;
+    if (write.type === 'truncate') return this.#storage.truncate(owner.partition, write.end);
+    const batches: AppendBatch[] = [];
+    for (const item of items)
+      if (item.write.type === 'append') for (const batch of item.write.batches) batches.push(batch);
+    return this.#storage.append(batches);
   }
 
   /**
@@ -111,7 +114,7 @@ export class Journal {
   #takeTransaction(): Item[] {
     const taken = this.#waiting.splice(0, 1);
     let { bytes } = taken[0]!;
-    if (taken[0]!.write.type === 'truncate') return taken;
+    if (taken[0]!.write.type === 'truncate' || this.#waiting.length === 0) return taken;
     const left: Item[] = [];
     const passedOver = new Set<JournalOwner>();
     for (const item of this.#waiting) {

@@ -10,6 +10,7 @@ import {
   type TimedSend,
   undisturbed,
 } from '../rig/neighbour.ts';
+import { untilOnSocket } from '../rig/until-on-socket.ts';
 import { longPatienceMs, waitUntil } from '../rig/wait-until.ts';
 import { Random } from '../simulation/random.ts';
 import { payloadOf, StormLedger } from './storm-ledger.ts';
@@ -53,10 +54,12 @@ export async function prepareStorm(stormed: Omit<Stormed, 'interrupt'>): Promise
 
 /**
  * Sends and acks continuously while the broker is crashed at random moments derived from `seed`. Then drains the queues
- * and reports broken guarantees.
+ * and reports broken guarantees. A client stays with REST after its socket broke. So every second crash, from the
+ * first on, meets a new client that is seen to use its socket.
  */
 export async function stormThrough(stormed: Stormed, interruptions: number, seed: number): Promise<StormReport> {
-  await using client = await connectTo(stormed);
+  await using clients = new AsyncDisposableStack();
+  let client = clients.use(await connectTo(stormed));
   const ledger = new StormLedger();
   const stop = new AbortController();
   const { addresses, token } = stormed;
@@ -64,12 +67,16 @@ export async function stormThrough(stormed: Stormed, interruptions: number, seed
   const neighbour = await Neighbour.start(plan);
   const storm = [
     ...queues.flatMap((queue) =>
-      Array.from({ length: sendersPerQueue }, () => send(client, queue, ledger, stop.signal)),
+      Array.from({ length: sendersPerQueue }, () => send(() => client, queue, ledger, stop.signal)),
     ),
-    ...queues.map((queue) => consume(client, queue, ledger, stop.signal)),
+    ...queues.map((queue) => consume(() => client, queue, ledger, stop.signal)),
   ];
   const times: Interruption[] = [];
   const interrupt = async () => {
+    if (times.length % 2 === 0) {
+      if (times.length > 0) client = clients.use(await connectTo(stormed));
+      await untilOnSocket(() => ledger.confirmedCount, 2 * queues.length * sendersPerQueue);
+    }
     const from = Date.now();
     await stormed.interrupt();
     times.push({ from, to: Date.now() });
@@ -126,12 +133,14 @@ async function interruptAtRandom(
 
 let next = 0;
 
-async function send(client: Client, queue: string, ledger: StormLedger, signal: AbortSignal): Promise<void> {
+async function send(current: () => Client, queue: string, ledger: StormLedger, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     const n = next++;
     ledger.sending(n, queue);
     try {
-      const { id } = await client.queue(queue).send({ payload: payloadOf(n) });
+      const { id } = await current()
+        .queue(queue)
+        .send({ payload: payloadOf(n) });
       ledger.confirmed(n, id);
     } catch (error) {
       // After a retryable error the message may still be delivered. Only a permanent refusal is recorded.
@@ -142,8 +151,9 @@ async function send(client: Client, queue: string, ledger: StormLedger, signal: 
 }
 
 /** Consumes until aborted. Acks two of every three messages, and lets the third one's lease expire. */
-async function consume(client: Client, queue: string, ledger: StormLedger, signal: AbortSignal): Promise<void> {
+async function consume(current: () => Client, queue: string, ledger: StormLedger, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
+    const client = current();
     const deliveries = await client.messages.receive(queue, { max: 50, waitMs: 200 }, { signal }).catch(() => []);
     for (const { id, payload } of deliveries) ledger.delivered(queue, id, payload);
     const acked = deliveries.filter((_, index) => index % 3 !== 2);

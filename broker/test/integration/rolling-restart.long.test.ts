@@ -2,6 +2,7 @@ import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/connect.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { adminToken } from '../rig/test-users.ts';
+import { untilOnSocket } from '../rig/until-on-socket.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { type ClusterRig, withCluster } from '../rig/with-cluster.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
@@ -60,6 +61,7 @@ test('leaders that are moved and a rolling restart under load fail no call of an
         sent.push(text);
       }
     });
+    await untilOnSocket(() => sent.length, 50);
     await moveLeaders(rig);
     await restartAll(rig);
     isOver = true;

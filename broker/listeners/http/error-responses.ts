@@ -69,7 +69,10 @@ export function checkPart(part: string, validate: Validate, value: unknown): voi
 }
 
 /** Converts the error of Fastify's validation to the failure to answer with. */
-function validationFailure({ validation = [], validationContext: part = '' }: FastifyError, request: FastifyRequest) {
+function validationFailure(
+  { validation = [], validationContext: part = 'body' }: FastifyError,
+  request: FastifyRequest,
+) {
   if (part === 'body' && Number(request.headers['content-length']) <= thoroughBodyBytesMax) {
     const thorough = thoroughValidator(request.getValidationFunction('body') as never);
     if (thorough(request.body) === false) return toValidationFailure(part, thorough.errors!);

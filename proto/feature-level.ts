@@ -51,6 +51,8 @@ export const importFeatureLevel = 6;
 export const sqsRulesFeatureLevel = 6;
 /** The feature level from which a quota can refuse MQTT 5 messages. */
 export const quotaRefusalFeatureLevel = 6;
+/** The feature level from which a token records that it was made as an SQS key. */
+export const sqsFormFeatureLevel = 6;
 
 /** The size of the largest payload that a cluster at this feature level takes. */
 export function payloadBytesMaxAt(level: number): number {
@@ -73,6 +75,7 @@ export function levelNeededBy(entry: IEntry): number {
 
 /** The level that an entry needs for its fields of levels 1 to 5. */
 function releasedLevelOf(entry: IEntry): number {
+  if (entry.sessionDefined?.form === 'sqs') return sqsFormFeatureLevel;
   if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
   if (hasTeamsField(entry)) return teamsFeatureLevel;
   if (entry.scheduleDefined?.skipOverlap || hasFreePeriod(entry.groupDefined?.options?.rate ?? '')) return 5;

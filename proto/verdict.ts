@@ -26,8 +26,8 @@ export interface Symptoms {
   webhookDown?: { readonly host: string; readonly error: string; readonly since: number };
   /** The webhook waits for a connection, because its node allows only `max` for all webhooks. */
   webhookWaiting?: { readonly node: string; readonly max: number };
-  /** The oldest lease. */
-  held?: { readonly consumer: string; readonly message: string; readonly since: number };
+  /** The oldest lease. `hiddenMs` is an SQS worker's visibility timeout, which is also its only way to pause a retry. */
+  held?: { readonly consumer: string; readonly message: string; readonly since: number; readonly hiddenMs?: number };
   /** A ready message whose end a caller waits for. */
   awaited?: { readonly message: string };
   /** A failed message that holds back `blocks` later messages of its key. */
@@ -281,7 +281,8 @@ const warnings = [
   },
   {
     cause: 'held_too_long',
-    applies: ({ symptoms: { held }, options, now }) => held !== undefined && now - held.since > 2 * options.leaseMs,
+    applies: ({ symptoms: { held }, options, now }) =>
+      held !== undefined && now - held.since > 2 * Math.max(options.leaseMs, held.hiddenMs ?? 0),
     explain({ symptoms, now }) {
       const { since, ...facts } = symptoms.held!;
       return { since, facts, sentence: `${facts.consumer} has held ${facts.message} for ${age(now - since)}.` };

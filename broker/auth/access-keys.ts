@@ -1,5 +1,7 @@
 import { createHmac } from 'node:crypto';
+import { accessKeyIdOf, tokenIdIn } from '../../proto/access-key-id.ts';
 import { BrokerError } from '../core/broker-error.ts';
+import { endsWithKey } from '../core/catalog/catalog-record.ts';
 import { type AccessClaims, derivedKey, keyIdInUse } from './access-tokens.ts';
 import type { AuthEnvironment, CatalogWriter } from './auth-environment.ts';
 import type { Identity } from './known-user.ts';
@@ -16,7 +18,7 @@ export interface FoundKey extends AccessKey {
 }
 
 export function accessKeyOf(catalog: CatalogWriter, tokenId: string): AccessKey {
-  const accessKeyId = `CQ${Buffer.from(tokenId, 'base64url').toString('hex').toUpperCase()}`;
+  const accessKeyId = accessKeyIdOf(tokenId);
   const mac = createHmac('sha256', derivedKey(catalog, 'chasqui sqs secret')).update(accessKeyId);
   return { accessKeyId, secretAccessKey: mac.digest('hex').slice(0, 40) };
 }
@@ -35,13 +37,13 @@ export class AccessKeys {
 
   /** Returns undefined if the id does not have the form of a key. Rejects if its token is unknown or has expired. */
   async find(accessKeyId: string): Promise<FoundKey | undefined> {
-    if (!/^CQ[0-9A-F]{32}$/.test(accessKeyId)) return undefined;
+    const sessionId = tokenIdIn(accessKeyId);
+    if (sessionId === undefined) return undefined;
     const { catalog, clock } = this.#env;
-    const sessionId = Buffer.from(accessKeyId.slice(2), 'hex').toString('base64url');
     // Another node may have created the token a moment ago.
     if (catalog.fold.sessions.get(sessionId) === undefined) await catalog.catchUp();
     const session = catalog.fold.sessions.get(sessionId);
-    if (session?.form !== 'signed') {
+    if (session?.token === undefined || !endsWithKey(session)) {
       const detail = 'This key is unknown, or has ended. Create one with chasqui token create NAME --sqs.';
       throw new BrokerError('invalid_token', { detail });
     }

@@ -1,4 +1,5 @@
-import { keyReplacementFeatureLevel, mqttFeatureLevel } from '../../proto/feature-level.ts';
+import { accessKeyIdOf, tokenIdIn } from '../../proto/access-key-id.ts';
+import { keyReplacementFeatureLevel, mqttFeatureLevel, sqsFormFeatureLevel } from '../../proto/feature-level.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
@@ -15,6 +16,7 @@ export interface ServiceTokenView extends Grant {
   readonly name: string;
   readonly createdAt: number;
   readonly expiresAt: number;
+  readonly accessKeyId?: string;
 }
 
 export interface NewServiceToken extends Grant {
@@ -70,7 +72,8 @@ export class ServiceTokens {
       const session = { id, user: by.user, refreshHash: hashSecret(secret), rotatedAt: createdAt };
       const scope = { pattern, rights: [...rights] };
       const storesForm = env.catalog.fold.featureLevel >= keyReplacementFeatureLevel;
-      const form = storesForm && { form: request.short ? 'short' : 'signed' };
+      const signed = request.sqs && env.catalog.fold.featureLevel >= sqsFormFeatureLevel ? 'sqs' : 'signed';
+      const form = storesForm && { form: request.short ? 'short' : signed };
       await env.catalog.append({ sessionDefined: { ...session, createdAt, expiresAt, name, scope, ...form } });
       // A caller with the old key must not get a token that outlives the replacement.
       if (by.isKeyReplaced) await live.end([{ id }], 'tokenRemoved');
@@ -97,17 +100,19 @@ export class ServiceTokens {
     return this.#deps.env.catalog.fold.sessions.of(by.user).flatMap(viewOf);
   }
 
+  /** Revokes a token by its id or its `accessKeyId`. */
   async remove(by: Identity, id: string): Promise<void> {
     mustBeAllowed(by, 'manageTokens');
     const { env, live } = this.#deps;
     await env.catalog.catchUp();
-    const session = env.catalog.fold.sessions.get(id);
+    const session = env.catalog.fold.sessions.get(tokenIdIn(id) ?? id);
     const isOwn = session?.token !== undefined && session.user === by.user;
     if (!isOwn) throw new BrokerError('token_not_found');
     await live.end([session], 'tokenRemoved');
   }
 }
 
-function viewOf({ id, token, createdAt, expiresAt }: SessionRecord): ServiceTokenView[] {
-  return token === undefined ? [] : [{ id, name: token.name, ...token.scope, createdAt, expiresAt }];
+function viewOf({ id, token, form, createdAt, expiresAt }: SessionRecord): ServiceTokenView[] {
+  const key = form === 'sqs' && { accessKeyId: accessKeyIdOf(id) };
+  return token === undefined ? [] : [{ id, name: token.name, ...token.scope, createdAt, expiresAt, ...key }];
 }

@@ -30,6 +30,9 @@ const postgresTests = /(?:postgres|pgbouncer|database|cluster-faults)[^/]*\.test
 
 export const mysqlFolder = '/opt/chasqui-test/mysql';
 export const mysqlClientFolder = '/opt/chasqui-test/mysql-client';
+const celeryFolder = '/opt/chasqui-test/celery';
+const celeryLibraries = ['boto3', 'pycurl', 'certifi'];
+export const celeryPython = join(celeryFolder, 'bin/python');
 const nodeRedFolder = '/opt/chasqui-test/node-red';
 export const nodeRedProgram = join(nodeRedFolder, 'node_modules/node-red/red.js');
 
@@ -107,7 +110,7 @@ export const systemPackages: readonly SystemPackage[] = [
   ...['nginx', 'haproxy'].map((proxy) => ({
     package: proxy,
     brings: { file: `/usr/sbin/${proxy}` },
-    neededBy: /reverse-proxies\.long\.test\.ts$/,
+    neededBy: /(?:reverse-proxies|sqs\/clients)\.long\.test\.ts$/,
     why: 'a node serves behind it',
   })),
   {
@@ -145,6 +148,29 @@ export const systemPackages: readonly SystemPackage[] = [
     brings: { file: `/var/lib/dpkg/info/python3-${library}.list` },
     neededBy: /sqs\/clients/,
     why: 'Celery uses a node through SQS with it',
+  })),
+  {
+    // Debian's older Celery checks no certificate when it polls.
+    package: 'celery=5.6',
+    installer: [
+      'micromamba',
+      'create',
+      '--yes',
+      '--prefix',
+      celeryFolder,
+      '--channel',
+      'conda-forge',
+      ...celeryLibraries,
+    ],
+    brings: { file: join(celeryFolder, 'bin/celery') },
+    neededBy: /sqs\/clients/,
+    why: 'it uses a node through SQS over TLS',
+  },
+  ...['cli', 'xml', 'symfony-amazon-sqs-messenger', 'symfony-event-dispatcher'].map((part) => ({
+    package: `php-${part}`,
+    brings: { file: `/var/lib/dpkg/info/php-${part}.list` },
+    neededBy: /sqs\/clients/,
+    why: 'Symfony Messenger uses a node through SQS with it',
   })),
   {
     package: 'awscli',

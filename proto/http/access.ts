@@ -93,6 +93,9 @@ const serviceToken = {
   rights: Rights,
   createdAt: Instant,
   expiresAt: Instant,
+  accessKeyId: Type.Optional(
+    Type.String({ description: 'Only with `sqs`. Lists lack it for keys from before feature level 6' }),
+  ),
 };
 export const ServiceToken = component('ServiceToken', serviceToken);
 export type ServiceToken = Static<typeof ServiceToken>;
@@ -101,7 +104,6 @@ export type ServiceTokenList = { tokens: ServiceToken[] };
 export const NewServiceToken = component('NewServiceToken', {
   ...serviceToken,
   token: Type.String({ description: 'Send it in the Authorization header. It is shown only once' }),
-  accessKeyId: Type.Optional(Type.String({ description: 'Only with `sqs`' })),
   secretAccessKey: Type.Optional(Type.String({ description: 'Only with `sqs`. It is shown only once' })),
 });
 export type NewServiceToken = Static<typeof NewServiceToken>;

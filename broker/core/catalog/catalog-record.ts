@@ -89,12 +89,13 @@ export interface SessionRecord {
   readonly createdAt: number;
   /** Name and scope, if the session belongs to a service token. Such a session has no refresh token. */
   readonly token: { readonly name: string; readonly scope: Grant } | undefined;
-  /** The form of a service token: `signed` or `short`. Absent if the token was created below feature level 5. */
+  /** The form of a service token: `signed`, `short`, or from level 6 `sqs`. Absent in tokens from below level 5. */
   readonly form?: string;
 }
 
 /** Whether a replacement of the signing key removes this session. A short token does not depend on the key. */
-export const endsWithKey = ({ token, form }: SessionRecord): boolean => token === undefined || form === 'signed';
+export const endsWithKey = ({ token, form }: SessionRecord): boolean =>
+  token === undefined || form === 'signed' || form === 'sqs';
 
 /** A user's extra rights to the names that match a pattern. */
 export interface GrantRecord extends Grant {

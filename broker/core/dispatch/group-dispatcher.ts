@@ -30,6 +30,8 @@ export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   readonly grantedAt?: number;
   readonly publishedAt?: number;
   deadline: number;
+  /** The visibility timeout that an SQS worker set last. */
+  hiddenMs?: number;
   /** The progress that the consumer reported last, as JSON. It is never logged. */
   progress?: string | undefined;
   /** The action that finishes this lease, such as an ack, while its log entry is uncommitted. */

@@ -1,3 +1,4 @@
+import { sqsGivenBack } from '../../../proto/sqs-workers.ts';
 import { AckTimes } from '../dispatch/ack-times.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';
@@ -8,11 +9,16 @@ import type { SettleItem } from './partition-input.ts';
 const idleMs = 150_000;
 const acksSampled = 16;
 
-type Failure = { readonly reason?: string | null; readonly error?: string | null };
+type Failure = { readonly reason?: string | null; readonly error?: string | null; readonly attempts?: number | null };
+
+/** An SQS worker gives a message back alike when it fails and when it stops. Only a repetition counts as a failure. */
+const mayBeStop = ({ reason, error, attempts }: Failure) =>
+  reason === 'nacked' && error === sqsGivenBack && attempts === 1;
 
 /** The failed tries among the returned or dead messages of an entry. */
 export const failedTries = (messages: readonly Failure[] | null | undefined): Failure[] =>
-  messages?.filter(({ reason }) => reason && reason !== 'expired' && reason !== 'resumed') ?? [];
+  messages?.filter((one) => one.reason && one.reason !== 'expired' && one.reason !== 'resumed' && !mayBeStop(one)) ??
+  [];
 
 export interface Meters {
   readonly in: RateMeter;

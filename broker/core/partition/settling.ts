@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
+import { expiryErrorOf, isSqsConsumer } from '../../../proto/sqs-workers.ts';
 import { backoffMs } from '../backoff.ts';
 import type { GroupDispatcher, Lease } from '../dispatch/group-dispatcher.ts';
 import { isSameLease } from '../dispatch/lease-nonce.ts';
@@ -153,6 +154,7 @@ function extend(leader: LeaderState, lease: Lease, { leaseMs, progress }: Action
   if (progress) lease.progress = progress;
   leader.leaseDeadlines.remove(lease, lease.deadline);
   if (leaseMs > 0) lease.deadline = leader.now + leaseMs;
+  if (isSqsConsumer(lease.consumer)) lease.hiddenMs = leaseMs;
   leader.leaseDeadlines.add(lease, lease.deadline);
   return { outcome: 'extended', leaseUntil: lease.deadline };
 }
@@ -214,7 +216,8 @@ export class LeaseExpiry extends PartitionPart {
         // The lease is remembered for a late ack, outside the memory budget.
         lease.progress &&= undefined;
         leader.lastEnds.add(lease, 'lost', { lease, at: leader.log.logEnd });
-        failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error: '' });
+        const error = expiryErrorOf(lease.consumer);
+        failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error });
       }
       const last = appendEndings(leader, group, new Acks(), failed, '');
       if (last >= 0) leader.spendBudget(failed.length, last);

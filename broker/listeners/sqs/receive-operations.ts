@@ -4,6 +4,7 @@ import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { sqsIdOf } from '../../../proto/message-uuid.ts';
 import { deadHeaderPrefix } from '../../../proto/options.ts';
+import { sqsGivenBack } from '../../../proto/sqs-workers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Delivery, SettleResult } from '../../router/messages/message-types.ts';
 import type { QueueDefinition } from '../../router/queue-definitions.ts';
@@ -29,7 +30,7 @@ import { invalid, SqsError } from './sqs-error.ts';
 
 const visibilityMax = limits.leaseMsMax / 1000;
 const noLeases = { ack: [], nack: [], reject: [], extend: [], release: [] };
-const toNack = ({ lease }: { readonly lease: string }) => ({ lease, delayMs: 0, error: 'Visibility timeout set to 0' });
+const toNack = ({ lease }: { readonly lease: string }) => ({ lease, delayMs: 0, error: sqsGivenBack });
 
 const receiveMessage: Operation = async (call) => {
   const { fields, identity, consumer } = call;

@@ -14,14 +14,15 @@ import { invalid, SqsError, toSqsError } from './sqs-error.ts';
 export const sequenceNumberOf = (id: string): string => id.slice(id.indexOf('-') + 1).padStart(20, '0');
 
 async function send(call: SqsCall, queue: QueueDefinition, entries: readonly Fields[]): Promise<Outcome[]> {
-  if (isFifo(queue)) for (const entry of entries) mustHaveIds(queue, entry);
+  // Clients know a FIFO queue by its name, so they give no ids to an ordered queue of another name.
+  if (isFifo(queue) && queue.name.endsWith('.fifo')) for (const entry of entries) mustHaveIds(queue, entry);
   const contents = entries.map((entry) => orRefusal(() => readContent(entry)));
   const bytes = contents.filter(isAccepted).reduce((sum, content) => sum + sizeOf(content), 0);
   if (bytes > limits.sqsMessageBytesMax && entries[0] !== call.fields) {
     throw new SqsError('BatchRequestTooLong', `A batch has at most ${limits.sqsMessageBytesMax} bytes, not ${bytes}.`);
   }
   const messages = contents.map((content, index) =>
-    isAccepted(content) ? orRefusal(() => toOutgoing(queue, entries[index]!, content, call.now())) : content,
+    isAccepted(content) ? orRefusal(() => toOutgoing(queue, entries[index]!, content, call)) : content,
   );
   const results = (await publish(call, messages.filter(isAccepted))).values();
   return messages.map((message, index) =>
@@ -42,19 +43,21 @@ function readId(entry: Fields, name: string): string | undefined {
   throw invalid(`${name} has 1 to 128 ASCII letters, digits and punctuation marks.`);
 }
 
-function toOutgoing(queue: QueueDefinition, entry: Fields, content: SqsContent, now: number): OutgoingMessage {
+function toOutgoing(queue: QueueDefinition, entry: Fields, content: SqsContent, call: SqsCall): OutgoingMessage {
   const fifo = isFifo(queue);
+  const now = call.now();
   const sizeMax = Number(attributeOf(queue, 'MaximumMessageSize'));
   if (sizeOf(content) > sizeMax) throw invalid(`A message of this queue has at most ${sizeMax} bytes.`);
   const key = readId(entry, 'MessageGroupId') ?? '';
-  const id = readId(entry, 'MessageDeduplicationId') ?? (fifo ? hash('sha256', content.body) : undefined);
+  const isByContent = fifo && attributeOf(queue, 'ContentBasedDeduplication') === 'true';
+  const id = readId(entry, 'MessageDeduplicationId') ?? (isByContent ? hash('sha256', content.body) : undefined);
   if (id !== undefined && !fifo) throw invalid('Only a FIFO queue takes a MessageDeduplicationId.');
   const ownDelay = entry.integer('DelaySeconds', 0, limits.delayMsMax / 1000);
   if (ownDelay && fifo) throw invalid('A message of a FIFO queue has no DelaySeconds. Set them on the queue.');
   const delay = (fifo ? undefined : ownDelay) ?? Number(attributeOf(queue, 'DelaySeconds'));
-  const isPerGroup = fifo && attributeOf(queue, 'DeduplicationScope') === 'messageGroup';
+  const isPerGroup = id !== undefined && attributeOf(queue, 'DeduplicationScope') === 'messageGroup';
   return {
-    ...toStored({ ...content, dedupId: id }),
+    ...toStored({ ...content, dedupId: id, trace: content.trace ?? call.trace }),
     queue: queue.name,
     key,
     dueAt: delay && Math.floor(now) + delay * 1000,

@@ -21,6 +21,8 @@ export interface SqsCall extends Pick<ListenerContext, 'router' | 'log'> {
   readonly consumer: string;
   /** The id that an SDK keeps through its retries of one call. */
   readonly invocationId: string | undefined;
+  /** The request's `X-Amzn-Trace-Id`, if it is fit to be an `AWSTraceHeader`. */
+  readonly trace: string | undefined;
   now(): number;
   /** Registers a long poll. Its signal aborts when the client leaves, the key ends or the listener closes. */
   beginWait(waitMs: number): Disposable & { readonly signal: AbortSignal; readonly leftMs: number };

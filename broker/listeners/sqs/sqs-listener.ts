@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
+import { sqsConsumerPrefix } from '../../../proto/sqs-workers.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { NodeContext } from '../../plugins/session.ts';
@@ -158,8 +159,9 @@ class Exchange {
       queueName: nameIn(queueUrl),
       kind: kindIn(queueUrl),
       origin: `${protocol}://${headers.host}`,
-      consumer: `sqs ${ip} ${headers['user-agent']?.split(' ')[0] ?? ''}`.trim().slice(0, 128),
+      consumer: `${sqsConsumerPrefix}${ip} ${headers['user-agent']?.split(' ')[0] ?? ''}`.trim().slice(0, 128),
       invocationId: /^[\w-]{16,128}$/.exec(String(headers['amz-sdk-invocation-id']))?.[0],
+      trace: /^[ -~]{1,512}$/.exec(String(headers['x-amzn-trace-id'] ?? ''))?.[0],
       beginWait: (waitMs) => {
         const call = this.#waiting.begin(this.#reply, identity, waitMs);
         const leftMs = Math.max(0, Math.ceil(this.#startedAt + waitMs - performance.now()));

@@ -123,6 +123,22 @@ scenario('a message that is held for twice the lease time names its consumer', a
 });
 
 scenario(
+  'an SQS worker may pause a retry, but not renew a short lease for ever',
+  async ({ queue, why, clock, router }) => {
+    await queue('q', 1);
+    const request = { max: 1, waitMs: 0, leaseMs: undefined, consumer: 'sqs 10.0.0.1' };
+    const [held] = await router.queues.receive(ann, 'q', request, signal);
+    const hide = (leaseMs: number) =>
+      router.queues.settle(ann, 'q', { ...nothing, extend: [{ lease: held!.lease, leaseMs }] });
+    await hide(600_000);
+    clock.tick(590_000);
+    assert.equal(await why('q'), ['keeping_up: Keeps up.']);
+    await hide(30_000);
+    assert.match((await why('q'))[0]!, 'held_too_long');
+  },
+);
+
+scenario(
   'a queue falls behind a slow consumer, and catches up when the sends end',
   async ({ queue, ack, why, clock }) => {
     await queue('q', 500);

@@ -1,5 +1,7 @@
 // The data that a partition's leader supplies for health verdicts.
+import { isSqsConsumer } from '../../../proto/sqs-workers.ts';
 import { fullness, type Health, type Symptoms } from '../../../proto/verdict.ts';
+import type { Lease } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { Meters } from '../../core/partition/activity.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
@@ -96,12 +98,15 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   const blocked = blockedKey(partition, group);
   if (blocked) symptoms.blocked = blocked;
   if (leader.isRateUsedUp(group, now)) symptoms.rateUsedUp = true;
-  if (lease) {
-    const message = formatMessageId(partition, lease.offset);
-    symptoms.held = { consumer: lease.consumer, message, since: Math.max(leader.activity.since, lease.grantedAt ?? 0) };
-    Object.assign(symptoms, awaitedSymptom(source, group));
-  }
+  if (lease) Object.assign(symptoms, heldSymptom(source, lease), awaitedSymptom(source, group));
   return group.definition.webhook ? { ...symptoms, ...source.hooks.webhookSymptoms?.(group.id) } : symptoms;
+}
+
+function heldSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms {
+  const { consumer, offset, deadline } = lease;
+  const since = Math.max(leader!.activity.since, lease.grantedAt ?? 0);
+  const hidden = isSqsConsumer(consumer) && { hiddenMs: lease.hiddenMs ?? Math.round(deadline - since) };
+  return { held: { consumer, message: formatMessageId(partition, offset), since, ...hidden } };
 }
 
 /** Finds a ready message whose end a caller waits for. */

@@ -36,6 +36,12 @@ sqsTest('a key is safe in a URL, and only the right secret of a known id works',
   assert.not('secretAccessKey' in (await node.rest('POST', '/tokens', { name: 'plain', rights: ['publish'] })));
 });
 
+sqsTest('REST revokes a key by its accessKeyId', async (node) => {
+  const key = await createKey(node.node.address, node.node.token);
+  await node.rest('DELETE', `/tokens/${key.accessKeyId}`);
+  assert.is(await listWith(node, key), 'InvalidClientTokenId');
+});
+
 sqsTest('a request that is unsigned, changed, old or from a web page is refused', async (node) => {
   const minutes = (count: number) => new Date(Date.now() + count * 60_000);
   const inHeader = (from: string, to: string) => (headers: Record<string, string>) => {

@@ -6,7 +6,8 @@ import { levelNeededBy } from '../../../proto/feature-level.ts';
 import { type NodeOptions, nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { planNode } from '../../../tui/commands/up/plan-node.ts';
-import { endpointOf, sqsClient, sqsListen } from './sqs-node.ts';
+import { waitUntil } from '../rig/wait-until.ts';
+import { endpointOf, errorOf, sqsClient, sqsListen } from './sqs-node.ts';
 
 const terminal = { stdout: true, stderr: true };
 
@@ -22,6 +23,47 @@ test('token create prints a working key, and the commands know SQS ids and attri
       assert.match(out, /labels +sqs\.no-effect\.Policy=\{\}\n.*protect nothing/);
       const { MessageId } = await sqs.sendMessage({ QueueUrl, MessageBody: 'x' });
       assert.is((await run(`message status ${MessageId}`)).rows[0].groups[0].state, 'ready');
+    },
+    { listen: sqsListen },
+  ));
+
+test('token ls and token rm take the accessKeyId, the id and the name of a key', () =>
+  withCommands(
+    async ({ run, addresses }) => {
+      const create = async (words: string) => (await run(`token create ${words} --publish --json`)).rows[0];
+      const idsOf = async (word = '') => (await run(`token ls ${word}`.trim())).rows.map(({ id }) => id);
+      const plain = await create('plain');
+      assert.match((await run('token ls', { terminal })).out, plain.id);
+      const first = await create('app --sqs');
+      const second = await create('app --sqs');
+      assert.match((await run('token ls', { terminal })).out, first.accessKeyId);
+      assert.equal(await idsOf(second.accessKeyId), [second.id]);
+      assert.equal(await idsOf('app'), [first.id, second.id]);
+      assert.match((await run('token rm app')).err, '2 tokens are named app');
+      assert.is((await run(`token rm ${first.accessKeyId}`)).rows[0].id, first.id);
+      assert.is(await errorOf(sqsClient(endpointOf(addresses), first).listQueues()), 'InvalidClientTokenId');
+      assert.is((await run('token rm app')).rows[0].id, second.id);
+      for (const line of [`rm ${first.accessKeyId}`, 'rm no.such', 'ls app']) {
+        assert.is((await run(`token ${line}`)).exitCode, 4, line);
+      }
+      assert.equal(await idsOf(), [plain.id]);
+    },
+    { listen: sqsListen },
+  ));
+
+test('message status of a MessageId tells how the worker failed, and names the dead-letter queue', () =>
+  withCommands(
+    async ({ run, addresses }) => {
+      const key = (await run('token create app --sqs --publish --consume --admin --json')).rows[0];
+      const sqs = sqsClient(endpointOf(addresses), key);
+      await sqs.createQueue({ QueueName: 'failed' });
+      const RedrivePolicy = JSON.stringify({ deadLetterTargetArn: 'failed', maxReceiveCount: 1 });
+      const { QueueUrl } = await sqs.createQueue({ QueueName: 'jobs', Attributes: { RedrivePolicy } });
+      const { MessageId } = await sqs.sendMessage({ QueueUrl, MessageBody: 'x' });
+      await sqs.receiveMessage({ QueueUrl, VisibilityTimeout: 1 });
+      const status = async () => (await run(`message status ${MessageId}`, { terminal })).out;
+      await waitUntil('it has moved', async () => (await status()).includes('dead letter, moved to failed'));
+      assert.match(await status(), /An SQS worker did not delete it in time.*\n.*moved to the queue failed as \d+-\d+/);
     },
     { listen: sqsListen },
   ));

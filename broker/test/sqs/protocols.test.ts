@@ -151,4 +151,38 @@ sqsTest('damaged requests of both protocols get a result or an error of the send
   for (const status of [200, 400]) assert.ok(statuses.filter((one) => one === status).length > 150);
 });
 
+sqsTest('X-Amzn-Trace-Id becomes the AWSTraceHeader of each message that has none', async (node) => {
+  const { at } = await node.queue();
+  const own = { AWSTraceHeader: { DataType: 'String', StringValue: 'Root=own' } };
+  const Entries = [
+    { Id: 'a', MessageBody: 'a' },
+    { Id: 'b', MessageBody: 'b', MessageSystemAttributes: own },
+  ];
+  const traced = (trace: string) => ({ headers: { 'x-amzn-trace-id': trace } });
+  const { text } = await node.json('SendMessageBatch', { ...at, Entries }, traced('Root=1-5759e988;Sampled=1'));
+  assert.not('MD5OfMessageSystemAttributes' in JSON.parse(text).Successful[0], 'an SDK would compare it');
+  await node.json('SendMessage', { ...at, MessageBody: 'c' }, traced('x'.repeat(513)));
+  const traces = (await node.receive(at)).map(({ Attributes }) => Attributes!.AWSTraceHeader);
+  assert.equal(traces, ['Root=1-5759e988;Sampled=1', 'Root=own', undefined]);
+});
+
+sqsTest('an ordered queue without .fifo in its name takes equal messages without ids', async (node) => {
+  await node.rest('POST', '/queues', { name: 'ordered', ordered: 'key' });
+  const at = { QueueUrl: 'ordered' };
+  for (let sent = 0; sent < 2; sent++) await node.sqs.sendMessage({ ...at, MessageBody: 'same' });
+  assert.is((await node.receive(at)).length, 2);
+});
+
+sqsTest('a message that a worker gives back is a failure from the second time', async (node) => {
+  const { name, at } = await node.queue();
+  await node.sqs.sendMessage({ ...at, MessageBody: 'x' });
+  const whyAfterGivingBack = async () => {
+    const { ReceiptHandle } = await node.next(at);
+    await node.sqs.changeMessageVisibility({ ...at, ReceiptHandle, VisibilityTimeout: 0 });
+    return JSON.stringify(await node.rest('GET', `/queues/${name}/why`));
+  };
+  assert.not.match(await whyAfterGivingBack(), 'failing');
+  assert.match(await whyAfterGivingBack(), 'Failing: An SQS worker gave it back. See its log. 100%');
+});
+
 test.run();

@@ -33,10 +33,12 @@ const shortWidth = 24;
 const cutWidthMin = 12;
 
 /** Narrows the long columns until the last one fits. A long last column, such as a payload, needs only its start. */
-function fitWidths(widths: readonly number[], columns: number): readonly number[] {
+function fitWidths(widths: readonly number[], columns: number, isUncut: (index: number) => unknown): readonly number[] {
   const last = widths.findLastIndex((width) => width > 0);
   const capped = (cap: number) =>
-    widths.map((width, index) => (index < last && width > shortWidth ? Math.min(width, cap) : width));
+    widths.map((width, index) =>
+      index < last && width > shortWidth && !isUncut(index) ? Math.min(width, cap) : width,
+    );
   const needed = (cap: number) =>
     capped(cap)
       .slice(0, last)
@@ -91,7 +93,7 @@ export class TableText<Row> {
 
   #line(cells: readonly string[]): string {
     const natural = cells.map((cell, index) => Math.max(this.#widths![index]!, stringWidth(cell)));
-    const widths = fitWidths(natural, this.#options.columns);
+    const widths = fitWidths(natural, this.#options.columns, (index) => this.#columns[index]!.isUncut);
     const padded = cells.map((whole, index) => {
       const cell = cutCell(whole, widths[index]!);
       const room = ' '.repeat(widths[index]! - stringWidth(cell));

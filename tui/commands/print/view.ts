@@ -8,6 +8,8 @@ export interface Column<Row> {
   readonly isOptional?: true;
   /** Marks a table column that keeps its place, but takes no room while its cells are empty. */
   readonly isLeftOutIfEmpty?: true;
+  /** Marks a table column of long ids that the user copies, so it is never narrowed. */
+  readonly isUncut?: true;
   readonly cell: (row: Row) => string;
 }
 

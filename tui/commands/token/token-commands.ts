@@ -1,8 +1,10 @@
+import { tokenIdIn } from '../../../proto/access-key-id.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { NewServiceToken, ServiceToken } from '../../client/client.ts';
 import { defineCommand } from '../command.ts';
+import { CommandError, usageError } from '../command-error.ts';
 import { rightOptions, toRights } from '../grant/grant-commands.ts';
-import { duration, flag, one, text } from '../option.ts';
+import { duration, flag, one, optional, text } from '../option.ts';
 import { defined } from '../parse/defined.ts';
 import { plain, table, text as textView, type View } from '../print/view.ts';
 
@@ -15,23 +17,45 @@ export const tokenOptions = {
   expires: duration('Lifetime; default 90d', { min: 60_000, max: limits.serviceTokenMsMax }),
 };
 
+/** The tokens that a word names. An id or an `accessKeyId` wins over names, which may repeat. */
+function tokensNamed(tokens: readonly ServiceToken[], word: string): readonly ServiceToken[] {
+  const byId = tokens.filter(({ id }) => id === (tokenIdIn(word) ?? word));
+  return byId.length > 0 ? byId : tokens.filter(({ name }) => name === word);
+}
+
+/** The id of the one token that a word names. An id need not be listed, because another node may just have made it. */
+function idNamed(tokens: readonly ServiceToken[], word: string): string {
+  const found = tokensNamed(tokens, word);
+  if (found.length > 1)
+    throw usageError(`${found.length} tokens are named ${word}. Choose an id from chasqui token ls ${word}.`);
+  const id = found[0]?.id ?? tokenIdIn(word) ?? word;
+  if (!/^[\w-]{22}$/.test(id)) throw notFound(word);
+  return id;
+}
+
+const notFound = (word: string) =>
+  new CommandError('token_not_found', `You have no token with the id, name or accessKeyId ${word}.`);
+
 export const ls = defineCommand({
   name: 'token ls',
   summary: 'List your tokens for programs',
-  arguments: {},
+  arguments: { token: optional('List only the tokens with this id, name or accessKeyId') },
   options: {},
   examples: ['chasqui token ls'],
   client: true,
   view: () =>
     table<ServiceToken>('You have no tokens; chasqui token create makes one.', [
-      { title: 'ID', cell: ({ id }) => id },
+      { title: 'ID', isUncut: true, cell: ({ id, accessKeyId }) => accessKeyId ?? id },
       { title: 'NAME', cell: ({ name }) => name },
       { title: 'QUEUES AND TOPICS', cell: ({ pattern }) => pattern },
       { title: 'RIGHTS', cell: ({ rights }) => rights.join(' ') },
       { title: 'EXPIRES', cell: ({ expiresAt }) => expiresAt },
     ]),
-  async *run({ context: { client, call } }) {
-    yield* await (await client()).tokens.list(call);
+  async *run({ args: { token }, context: { client, call } }) {
+    const all = await (await client()).tokens.list(call);
+    const found = token === undefined ? all : tokensNamed(all, token);
+    if (token !== undefined && found.length === 0) throw notFound(token);
+    yield* found;
   },
 });
 
@@ -75,18 +99,21 @@ export const create = defineCommand({
 export const rm = defineCommand({
   name: 'token rm',
   summary: 'Revoke a token at once',
-  arguments: { id: one('Id of the token, from chasqui token ls') },
+  arguments: { id: one('Id, name or accessKeyId of the token') },
   options: {},
   examples: ['chasqui token rm mS2dQ0s6R1yqgIhJtQm9aQ'],
   client: true,
   needs: () => ({ action: 'manageTokens' }),
   async question({ args: { id }, context: { client, call } }) {
-    const token = (await (await client()).tokens.list(call)).find((one) => one.id === id);
+    const listed = await (await client()).tokens.list(call);
+    const token = listed.find((one) => one.id === idNamed(listed, id));
     return `Revoke token ${token?.name ?? id}? Programs that use it lose access at once.`;
   },
   view: () => textView(({ id }: { readonly id: string }) => `Token ${id} is revoked.`),
-  async run({ args: { id }, context: { client, call } }) {
-    await (await client()).tokens.remove(id, call);
+  async run({ args, context: { client, call } }) {
+    const { tokens } = await client();
+    const id = idNamed(await tokens.list(call), args.id);
+    await tokens.remove(id, call);
     return { id };
   },
 });

@@ -84,6 +84,7 @@ export const accessRoutes = [
 
   route('DELETE /v1/tokens/:token', 'deleteServiceToken', {
     summary: 'Delete a service token, with immediate effect',
+    description: 'Name it by its `id` or its `accessKeyId`.',
     permission: 'the user who created it, but not with a service token',
     params: schemas.ServiceTokenParams,
     answers: { 204: { description: 'Deleted' } },

@@ -68,7 +68,8 @@ export function openTokens(screen: Screen): void {
     noun: 'token',
     id: ({ id }) => id,
     rows: () => screen.read('tokens', (call) => screen.client.tokens.list(call), { everyMs: 3_000 }),
-    searchText: ({ name, pattern, rights }) => `${name} ${pattern} ${rights}`,
+    searchText: ({ name, pattern, rights, id, accessKeyId = '' }) =>
+      `${name} ${pattern} ${rights} ${id} ${accessKeyId}`,
     columns: [
       nameColumn(({ name }) => name),
       { title: 'queues and topics', cut: 'end', text: ({ pattern }) => pattern },
@@ -78,7 +79,7 @@ export function openTokens(screen: Screen): void {
         align: 'right',
         text: ({ expiresAt }) => formatLeft(Date.parse(expiresAt) - screen.connection.now()),
       },
-      { title: 'id', drop: 1, text: ({ id }) => id, token: () => 'muted' },
+      { title: 'id', drop: 1, text: ({ id, accessKeyId }) => accessKeyId ?? id, token: () => 'muted' },
     ],
     empty: () => [
       'No tokens.',

@@ -142,6 +142,13 @@ const request = fc.oneof(
   record({
     type: of('settle'),
     group: natural,
+    items: fc.constant([]),
+    by: text,
+    ignoresMaxAttempts: fc.constant(true),
+  }),
+  record({
+    type: of('settle'),
+    group: natural,
     items: fc.array(record({ claim: maybe(claim), action }), { maxLength: 4 }),
     by: text,
   }),

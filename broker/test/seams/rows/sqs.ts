@@ -33,7 +33,10 @@ export const sqs: Row = {
     };
     const finish = async ({ Body, ReceiptHandle }: Message) => {
       cell.arrived(JSON.parse(Body!));
-      await client.deleteMessage({ QueueUrl, ReceiptHandle });
+      // The delete is refused if the message was delivered again.
+      await client.deleteMessage({ QueueUrl, ReceiptHandle }).catch((error) => {
+        if (error.name !== 'InvalidParameterValue') throw error;
+      });
     };
     const work = async () => {
       while (!closing.signal.aborted) await Promise.all((await receive(10, hiddenSeconds, 20)).map(finish));

@@ -7,10 +7,10 @@ import { marksFeatureLevel } from '../../proto/feature-level.ts';
 import type { IMovedLetter } from '../../proto/log-messages.ts';
 import { sqsIdOf, toMessageUuid } from '../../proto/message-uuid.ts';
 import { deadHeaderPrefix } from '../../proto/options.ts';
-import { deadTargetOf, isDeadToStopped } from '../core/catalog/dead-to-rights.ts';
+import { deadTargetOf } from '../core/catalog/dead-to-rights.ts';
 import type { DeliveryGroup } from '../core/group/delivery-group.ts';
 import type { Exception } from '../core/group/exception-set.ts';
-import { moveKeyPrefix, mustMoveAgain } from '../core/group/moved-letters.ts';
+import { moveKeyPrefix, mustMoveAgain, needsDeadTo } from '../core/group/moved-letters.ts';
 import type { CopiedLetter } from '../core/partition/partition-input.ts';
 import { formatMessageId } from '../core/routing/message-id.ts';
 import type { QueueRunner } from '../runtime/partition/partition-runner.ts';
@@ -40,7 +40,11 @@ function startSweeps(directory: Directory, runner: QueueRunner): void {
   const { moves, movesAgain } = runner.machine!.activity;
   movesAgain.reason = undefined;
   for (const group of runner.log.fold.moving) {
-    if (group.dead.count === 0 || directory.runtime.steadyNow < (moves.get(group)?.resumeAt ?? 0)) continue;
+    if (!needsDeadTo(group) || directory.runtime.steadyNow < (moves.get(group)?.resumeAt ?? 0)) continue;
+    if (group.dead.count === 0) {
+      moves.set(group, { reason: stopReasonOf(directory, group), resumeAt: 0 });
+      continue;
+    }
     moves.set(group, { ...moves.get(group), resumeAt: Number.POSITIVE_INFINITY });
     const unfit: string[] = [];
     // Each sweep reads the unfit letters again, so many of them make the pause longer.
@@ -48,6 +52,13 @@ function startSweeps(directory: Directory, runner: QueueRunner): void {
       moves.set(group, { reason, resumeAt: reason ? directory.runtime.steadyNow + retryMs + unfit.length : 0 });
     sweep(directory, runner, group, unfit).then(end, ({ code }) => end(code ?? 'internal'));
   }
+}
+
+/** The reason why a group's `deadTo` is stopped, if a right or the target is missing. */
+function stopReasonOf({ catalog, runtime }: Directory, { id }: DeliveryGroup): string | undefined {
+  const record = catalog.groupById(id);
+  const target = record ? deadTargetOf(catalog, record, runtime.now) : 'queue_not_found';
+  return typeof target === 'string' ? target : undefined;
 }
 
 /** Moves a group's letters, and returns the refusal that ended this. `unfit` gets refusals that hold up no others. */
@@ -58,11 +69,8 @@ async function sweep(directory: Directory, runner: QueueRunner, group: DeliveryG
   const letters: CopiedLetter[] = [];
   let refused: string | undefined;
   // A letter can be acked late until its copy begins. `copyLetter` begins none while the option is stopped.
-  const mayCopy = (letter: Exception) => letter.at < begun && (isStopped() || machine!.beginCopy(group, letter));
-  const isStopped = () => {
-    const record = directory.catalog.groupById(group.id);
-    return record === undefined || isDeadToStopped(directory.catalog, record, directory.runtime.now);
-  };
+  const mayCopy = (letter: Exception) =>
+    letter.at < begun && (stopReasonOf(directory, group) || machine!.beginCopy(group, letter));
   const sendInOrder = async (ofOneKey: readonly BrowsedRow[]) => {
     for (const row of ofOneKey) {
       const letter = group.dead.get(row.offset);

@@ -42,8 +42,8 @@ const tickUntil = ({ clock }: RuntimeRig, what: string, isDone: () => boolean | 
     return isDone();
   });
 
-const moveIsTried = (rig: RuntimeRig, queue: string) =>
-  tickUntil(rig, 'the move is tried', async () =>
+const whyNamesTheMove = (rig: RuntimeRig, queue: string) =>
+  tickUntil(rig, 'the verdict names the move', async () =>
     (await rig.router.overview.why(ana, 'queue', queue)).some(({ cause }) => cause === 'dead_not_moved'),
   );
 
@@ -63,6 +63,7 @@ test("a RedrivePolicy outlives its token's expiry until the token is removed, an
       await rig.router.sqsDeliveries.returnLetters(ana, name);
       assert.is((await rig.router.getQueue(ana, name)).counts.ready, ready);
     }
+    await whyNamesTheMove(rig, 'policy');
   }));
 
 test('an upgrade prolongs a running policy, restarts no stopped one, and keeps the limits of older queues', async () => {
@@ -95,12 +96,12 @@ test('an ended lease acks a dead letter until its copy begins', () =>
     const ackEnded = (lease: string) => rig.router.sqsDeliveries.ackEnded(ana, 'queue', 'policy', lease);
     assert.is(await ackEnded(await fail(rig, 'policy')), 'gone');
     const tried = await fail(rig, 'policy');
-    await moveIsTried(rig, 'policy');
+    await whyNamesTheMove(rig, 'policy');
     assert.is(await ackEnded(tried), 'stored');
     await rig.runtime.sharedCatalog.append({ sessionRemoved: { id: 'policy' } });
     const stuck = await fail(rig, 'policy');
     rig.clock.tick(5_000);
-    await moveIsTried(rig, 'policy');
+    await whyNamesTheMove(rig, 'policy');
     assert.is(await ackEnded(stuck), 'gone');
     assert.is((await rig.router.getQueue(ana, 'policy')).counts.acked, 2);
   }));

@@ -1,4 +1,5 @@
 import { isRecoveryBetween } from '../recovery/cluster-history.ts';
+import type { DeliveryGroup } from './delivery-group.ts';
 
 /** Begins the idempotency key of a dead letter's copy. No user name has a `$`, so no sender can use such a key. */
 export const moveKeyPrefix = '$dead/';
@@ -19,3 +20,7 @@ interface MovingLog {
 export function mustMoveAgain({ fold: { lastMove }, epochs, leaderEpoch, trimmed }: MovingLog): boolean {
   return lastMove > 0 && lastMove >= trimmed && isRecoveryBetween(epochs.at(lastMove), leaderEpoch);
 }
+
+/** Whether a group depends on its `deadTo`. Live messages count under a RedrivePolicy: a stopped one makes no letters. */
+export const needsDeadTo = ({ dead, live, definition }: DeliveryGroup): boolean =>
+  dead.count > 0 || (live > 0 && definition.deadRoute?.isSqsPolicy === true);

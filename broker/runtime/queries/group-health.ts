@@ -3,6 +3,7 @@ import { isSqsConsumer } from '../../../proto/sqs-workers.ts';
 import { fullness, type Health, type Symptoms } from '../../../proto/verdict.ts';
 import type { Lease } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
+import { needsDeadTo } from '../../core/group/moved-letters.ts';
 import type { Meters } from '../../core/partition/activity.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import { firstLine } from '../history/series.ts';
@@ -92,7 +93,7 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   if (lastDead) symptoms.lastDead = lastDead;
   const target = group.definition.deadTo;
   const reason = leader.activity.movesAgain.reason ?? leader.activity.moves.get(group)?.reason;
-  if (target && reason && group.dead.count > 0) symptoms.notMoved = { target, reason };
+  if (target && reason && needsDeadTo(group)) symptoms.notMoved = { target, reason };
   const cut = source.log.fold.packedIds?.cuts.get(group.id);
   if (cut && cut.until > source.now) symptoms.forgetsIds = { partition, since: cut.at, earlyMs: cut.until - cut.at };
   const blocked = blockedKey(partition, group);

@@ -15,8 +15,6 @@ export const callSocket = {
   messageBytesMax: 65_535,
   /** The size of the parts of a large answer. Gateways limit messages, some to 32 KiB. */
   partBytes: 16_384,
-  /** The status of a part that is not the last of its answer. */
-  partStatus: 100,
   /** The most calls of a socket whose answer is not written yet. */
   openCallsMax: 256,
   /** How often a client writes a pong to keep an idle socket open. A node closes a socket on which it reads nothing. */
@@ -25,15 +23,6 @@ export const callSocket = {
 
 /** Matches the paths that the socket carries: a proxy's base path, the node's path, and that path's variable parts. */
 export const socketPaths = /^(.*?)(\/v1\/(?:messages|(queues|subscriptions)\/([^/?]+)\/(receive|settle)))$/;
-
-/**
- * The head of a POST call. Without headers, those of the previous call apply. A head with only an id cancels that call:
- * the node answers it at once, and the client must not handle the messages of that answer.
- */
-export type CallHead = readonly [id: number, path?: string, headers?: Readonly<Record<string, string>>];
-
-/** The head of an answer. Id 0 asks the client to make no further calls on this socket. */
-export type AnswerHead = readonly [id: number, status: number, headers?: Readonly<Record<string, string>>];
 
 export const opcodes = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 };
 

@@ -1,5 +1,5 @@
 import { decodeFrame, encodeFrame, type Frame, type FrameHead, frameKinds } from '../../../proto/call-frames.ts';
-import { type CallHead, callSocket, FrameError, frameOf, opcodes, socketPaths } from '../../../proto/call-socket.ts';
+import { callSocket, FrameError, frameOf, opcodes, socketPaths } from '../../../proto/call-socket.ts';
 import { packedBatchType } from '../../../proto/packed-batch.ts';
 import { bearerToken } from './request-handling.ts';
 
@@ -23,6 +23,14 @@ const framesProtocol: SocketProtocol = {
     encodeFrame('node', kind, id, requestId && JSON.stringify({ requestId }), body, status),
 };
 
+/**
+ * The first line of a call in the protocol of release 0.2.0. Without headers, those of the previous call apply. An id
+ * alone cancels that call. The first line of an answer is `[id, status, headers]`.
+ */
+type CallHead = readonly [id: number, path?: string, headers?: Readonly<Record<string, string>>];
+/** The status of a part that is not the last of its answer. */
+const partStatus = 100;
+
 /** Translates the protocol of release 0.2.0, whose messages name a REST path and headers, from and to frames. */
 class PathsProtocol implements SocketProtocol {
   readonly isPacked = false;
@@ -44,7 +52,7 @@ class PathsProtocol implements SocketProtocol {
   }
 
   encode(kind: number, id: number, status: number, body: string | Buffer, requestId?: string): Buffer {
-    const code = kind === frameKinds.part ? callSocket.partStatus : status;
+    const code = kind === frameKinds.part ? partStatus : status;
     const headers = requestId === undefined ? '' : `,${JSON.stringify({ 'x-request-id': requestId })}`;
     return frameOf('node', opcodes.binary, `[${id},${code}${headers}]\n`, body);
   }

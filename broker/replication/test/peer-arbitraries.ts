@@ -93,10 +93,12 @@ const publishMessage: fc.Arbitrary<PublishMessage> = record({
   sequence: natural,
   ttlMs: maybe(natural),
   replace: maybe(fc.constantFrom<'own' | 'any'>('own', 'any')),
-}).map(({ ttlMs, replace, ...rest }) => ({
+  passesQuota: fc.boolean(),
+}).map(({ ttlMs, replace, passesQuota, ...rest }) => ({
   ...rest,
   ...(ttlMs !== undefined && { ttlMs }),
   ...(replace && { replace }),
+  ...(passesQuota && { passesQuota }),
 }));
 
 const key = fc.oneof(natural, text);

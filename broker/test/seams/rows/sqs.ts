@@ -16,6 +16,13 @@ function connectSqs(cell: Cell): SQS {
   return client;
 }
 
+/** Creates a dead-letter queue, and returns a redrive policy whose limit no message reaches. */
+async function createPolicy(cell: Cell, client: SQS): Promise<string> {
+  const { QueueUrl } = await client.createQueue({ QueueName: cell.stage.newName('spared') });
+  const { Attributes } = await client.getQueueAttributes({ QueueUrl, AttributeNames: ['QueueArn'] });
+  return JSON.stringify({ deadLetterTargetArn: Attributes!.QueueArn, maxReceiveCount: 100 });
+}
+
 /** The old handles are used while some new messages are hidden, some have timed out, and the others were never received. */
 export const sqs: Row = {
   name: 'SQS',
@@ -24,7 +31,10 @@ export const sqs: Row = {
     const closing = new AbortController();
     cell.cleanup.defer(() => closing.abort());
     const name = cell.stage.newName();
-    const { QueueUrl } = await client.createQueue({ QueueName: name });
+    const Attributes = { RedrivePolicy: await createPolicy(cell, client) };
+    const { QueueUrl } = await client.createQueue({ QueueName: name, Attributes });
+    const hasPolicy = async () =>
+      'RedrivePolicy' in (await client.getQueueAttributes({ QueueUrl, AttributeNames: ['All'] })).Attributes!;
     const receive = async (MaxNumberOfMessages: number, VisibilityTimeout: number, WaitTimeSeconds = 0) => {
       const request = { QueueUrl, MaxNumberOfMessages, VisibilityTimeout, WaitTimeSeconds };
       const { Messages = [] } = await client.receiveMessage(request, { abortSignal: closing.signal });
@@ -63,8 +73,12 @@ export const sqs: Row = {
         cell.inBackground(work());
       },
       async renew() {
+        assert.match(await hasPolicy().then(String, String), 'InvalidClientTokenId', 'the ended key still works');
         client = connectSqs(cell);
+        assert.not.ok(await hasPolicy(), 'the redrive policy of the ended key is still shown');
+        await client.setQueueAttributes({ QueueUrl, Attributes });
       },
+      check: async () => assert.ok(await hasPolicy(), 'the redrive policy is gone'),
     };
   },
 };

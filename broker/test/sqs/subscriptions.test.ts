@@ -131,4 +131,17 @@ sqsTest('a key has the rights of its pattern to a subscription', async (node) =>
   assert.is((await reader.receiveMessage(at)).Messages?.length, 1);
 });
 
+sqsTest('a message outlasts five receives, and its newest handle deletes it in one subscription only', async (node) => {
+  const at = await subscribe(node, 'patient', { partitions: 2 });
+  await node.rest('PUT', '/subscriptions/second', { filter: 'patient/#' });
+  await publish(node, 'patient', [{ payload: 1 }]);
+  let last: Message | undefined;
+  for (let count = 0; count < 7; count++) last = await node.next({ ...at, VisibilityTimeout: 0 });
+  const scope = { pattern: 'patient', rights: ['consume'] };
+  const reader = sqsClient(node.endpoint, await createKey(node.node.address, node.node.token, scope));
+  await reader.deleteMessage({ ...at, ReceiptHandle: last!.ReceiptHandle });
+  assert.equal(await countsOf(node, at), [0, 0]);
+  assert.equal(await countsOf(node, { QueueUrl: `${node.endpoint}/subscriptions/second` }), [1, 0]);
+});
+
 test.run();

@@ -37,6 +37,8 @@ export const frameKinds = {
   part: 9,
   /** The node asks the client to make no further calls on this socket. It has id 0. Open calls are still answered. */
   retire: 10,
+  /** A receive whose answer is the JSON of the REST call. */
+  receiveJson: 11,
 } as const;
 
 export interface FrameHead {

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { payloadOf, StormLedger } from '../../broker/test/faults/storm-ledger.ts';
+import { untilOnSocket } from '../../broker/test/rig/until-on-socket.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
 import { partitionOfQueue } from '../../proto/partition-hash.ts';
@@ -9,6 +10,7 @@ import { connect } from './connect.ts';
 import { Reject } from './receive/worker.ts';
 import { gate } from './test/gate.ts';
 import { rejection } from './test/rejection.ts';
+import { sendUntilOnSocket } from './test/send-until-on-socket.ts';
 import { withClock } from './test/with-clock.ts';
 import { withNode, withNodeAndClient } from './test/with-node.ts';
 
@@ -236,6 +238,7 @@ test('answers cut off in a storm of sends and acks: every message is there exact
           cuts++;
         },
       });
+      await sendUntilOnSocket(client);
       let next = 0;
       const sender = async () => {
         while (next < 2_000) {
@@ -289,6 +292,7 @@ test('senders and a worker go on through restarts of the node, and nothing is lo
       };
       const senders = numbers(20).map(sender);
       for (const round of [1, 2, 3]) {
+        if (round === 1) await untilOnSocket(() => next, 200);
         const sent = next;
         await waitUntil(`they send, round ${round}`, () => next > sent + 200);
         await node.restart();

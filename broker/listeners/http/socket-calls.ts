@@ -147,9 +147,9 @@ export class SocketCalls {
     const groups = head.queue === undefined ? 'subscriptions' : 'queues';
     const name = head.queue ?? head.subscription!;
     checkPart('params', schemas.group, { name });
-    checkPart('body', kind === frameKinds.receive ? schemas.receive : schemas.settle, body);
-    if (kind === frameKinds.receive) {
-      const { isPacked } = this.#protocol;
+    checkPart('body', isReceive(kind) ? schemas.receive : schemas.settle, body);
+    if (isReceive(kind)) {
+      const isPacked = kind === frameKinds.receive;
       call.receive = { identity, body, groups, name, pollId: head.requestId, isPacked, onLeave: undefined };
       this.#await(call, receive(this.#edge, call.receive));
       return;
@@ -214,10 +214,12 @@ function routeOf(kind: number, { queue, subscription }: FrameHead): string {
   if (kind === frameKinds.send || kind === frameKinds.sendJson) return '/v1/messages';
   if ((queue === undefined) === (subscription === undefined)) return '';
   const isQueue = queue !== undefined;
-  if (kind === frameKinds.receive) return isQueue ? '/v1/queues/:name/receive' : '/v1/subscriptions/:name/receive';
+  if (isReceive(kind)) return isQueue ? '/v1/queues/:name/receive' : '/v1/subscriptions/:name/receive';
   if (kind === frameKinds.settle) return isQueue ? '/v1/queues/:name/settle' : '/v1/subscriptions/:name/settle';
   return '';
 }
+
+const isReceive = (kind: number): boolean => kind === frameKinds.receive || kind === frameKinds.receiveJson;
 
 function parseBody(kind: number, bytes: Buffer): unknown {
   if (kind === frameKinds.send) return readPackedBatch(bytes);

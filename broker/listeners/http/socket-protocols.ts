@@ -5,8 +5,6 @@ import { bearerToken } from './request-handling.ts';
 
 /** The form of the messages of one socket. */
 export interface SocketProtocol {
-  /** Whether the client reads packed deliveries. */
-  readonly isPacked: boolean;
   /** Whether the client reads large answers in parts. */
   readonly readsParts: boolean;
   /** Reads a client's message, and passes on the frames that it stands for. Throws `FrameError`. */
@@ -16,7 +14,6 @@ export interface SocketProtocol {
 }
 
 const framesProtocol: SocketProtocol = {
-  isPacked: true,
   readsParts: true,
   read: (message, take) => take(decodeFrame(message)),
   encode: (kind, id, status, body, requestId) =>
@@ -33,7 +30,6 @@ const partStatus = 100;
 
 /** Translates the protocol of release 0.2.0, whose messages name a REST path and headers, from and to frames. */
 class PathsProtocol implements SocketProtocol {
-  readonly isPacked = false;
   /** Set by the client's greeting. */
   readsParts = false;
   #headers: NonNullable<CallHead[2]> = {};
@@ -58,7 +54,7 @@ class PathsProtocol implements SocketProtocol {
   }
 
   #kindOfCall(verb: string | undefined): number {
-    if (verb !== undefined) return frameKinds[verb as 'receive' | 'settle'];
+    if (verb !== undefined) return verb === 'settle' ? frameKinds.settle : frameKinds.receiveJson;
     return this.#headers['content-type'] === packedBatchType ? frameKinds.send : frameKinds.sendJson;
   }
 

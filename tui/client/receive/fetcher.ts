@@ -19,6 +19,8 @@ export interface ReceiveOptions {
 export interface FetcherOptions extends Omit<ReceiveOptions, 'signal'>, RetryBudgetOptions {
   /** Whether the consumer stores results. The fetcher then checks that it can, before it fetches a message. */
   readonly results?: boolean | undefined;
+  /** Whether the consumer reads payloads that are raw bytes, as `ReceivedMessage` does. */
+  readonly takesRaw?: boolean;
 }
 
 /** Fetches messages from one queue or subscription, and retries during outages. */
@@ -38,7 +40,6 @@ export class Fetcher {
 
   /**
    * Makes one long-poll for up to `max` messages. Returns undefined if it is aborted or fails temporarily.
-   * Payloads may be raw: see `asDelivery`.
    * @param until the latest end of the wait, and of a pause after a failure, by `performance.now()`.
    * @param signal ends this poll. It must also abort when the fetcher's own signal does.
    * @throws ChasquiError
@@ -56,7 +57,9 @@ export class Fetcher {
       }
       const leftMs = Math.max(0, Math.round(until - performance.now()));
       const request = { max, waitMs: leftMs < waitMs ? leftMs : waitMs, leaseMs, consumer } as ReceiveRequest;
-      const deliveries = await GroupMessages.lease(this.#messages, this.#group, request, { signal });
+      const deliveries = await (this.#options.takesRaw
+        ? GroupMessages.receiveRaw(this.#messages, this.#group, request, { signal })
+        : this.#messages.receive(this.#group, request, { signal }));
       this.#retries.answered();
       return deliveries;
     } catch (error) {

@@ -1,6 +1,5 @@
-import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
-import type { Delivery } from '../../../proto/http/messages.ts';
-import { findValues, isJsonContent, type Span } from '../../../proto/json-text.ts';
+import { decodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
+import { findValues, type Span } from '../../../proto/json-text.ts';
 
 /** The payload fields of a message in the REST API. */
 export interface PayloadJson {
@@ -11,19 +10,6 @@ export interface PayloadJson {
 
 /** Whether a payload is the stored bytes, as in a delivery from the socket. Parsed JSON is never a view of bytes. */
 export const isRaw = (payload: unknown): payload is Uint8Array => ArrayBuffer.isView(payload);
-
-/** Gives a delivery with a raw payload the form that it has in the REST API. */
-export function asDelivery(leased: Delivery): Delivery {
-  const bytes = leased.payload;
-  if (!isRaw(bytes)) return leased;
-  if (!isJsonContent(leased.contentType)) {
-    const { payload: _, ...fields } = leased;
-    return { ...fields, payloadBase64: encodeBase64(bytes) };
-  }
-  leased.payload = JSON.parse(decodeUtf8(bytes));
-  new Origin(leased, { at: () => bytes }, 0);
-  return leased;
-}
 
 /**
  * Locates the payloads in the bytes of a response. The search is lazy, because most programs only need parsed values.
@@ -71,10 +57,10 @@ class SameObject {
  * `JSON.stringify`, comparisons and `console.log` ignore. A WeakMap would add a quarter to the parsing time.
  */
 class Origin extends SameObject {
-  readonly #payloads: Pick<AnswerPayloads, 'at'>;
+  readonly #payloads: AnswerPayloads;
   readonly #place: number;
 
-  constructor(message: object, payloads: Pick<AnswerPayloads, 'at'>, place: number) {
+  constructor(message: object, payloads: AnswerPayloads, place: number) {
     super(message);
     this.#payloads = payloads;
     this.#place = place;

@@ -28,7 +28,7 @@ export class Prefetcher {
 
   constructor(group: string, messages: GroupMessages, settler: Settler, options: PrefetcherOptions) {
     this.#group = group;
-    this.#fetcher = new Fetcher(group, messages, options);
+    this.#fetcher = new Fetcher(group, messages, { ...options, takesRaw: true });
     this.#settler = settler;
     this.#options = options;
   }

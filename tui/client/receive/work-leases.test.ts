@@ -6,6 +6,7 @@ import type { ChasquiError } from '../chasqui-error.ts';
 import { gate } from '../test/gate.ts';
 import { type Asked, problem, type Script } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
+import { sendUntilOnSocket } from '../test/send-until-on-socket.ts';
 import { withClient } from '../test/with-client.ts';
 import { withClock } from '../test/with-clock.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
@@ -158,6 +159,27 @@ for (const concurrency of [1, 2]) {
       assert.equal(heard, ['run', 'done']);
     }));
 }
+
+test('the quick jobs of a busy worker share their fetches and their acks', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'jobs' });
+    await sendUntilOnSocket(client);
+    const jobs = client.queue('jobs');
+    await jobs.send(Array.from({ length: 200 }, (_, payload) => ({ payload })));
+    const stop = new AbortController();
+    // The messages of one fetch are leased together.
+    const fetches = new Map<number, number>();
+    let done = 0;
+    const handler = ({ leaseUntil }: ReceivedMessage) => {
+      fetches.set(Number(leaseUntil), (fetches.get(Number(leaseUntil)) ?? 0) + 1);
+      if (++done === 200) stop.abort();
+    };
+    await jobs.work(handler, { concurrency: 20, signal: stop.signal });
+    assert.equal(
+      [...fetches.values()].filter((size) => size % 20 !== 0),
+      [],
+    );
+  }));
 
 test('a job that is delivered again while its ack is open is acked with the new lease, and does not run again', () => {
   const queue = new ScriptedQueue('jobs');

@@ -75,7 +75,8 @@ export class Worker implements WorkerControls {
   #parts: WorkerParts | undefined;
   #concurrency: number;
   readonly #waiting: ReceivedMessage[] = [];
-  readonly #running = new Set<Promise<void>>();
+  /** The number of places that are taken: by a running handler, or by a job whose settlement has not left. */
+  #taken = 0;
   readonly #jobs = new Set<Job>();
   /** The number of acks without an answer. */
   #unconfirmed = 0;
@@ -98,6 +99,8 @@ export class Worker implements WorkerControls {
    * time.
    */
   #oneByOne = false;
+  /** Frees the places of the acks that left in this turn. */
+  readonly #leftAcks: (() => void)[] = [];
   /** Wakes the worker's fetch loop when it has room for another message. */
   #wake: () => void = () => {};
 
@@ -161,7 +164,7 @@ export class Worker implements WorkerControls {
       signal.removeEventListener('abort', stop);
       this.#stop(signal.reason);
       await this.#releaseWaiting();
-      await Promise.all(this.#running);
+      while (this.#taken > 0) await this.#untilWoken();
       await this.#parts?.settler.idle();
       this.#cancelGrace?.();
     }
@@ -206,6 +209,10 @@ export class Worker implements WorkerControls {
     return this.#isPausedByProgram || this.#abandoned >= this.#concurrency;
   }
 
+  #untilWoken(): Promise<void> {
+    return new Promise((resolve) => (this.#wake = resolve));
+  }
+
   #releaseWaiting(): Promise<void> {
     for (const message of this.#waiting) this.#keeper.drop(message);
     return releaseAll(this.#waiting.splice(0));
@@ -214,29 +221,25 @@ export class Worker implements WorkerControls {
   async #round({ prefetcher, keeper, settler, prefetch }: WorkerParts): Promise<void> {
     if (this.#isPaused && this.#waiting.length > 0) return this.#releaseWaiting();
     const { batch } = this.#options;
-    const places = this.#oneByOne ? 1 - this.#running.size : (this.#concurrency - this.#running.size) * batch.size;
+    const places = this.#oneByOne ? 1 - this.#taken : (this.#concurrency - this.#taken) * batch.size;
     const free = Math.max(0, places - this.#waiting.length);
     const size = prefetcher.sizeOf(free, this.#oneByOne ? free : places + prefetch - this.#waiting.length);
-    if (this.#isPaused || size <= 0) {
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-      return;
-    }
+    if (this.#isPaused || size <= 0) return this.#untilWoken();
     const fetched = await prefetcher.fetch(free, size, this.#poll.signal);
     const messages = fetched.filter((one) => !keeper.adopt(one) && !settler.adopt(one));
     this.#oneByOne = messages.some(({ alone }) => alone);
-    if (this.#oneByOne && messages.length + this.#running.size + this.#waiting.length > 1)
+    if (this.#oneByOne && messages.length + this.#taken + this.#waiting.length > 1)
       await releaseAll(messages.splice(0));
     for (const message of messages) {
       keeper.hold(message);
       this.#waiting.push(message);
     }
-    this.#startWaiting(this.#isDue, inThisTurn);
+    // Among several jobs, one that starts early would be acked alone.
+    this.#startWaiting(this.#isDue, this.#waiting.length <= batch.size ? inThisTurn : inOwnTurn);
   }
 
   get #mayStart(): boolean {
-    return this.#running.size < this.#concurrency && !this.#stopping && !this.#isPaused;
+    return this.#taken < this.#concurrency && !this.#stopping && !this.#isPaused;
   }
 
   /** Whether a batch that is not full starts without a wait. */
@@ -247,7 +250,7 @@ export class Worker implements WorkerControls {
   /** Plans a job for each full batch, and for the rest if it is due. */
   #startWaiting(isDue = this.#isDue, plan = inOwnTurn): void {
     const { size, waitMs } = this.#options.batch;
-    while (this.#mayStart && this.#running.size + this.#starting < this.#concurrency) {
+    while (this.#mayStart && this.#taken + this.#starting < this.#concurrency) {
       const left = this.#waiting.length - this.#starting * size;
       if (left <= 0) return;
       if (left < size && !isDue) {
@@ -268,14 +271,19 @@ export class Worker implements WorkerControls {
     this.#starting -= 1;
     const next = this.#mayStart ? this.#waiting.splice(0, this.#options.batch.size) : [];
     const messages = next.filter((message) => this.#keeper.holds(message));
-    if (messages.length > 0) {
-      const handled = this.#handle(messages).finally(() => {
-        this.#running.delete(handled);
-        this.#goOn();
-      });
-      this.#running.add(handled);
-    } else this.#goOn();
+    if (messages.length > 0) void this.#takePlace(messages);
+    else this.#goOn();
   };
+
+  async #takePlace(messages: readonly ReceivedMessage[]): Promise<void> {
+    this.#taken += 1;
+    try {
+      await this.#handle(messages);
+    } finally {
+      this.#taken -= 1;
+      this.#goOn();
+    }
+  }
 
   async #handle(messages: readonly ReceivedMessage[]): Promise<void> {
     const job = new Job(this.#options.closing);
@@ -334,20 +342,27 @@ export class Worker implements WorkerControls {
   }
 
   /** Reports a failure, and settles the message unless the handler has done so. */
-  async #conclude(message: ReceivedMessage, end: JobEnd, { aborter, overdue }: Job): Promise<void> {
-    const { onError, onDone, results, backoff } = this.#options;
-    const report = (error: unknown) => onError(error, message);
+  #conclude(message: ReceivedMessage, end: JobEnd, job: Job): Promise<void> | undefined {
+    const report = (error: unknown) => this.#options.onError(error, message);
     if ('error' in end) report(end.error);
-    else if (results && !message.settled) await ackWithResult(message, end, aborter.signal, report).catch(report);
+    else if (this.#options.results && !message.settled) {
+      const acked = ackWithResult(message, end, job.aborter.signal, report).catch(report);
+      return acked.then(() => this.#settle(message, end, job, report));
+    }
+    return this.#settle(message, end, job, report);
+  }
+
+  #settle(message: ReceivedMessage, end: JobEnd, { overdue }: Job, report: (error: unknown) => void) {
+    const { onDone, backoff } = this.#options;
     const isHeld = this.#keeper.drop(message);
     // A handler that gives up because of the stop costs the message no attempt.
     const isFree = this.#isInterrupted && overdue?.kind !== 'timeout' && !(end.error instanceof Reject);
     let settling: Promise<void> | undefined;
     if (!message.settled && !('error' in end)) settling = this.#ack(message, report);
     else if (!message.settled && isHeld)
-      settling = isFree ? message.release() : settleFailure(message, end.error, backoff);
+      settling = (isFree ? message.release() : settleFailure(message, end.error, backoff)).catch(report);
     if (onDone) ReceivedMessage.whenAcked(message, () => onDone(message, end.result));
-    await settling?.catch(report);
+    return settling;
   }
 
   /** Acks a message. Resolves as soon as the ack has left, so that the next job need not wait for the node's disk. */
@@ -359,12 +374,20 @@ export class Worker implements WorkerControls {
         this.#unconfirmed -= 1;
       };
       // The ack is written by the end of this turn. A prefetched job must not start before, because it may crash.
-      const onSent = () => (this.#waiting.length > 0 ? soon(resolve) : resolve());
+      const onSent = () => (this.#waiting.length > 0 ? this.#freeSoon(resolve) : resolve());
       const acked = mayGoOn ? ReceivedMessage.ackForWorker(message, onSent) : message.ack();
       acked.then(answered, (error) => {
         report(error);
         answered();
       });
+    });
+  }
+
+  /** Frees a place in the next turn. Places that are freed together are refilled by one fetch. */
+  #freeSoon(free: () => void): void {
+    if (this.#leftAcks.push(free) > 1) return;
+    soon(() => {
+      for (const one of this.#leftAcks.splice(0)) one();
     });
   }
 }

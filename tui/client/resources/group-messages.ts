@@ -17,7 +17,6 @@ import { type GroupPaths, messagePaths, queuePaths } from '../../../proto/http/p
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
-import { asDelivery } from '../receive/payload-bytes.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { MessageCall } from '../transport/message-call.ts';
@@ -68,21 +67,20 @@ export class GroupMessages {
    * have happened. An abort ends the poll, and gives back the messages that were on their way.
    */
   async receive(group: string, request: ReceiveRequest = {}, options: CallOptions = {}): Promise<Delivery[]> {
-    return (await GroupMessages.lease(this, group, request, knownOptions(options, receiveUsage))).map(asDelivery);
+    return await this.#receive('receiveJson', group, request, knownOptions(options, receiveUsage));
   }
 
-  /** Works like `receive`, but leaves the raw payloads of the socket as they are. */
-  static async lease(
-    from: GroupMessages,
-    group: string,
-    request: ReceiveRequest,
-    options: CallOptions,
-  ): Promise<Delivery[]> {
-    const { body } = await from.#carry('receive', group, request, options, request.waitMs);
+  /** Works like `receive`, but each `payload` may be the stored bytes, which saves parsing and base64. */
+  static receiveRaw(from: GroupMessages, group: string, request: ReceiveRequest, options: CallOptions) {
+    return from.#receive('receive', group, request, options);
+  }
+
+  async #receive(kind: MessageCall['kind'], group: string, request: ReceiveRequest, options: CallOptions) {
+    const { body } = await this.#carry(kind, group, request, options, request.waitMs);
     const { messages } = body as Deliveries;
     if (!options.signal?.aborted) return messages;
     const release = messages.map(({ lease }) => lease);
-    if (release.length > 0) await from.settle(group, { release }, { timeoutMs: releaseTimeoutMs }).catch(() => {});
+    if (release.length > 0) await this.settle(group, { release }, { timeoutMs: releaseTimeoutMs }).catch(() => {});
     throw options.signal.reason;
   }
 
@@ -180,7 +178,7 @@ export class GroupMessages {
     const group = this.#paths === queuePaths ? { queue: String(name) } : { subscription: String(name) };
     // A subscription has no one leader, because its partitions depend on its topics.
     const place = group.queue === undefined ? undefined : group;
-    const repeatable = kind === 'receive' ? 'once' : true;
+    const repeatable = kind === 'settle' ? true : 'once';
     const body = encodeJson(request);
     return this.#calls.carry({ kind, group, body, repeatable, place, waitMs, signal, timeoutMs, requestId, onSent });
   }

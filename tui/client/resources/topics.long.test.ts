@@ -5,6 +5,7 @@ import { withProxy } from '../../../broker/test/rig/with-proxy.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { connect } from '../connect.ts';
 import { rejection } from '../test/rejection.ts';
+import { sendUntilOnSocket } from '../test/send-until-on-socket.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
 const numbers = (count: number) => Array.from({ length: count }, (_, n) => n);
@@ -147,6 +148,7 @@ test('answers cut off in a storm of messages to topics and queues: each subscrip
       const onRetry = () => cuts++;
       const backoff = { baseMs: 2, maxMs: 20 };
       await using client = await connect({ nodes: proxy.address, learnNodes: false, token, backoff, onRetry });
+      await sendUntilOnSocket(client);
       let next = 0;
       const sender = async () => {
         while (next < 1_500) {

@@ -387,10 +387,12 @@ export class SendLane {
 
   /** The lowest undecided sequence number of the request's producer, for each partition of the request. */
   #decidedBelow({ producerId, firsts }: OpenRequest): (readonly [partition: number, sequence: number])[] {
-    return Array.from(firsts.keys(), (partition) => {
+    const below: [number, number][] = [];
+    for (const partition of firsts.keys()) {
       const oldest = this.#open.find((open) => open.producerId === producerId && open.firsts.has(partition))!;
-      return [partition, oldest.firsts.get(partition)!];
-    });
+      below.push([partition, oldest.firsts.get(partition)!]);
+    }
+    return below;
   }
 
   /** Time until the last message of the batch times out. */

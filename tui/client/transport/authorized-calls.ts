@@ -1,7 +1,7 @@
 import type { Deliveries } from '../../../proto/http/messages.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
-import { type MessageAnswer, type MessageCall, restCallOf } from './message-call.ts';
+import { isReceive, type MessageAnswer, type MessageCall, restCallOf } from './message-call.ts';
 import type { TokenSource } from './token-source.ts';
 import type { Answer, Call, FirstTry, Transport } from './transport.ts';
 
@@ -36,7 +36,7 @@ export class AuthorizedCalls {
   }
 
   readonly #overRest = async (call: MessageCall, first?: FirstTry): Promise<MessageAnswer> => {
-    if (call.kind !== 'receive') return this.call(restCallOf(call), first);
+    if (!isReceive(call)) return this.call(restCallOf(call), first);
     const isEmpty = ({ messages }: Deliveries) => messages.length === 0;
     const body = await this.poll(call.waitMs ?? 0, (waitMs) => restCallOf(call, waitMs), isEmpty, first);
     return { body, repeated: false, requestId: undefined };

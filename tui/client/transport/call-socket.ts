@@ -1,9 +1,10 @@
 import type { Socket } from 'node:net';
 import { decodeFrame, encodeFrame, frameKinds, unpackDeliveries } from '../../../proto/call-frames.ts';
 import { callSocket, frameOf, MessageReader, opcodes } from '../../../proto/call-socket.ts';
+import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { patienceMs } from './exchange-poll.ts';
 import { ExchangeError } from './http-exchange.ts';
-import type { MessageCall } from './message-call.ts';
+import { isReceive, type MessageCall } from './message-call.ts';
 import type { SocketTry } from './pool.ts';
 import { after } from './timers.ts';
 
@@ -11,6 +12,8 @@ import { after } from './timers.ts';
 interface OpenCall {
   /** Undefined once the try has ended. The map's discarded tables would keep its messages through two collections. */
   attempt: SocketTry | undefined;
+  /** Whether the answer may carry leased messages. */
+  readonly leases: boolean;
   readonly onAbort: () => void;
   /** Stops the call's timers. Only a call that lasts until a sweep has any. */
   stopTimers: (() => void) | undefined;
@@ -100,10 +103,11 @@ export class CallSocket {
     this.#usedAt = begun;
     if (call.kind === 'settle') this.#writeSoon(frame);
     else this.#write(frame);
-    const open: OpenCall = { attempt, onAbort: () => this.#abort(id, open), stopTimers: undefined };
+    const onAbort = () => this.#abort(id, open);
+    const open: OpenCall = { attempt, leases: isReceive(call), onAbort, stopTimers: undefined };
     this.#calls.set(id, open);
     if (++this.#waiting === 1) this.#socket.ref();
-    call.signal?.addEventListener('abort', open.onAbort);
+    call.signal?.addEventListener('abort', onAbort);
     if (timeoutMs < sweepMs) this.#startTimers(id, open);
     if (!this.#isSweepDue) setTimeout(this.#sweep, sweepMs).unref();
     this.#isSweepDue = true;
@@ -136,7 +140,7 @@ export class CallSocket {
   /** Breaks a silent socket. Its calls are cancelled first: if the node still reads, it releases their messages. */
   giveUp(): void {
     this.#hasFailed = true;
-    for (const [id, { attempt }] of this.#calls) if (attempt?.call.kind === 'receive') this.#cancel(id);
+    for (const [id, { leases }] of this.#calls) if (leases) this.#cancel(id);
     this.#socket.destroy(new Error('the connection has gone silent'));
   }
 
@@ -185,7 +189,7 @@ export class CallSocket {
   /** Ends an aborted call. A receive still waits for its answer, which may already carry leased messages. */
   #abort(id: number, open: OpenCall): void {
     const giveUp = () => this.#giveUpCall(id, open, 'aborted');
-    if (open.attempt?.call.kind !== 'receive') return void giveUp();
+    if (!open.leases) return void giveUp();
     this.#cancel(id);
     // This timer also runs in a test with a fake clock.
     AbortSignal.timeout(patienceMs.usual).addEventListener('abort', giveUp);
@@ -194,7 +198,7 @@ export class CallSocket {
   #giveUpCall(id: number, open: OpenCall, reason: ExchangeError['reason']): void {
     const attempt = this.#end(open);
     if (attempt === undefined) return;
-    if (attempt.call.kind === 'receive') this.#cancel(id);
+    if (open.leases) this.#cancel(id);
     this.#hasFailed ||= reason === 'timed out';
     // A call without an answer may mean that the connection is dead.
     if (this.#isRetired || reason !== 'aborted') void this.retire();
@@ -237,17 +241,23 @@ export class CallSocket {
 
   #takeAnswer(id: number, status: number, requestId: string | undefined, lastPart: Buffer): void {
     const open = this.#calls.get(id);
-    const isReceive = open?.attempt?.call.kind === 'receive';
     const isResult = status < 300;
     // Payloads and refusals outlive the buffer that they were read into.
-    const needsCopy = isReceive || !isResult || this.#parts.length > 0;
+    const needsCopy = open?.leases || !isResult || this.#parts.length > 0;
     const body = needsCopy ? Buffer.concat([...this.#parts.splice(0), lastPart]) : lastPart;
     if (open?.attempt !== undefined && isResult) {
-      const result = isReceive ? { messages: unpackDeliveries(body) } : JSON.parse(body.toString());
+      const result = parseResult(open.attempt.call, body);
       this.#end(open)!.onResult(result, requestId);
     } else if (open !== undefined) this.#end(open)?.onFailure({ status, body, header: () => undefined });
     this.#calls.delete(id);
   }
+}
+
+function parseResult({ kind }: MessageCall, body: Buffer): unknown {
+  if (kind === 'receive') return { messages: unpackDeliveries(body) };
+  const result = JSON.parse(body.toString());
+  if (kind === 'receiveJson') keepPayloadText(body, result);
+  return result;
 }
 
 function headOf({ group, requestId, idempotencyKey }: MessageCall): string {

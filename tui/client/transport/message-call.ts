@@ -8,14 +8,16 @@ export type Group = { readonly queue: string } | { readonly subscription: string
 
 /** A send, receive or settle. Its first try takes the node's socket if one is open. REST carries all other tries. */
 export interface MessageCall extends CallOptions, Pick<Call, 'repeatable' | 'waitMs' | 'place' | 'onSent'> {
-  /** `send` has a packed batch as its body. The other kinds have JSON. */
-  readonly kind: 'send' | 'sendJson' | 'receive' | 'settle';
+  /** `send` has a packed batch as its body. The answer to `receive` has raw payloads if it comes on the socket. */
+  readonly kind: 'send' | 'sendJson' | 'receive' | 'receiveJson' | 'settle';
   readonly body: string | Uint8Array;
   readonly group?: Group;
   readonly idempotencyKey?: string | undefined;
 }
 
 export type MessageAnswer = Pick<Answer, 'body' | 'repeated' | 'requestId'>;
+
+export const isReceive = ({ kind }: MessageCall): boolean => kind === 'receive' || kind === 'receiveJson';
 
 /** Returns the REST form of a call. `waitMs` shortens the wait of a receive. */
 export function restCallOf({ kind, group, idempotencyKey, ...call }: MessageCall, waitMs = call.waitMs): Call {

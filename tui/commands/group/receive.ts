@@ -2,7 +2,7 @@ import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { onOneLine } from '../../../proto/json-format.ts';
 import type { Delivery } from '../../client/client.ts';
 import { Fetcher } from '../../client/receive/fetcher.ts';
-import { asDelivery, payloadBytes } from '../../client/receive/payload-bytes.ts';
+import { payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { duration, flag, integer, text } from '../option.ts';
@@ -91,6 +91,6 @@ async function nextBatch(fetcher: Fetcher, max: number, waitMs: number, signal: 
   for (;;) {
     const batch = await fetcher.poll(max, until);
     if (batch === undefined) signal.throwIfAborted();
-    else if (batch.length > 0 || performance.now() >= until) return batch.map(asDelivery);
+    else if (batch.length > 0 || performance.now() >= until) return batch;
   }
 }

@@ -3,6 +3,8 @@ import type { Budget } from '../../core/memory/budget.ts';
 
 /** An answer or event up to this size counts for no budget. */
 const freeBytes = 64 * 1024;
+/** The responses that count already. */
+const counted = new WeakSet<object>();
 
 /** Counts a large answer or event until the result is disposed. Throws `too_many_requests` if it may be refused. */
 export function holdAnswer(budget: Budget, user: string, bytes: number, mayRefuse: boolean): Disposable | undefined {
@@ -15,9 +17,10 @@ export function holdAnswer(budget: Budget, user: string, bytes: number, mayRefus
 
 /** Counts a large answer until it is written. Only a GET is refused, because other calls have had their effect. */
 export function countAnswer(budget: Budget, user: string, { raw, request }: FastifyReply, bytes: number): void {
+  if (bytes <= freeBytes || counted.has(raw)) return;
   const { socket, method } = request;
-  const holding = holdAnswer(budget, user, bytes, method === 'GET');
-  if (holding === undefined) return;
+  const holding = holdAnswer(budget, user, bytes, method === 'GET')!;
+  counted.add(raw);
   const giveBack = () => {
     socket.off('close', giveBack);
     holding[Symbol.dispose]();

@@ -1,4 +1,5 @@
 import { BrowseQuery } from '../../../proto/http/messages.ts';
+import { limits } from '../../../proto/limits.ts';
 import { Entry, type IEntry, type IMessage } from '../../../proto/log-messages.ts';
 import { fromMessageUuid, toMessageUuid } from '../../../proto/message-uuid.ts';
 import { deadHeaderPrefix, decodeOptions, deliveryOptions } from '../../../proto/options.ts';
@@ -146,7 +147,11 @@ async function readNewest(target: Target, selection: TopicSelection, limit: numb
     isKnown = true;
     const own = rows.map((row) => ({ ...messageOfRow(port.partition, row), offset: row.offset }));
     newest = [...newest, ...own].sort((a, b) => b.publishedAt - a.publishedAt || b.offset - a.offset);
-    newest = newest.slice(0, limit);
+    let bytes = 0;
+    newest = newest.filter(({ payload }, index) => {
+      bytes += payload.length;
+      return index < limit && bytes <= limits.bodyBytesMax;
+    });
   }
   if (!isKnown) await target.mustExist();
   return newest;

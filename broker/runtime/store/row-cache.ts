@@ -64,7 +64,8 @@ export class RowCache {
       bytes += length;
       ends.push(bytes);
     }
-    if (bytes > this.#bytesMax / 4) return;
+    // A third of the default size fits the largest message, so its readers share one copy.
+    if (bytes > this.#bytesMax / 3) return;
     const chunk = { partition, baseOffset, joined: join(entries, bytes), ends };
     const chunks = this.#chunks.get(partition) ?? new ChunkQueue();
     this.#chunks.set(partition, chunks);

@@ -94,6 +94,13 @@ sqsTest('messages cross between SQS and REST unchanged', async (node) => {
   assert.equal([bytes!.Body, bytes!.MessageAttributes], ['AP8=', { 'chasqui.encoding': string('base64') }]);
 });
 
+sqsTest('a message over the limit of SQS, which another client sent, is received whole', async (node) => {
+  const { name, at } = await node.queue();
+  const payloadBase64 = Buffer.alloc(4 * 2 ** 20, 0xff).toString('base64');
+  await node.rest('POST', `/queues/${name}/messages`, { messages: [{ payloadBase64 }] });
+  assert.ok((await node.next(at)).Body === payloadBase64);
+});
+
 sqsTest('a message that is received too often moves with its id, count and large attributes', async (node) => {
   const dead = await node.queue();
   const source = await node.queue({ RedrivePolicy: `{"deadLetterTargetArn":"${dead.arn}","maxReceiveCount":2}` });

@@ -121,13 +121,14 @@ class FeedStream {
     }
     for (let at = seen; at < messages.length; at++) {
       const id = at === messages.length - 1 ? cursor : ids[at]!;
-      await this.#write(feedEvent(id, messages[at]!, this.#options.payloadText));
+      const { identity, payloadText } = this.#options;
+      using _unsent = holdAnswer(this.#edge.router.memory.answers, identity.user, messages[at]!.payload.length, true);
+      await this.#write(feedEvent(id, messages[at]!, payloadText));
     }
     this.#lastId = cursor;
   }
 
   async #write(bytes: Buffer | string): Promise<void> {
-    using _unsent = holdAnswer(this.#edge.router.memory.answers, this.#options.identity.user, bytes.length, true);
     if (!this.#raw.write(bytes)) await once(this.#raw, 'drain', { signal: this.#signal });
     this.#wroteAt = this.#edge.clock.steady();
   }

@@ -21,6 +21,7 @@ import { streamFeed } from '../events/feed-stream.ts';
 import { withInstants } from '../instant.ts';
 import { feedPageJson, latestMessagesJson } from '../message-json.ts';
 import type { HttpEdge } from '../request-handling.ts';
+import { countAnswer } from '../unsent-answers.ts';
 
 const route = routesOf('messages');
 const keptSeconds = limits.feedKeepMs / 1000;
@@ -59,7 +60,11 @@ export const feedRoutes = [
       // messages.
       const waitMs = cursor === undefined ? 0 : (requestedMs ?? 0);
       using call = edge.waiting.begin(reply, identity, waitMs);
-      return feedPageJson(await edge.router.feed(identity, { ...feed, cursor, waitMs }, call.signal), payloadText);
+      const page = await edge.router.feed(identity, { ...feed, cursor, waitMs }, call.signal);
+      // One message can end many polls at once. They must not all build their answers before the first one counts.
+      const bytes = page.messages.reduce((sum, { payload }) => sum + payload.length, 0);
+      countAnswer(edge.router.memory.answers, identity.user, reply, bytes);
+      return feedPageJson(page, payloadText);
     },
   }),
 

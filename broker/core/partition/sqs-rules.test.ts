@@ -72,12 +72,12 @@ test('a message that keeps its key order follows a delayed one: uncommitted, com
     committed: (leader) => leader.store(),
     restored(leader) {
       leader.store();
+      leader.checkpoint();
       leader.failOver();
     },
     due(leader) {
       leader.store();
-      leader.slowDown();
-      leader.pass(5_000);
+      leader.now += 5_000;
     },
   };
   for (const [state, act] of Object.entries(between)) {

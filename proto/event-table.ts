@@ -99,6 +99,10 @@ export const eventTable = {
     level: 'warn',
     text: 'This node has stored 16 MiB of MQTT wills beyond the full quota of {user}. It drops further ones until the quota has room.',
   },
+  publish_dropped: {
+    level: 'warn',
+    text: 'This node drops publishes of the MQTT client {client} of {user}. {problem}',
+  },
   dead_letters: { level: 'warn', text: '{count} new dead letters in the {kind} {name}.' },
   moved_letters_wait: {
     level: 'warn',
@@ -160,6 +164,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'a-store-is-damaged': ['store_set_aside'],
   'sends-are-refused': ['sends_refused', 'sends_accepted', 'leaders_missing', 'leaders_complete'],
   'copies-are-missing': ['node_catching_up', 'node_in_sync', 'copies_moving', 'copies_moved', 'copies_fetched'],
+  'mqtt-publishes-are-dropped': ['publish_dropped'],
   'dead-letters-pile-up': ['dead_letters'],
   'a-schedule-sends-nothing': ['schedule_skipped'],
   'webhooks-wait': ['webhooks_limited', 'webhooks_out_of_files'],

@@ -39,6 +39,7 @@ export const storedKinds = {
   dead: { words: 'the dead letters', wayOut: 'Redrive or purge them' },
   retention: { words: 'the retention', wayOut: 'Acks do not free it. Lower its --retention or --retention-bytes' },
   retained: { words: 'the retained messages', wayOut: 'Clear some with an empty retained message' },
+  sessions: { words: 'the waiting messages', wayOut: 'Connect the MQTT client, or run chasqui client rm' },
 } as const;
 export type StoredKind = keyof typeof storedKinds;
 
@@ -46,7 +47,7 @@ export type StoredKind = keyof typeof storedKinds;
 export interface Filler {
   readonly stored: StoredKind;
   readonly bytes: number;
-  readonly kind: 'queue' | 'subscription' | 'topic';
+  readonly kind: 'queue' | 'subscription' | 'topic' | 'session';
   /** Absent if the reader may not see it. */
   readonly name?: string;
 }

@@ -30,7 +30,7 @@ export const nodeMetricTable = {
   },
   chasqui_quotas_full: {
     type: 'gauge',
-    help: 'Users whose quota of bytes is full, by its largest part: messages, dead, retention or retained. Each node counts the whole cluster.',
+    help: 'Users whose quota of bytes is full, by its largest part: messages, dead, retention, retained or sessions. Each node counts the whole cluster.',
     labels: ['stored'],
   },
   chasqui_messages: { type: 'gauge', help: 'Unsettled messages and dead letters.', labels: ['state'] },

@@ -7,6 +7,7 @@ import { payerOf, type TopicRecord } from '../core/catalog/catalog-record.ts';
 import { type Actor, may, publicTopics, type Thing } from '../core/catalog/may.ts';
 import { mustReadPart, type ReadablePart, readableParts, routesOf } from '../core/catalog/readers.ts';
 import { messageSize } from '../core/group/group-fold.ts';
+import { payingPublisher } from '../core/partition/over-quota.ts';
 import { coreFilters, isAddress, markPrivate } from '../core/routing/filter.ts';
 import { messageOverheadBytes } from '../runtime/queries/stored-bytes.ts';
 import type { Directory } from './directory.ts';
@@ -215,7 +216,10 @@ export class MqttTopics {
     };
     const passesQuota =
       sender === 'will' &&
-      this.#directory.fullQuotas.admitWill(payerOf(topic), messageSize(message) + messageOverheadBytes);
+      this.#directory.fullQuotas.admitWill(
+        payingPublisher(topic, message) ?? payerOf(topic),
+        messageSize(message) + messageOverheadBytes,
+      );
     this.#queueFor(topic, address).add({ message, ttlMs: given.ttlMs, sender, passesQuota, signal, finish });
   }
 

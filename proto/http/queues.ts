@@ -173,6 +173,12 @@ export const Stats = component('Stats', {
         description: 'Full quotas of bytes: your own, and for an admin up to 100. Absent if there are none',
       }),
     ),
+    droppedPublishes: Type.Optional(
+      Type.Array(exact({ user: Type.String(), sentence: Type.String() }), {
+        description:
+          'MQTT publishes refused in the last five minutes, by user and node: your own, and for an admin up to 100',
+      }),
+    ),
     traffic: Type.Optional(Traffic),
     programs: optionalInteger({ minimum: 0, description: 'Programs that use this node, besides the caller' }),
   }),

@@ -44,10 +44,12 @@ const used = exact(optionInputs(quotaOptions), {
 });
 const filledBy = Type.Array(
   exact({
-    stored: oneOf(['messages', 'dead', 'retention', 'retained']),
+    stored: oneOf(['messages', 'dead', 'retention', 'retained', 'sessions']),
     bytes: Type.Integer(),
-    kind: oneOf(['queue', 'subscription', 'topic']),
-    name: Type.String({ description: 'The queue, subscription or topic that has the most of these bytes' }),
+    kind: oneOf(['queue', 'subscription', 'topic', 'session']),
+    name: Type.String({
+      description: 'The queue, subscription, topic or MQTT session that has the most of these bytes',
+    }),
   }),
   { description: 'With `used`, if the user has a quota of bytes: its use by kind, the largest first' },
 );

@@ -1,12 +1,22 @@
 import type { IMessage } from '../../../proto/log-messages.ts';
+import { reservedTopic } from '../../../proto/mqtt-names.ts';
 import { type Identity, shareOwner } from '../group/group-definition.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { OverQuota, Refused } from './partition-input.ts';
 
-/** The owner's name, or the id of an automatic topic or a `$share` group. Only the catalog knows who pays for these. */
+/** The owner's name, or the id of an automatic topic, a `$share` group or a session. The catalog knows who pays for it. */
 export type Payer = string | number;
 
-export const payerKey = ({ owner, id }: Identity): Payer => (owner === shareOwner ? id : owner || id);
+export const payerKey = ({ owner, id }: Pick<Identity, 'id' | 'owner'>): Payer =>
+  owner === shareOwner ? id : owner || id;
+
+/**
+ * The publisher who pays for a message in place of its topic's payer. The built-in topic may have no owner, and only its
+ * retained messages outlast its retention.
+ */
+export function payingPublisher({ name, owner }: Identity, { retain, publishedBy }: IMessage): string | undefined {
+  return retain && owner === '' && name === reservedTopic ? (publishedBy ?? undefined) : undefined;
+}
 
 /** Refuses a message for a queue or topic whose owner's quota is full. Clearing a retained message is allowed. */
 export function refuseOverQuota(full: OverQuota, fold: GroupFold, message: IMessage): Refused | undefined {
@@ -14,5 +24,5 @@ export function refuseOverQuota(full: OverQuota, fold: GroupFold, message: IMess
   const id = message.stream ?? 0;
   const target = fold.groups.get(id) ?? fold.topics.get(id);
   if (message.retain && !message.payload?.length && fold.retained.get(id, message.address ?? '')) return undefined;
-  return target && full.get(payerKey(target.definition));
+  return target && full.get(payingPublisher(target.definition, message) ?? payerKey(target.definition));
 }

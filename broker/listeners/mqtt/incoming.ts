@@ -209,10 +209,12 @@ export class Incoming {
   }
 
   #answer({ topic, qos, packetId }: Publish, refusal: MqttError | undefined): void {
-    const { connection, counts, wantsReasons } = this.#client;
+    const { id, actor, context, connection, counts, wantsReasons } = this.#client;
     if (refusal !== undefined) {
       if (!finalReasons.has(refusal.reason)) throw refusal;
-      counts.noteDrop('refused', `A message to ${topic} was refused: ${refusal.message}`);
+      const problem = `A message to ${topic} was refused: ${refusal.message}`;
+      counts.noteDrop('refused', problem);
+      context.router.clients.dropped.note(actor.user, id, problem);
     }
     if (qos === 0) return;
     const type = qos === 1 ? 'puback' : 'pubrec';

@@ -19,6 +19,7 @@ import type { StatsView } from '../lists/list-types.ts';
 import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
 import type { ClientSessions } from '../sessions/client-sessions.ts';
 import { DeliveryMeter } from './delivery-meter.ts';
+import { DroppedPublishes, type DropReport, dropReportsMax } from './dropped-publishes.ts';
 import { explainClient, explainFilters, getsMessages } from './explain-client.ts';
 
 /** A node that takes longer to list its connections counts as down. */
@@ -29,10 +30,16 @@ const deliveriesMs = 500;
 const neverMs = 0xffff_ffff * 1000;
 
 /** The deliveries of a node to one user's MQTT clients: their rate, and their number in each second. */
-type Deliveries = { readonly perSecond: number; readonly counts: number[] };
+interface Deliveries {
+  readonly perSecond: number;
+  readonly counts: number[];
+  /** Set in an extra item without deliveries, which a node of an older release ignores. */
+  readonly dropped?: DropReport;
+}
 
 /** Lists and manages MQTT clients. Sessions come from the catalog, and connections from the nodes that hold them. */
 export class RoutedClients implements ClientCalls {
+  readonly dropped: DroppedPublishes;
   readonly #directory: Directory;
   readonly #sessions: ClientSessions;
   readonly #meters = new Map<string, DeliveryMeter>();
@@ -42,6 +49,7 @@ export class RoutedClients implements ClientCalls {
   constructor(directory: Directory, sessions: ClientSessions) {
     this.#directory = directory;
     this.#sessions = sessions;
+    this.dropped = new DroppedPublishes(directory.runtime);
   }
 
   async list(actor: Actor, given: ListClients): Promise<ClientPage> {
@@ -110,7 +118,7 @@ export class RoutedClients implements ClientCalls {
     return this.#meters.get(user)!;
   }
 
-  /** Adds the deliveries to the MQTT clients that the actor may see to the outgoing traffic of the totals. */
+  /** Adds the deliveries and the dropped publishes of the MQTT clients that the actor may see to the totals. */
   async withDeliveries(actor: Actor, stats: StatsView): Promise<StatsView> {
     if (!may(actor, 'manageOwnClients')) return stats;
     const { traffic } = stats.node;
@@ -119,11 +127,16 @@ export class RoutedClients implements ClientCalls {
     const user = may(actor, 'manageClients') ? undefined : actor.user;
     const { answers } = await this.#askNodes<Deliveries>({ what: 'deliveries', user, names: [], span });
     let { outPerSecond } = stats.node;
-    for (const { perSecond, counts } of [...answers.values()].flat()) {
+    const items = [...answers.values()].flat();
+    for (const { perSecond, counts } of items) {
       outPerSecond += perSecond;
       for (const [at, count] of counts.entries()) if (traffic && traffic.out[at] !== null) traffic.out[at]! += count;
     }
-    return { ...stats, node: { ...stats.node, outPerSecond } };
+    const droppedPublishes = items.flatMap(({ dropped }) => dropped ?? []).slice(0, dropReportsMax);
+    return {
+      ...stats,
+      node: { ...stats.node, outPerSecond, ...(droppedPublishes.length > 0 && { droppedPublishes }) },
+    };
   }
 
   /** Lists, describes or closes this node's MQTT connections for a cluster-wide call. The caller checks the rights. */
@@ -133,7 +146,10 @@ export class RoutedClients implements ClientCalls {
     if (question.what === 'deliveries') {
       const [{ user, span }, { now }] = [question, this.#directory.runtime];
       const busy = [...this.#meters].filter(([name, { lastAt }]) => name === (user ?? name) && now - lastAt < 300_000);
-      return busy.map(([, meter]) => ({ perSecond: meter.rate(now), counts: meter.history(span.from, span.until) }));
+      return [
+        ...busy.map(([, meter]) => ({ perSecond: meter.rate(now), counts: meter.history(span.from, span.until) })),
+        ...this.dropped.recent(user).map((dropped) => ({ perSecond: 0, counts: [], dropped })),
+      ];
     }
     if (question.what === 'names') {
       const own = [...local.list()].filter((one) => this.#isWanted(one, question.user, question.receives));

@@ -82,6 +82,7 @@ export interface StatsView {
     readonly subscriptions?: number;
     readonly missingPartitions?: number;
     readonly fullQuotas?: readonly { readonly user: string; readonly sentence: string }[];
+    readonly droppedPublishes?: readonly { readonly user: string; readonly sentence: string }[];
     readonly traffic?: Traffic | undefined;
   };
   readonly queues: readonly QueueView[];

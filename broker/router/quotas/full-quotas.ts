@@ -3,16 +3,17 @@ import { withTopicPrivacy } from '../../core/catalog/allowed.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { quotaRefusal } from '../../core/catalog/quotas.ts';
 import type { Refused } from '../../core/partition/partition-input.ts';
+import type { ClientRecord } from '../../core/session/client-record.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 
-/** A user's stored bytes of one kind, and the queue, topic or subscription that has the most of them. */
+/** A user's stored bytes of one kind, and the queue, topic, subscription or session that has the most of them. */
 export interface Use {
   readonly stored: StoredKind;
   readonly bytes: number;
-  readonly largest: GroupRecord | TopicRecord;
+  readonly largest: GroupRecord | TopicRecord | ClientRecord;
 }
 
-type IsShown = (record: Use['largest']) => boolean;
+type IsShown = (record: GroupRecord | TopicRecord) => boolean;
 
 /** A quota of bytes that is full, or was full a moment ago. */
 interface FullQuota {
@@ -31,8 +32,15 @@ export const willBytesMax = 16 * 1024 * 1024;
 /** A quota must have room for this long before an event says so. A busy queue reaches its quota many times a minute. */
 const calmMs = 60_000;
 
-export function fillerOf({ stored, bytes, largest }: Use, isShown: IsShown): Filler {
-  return { stored, bytes, kind: largest.kind, ...(isShown(largest) && { name: largest.name }) };
+/** Describes a use. Without `isShown`, it is for the user or an admin, who alone learn the name of a session. */
+export function fillerOf({ stored, bytes, largest }: Use, isShown?: IsShown): Filler {
+  const isNamed = isShown === undefined || (largest.kind !== 'client' && isShown(largest));
+  return {
+    stored,
+    bytes,
+    kind: largest.kind === 'client' ? 'session' : largest.kind,
+    ...(isNamed && { name: largest.name }),
+  };
 }
 
 /** Knows whose quota of bytes is full, and what fills it. It reports both to operators. */
@@ -77,7 +85,7 @@ export class FullQuotas {
       if (this.#quotas.has(user)) continue;
       const limit = byteLimits.get(user)!;
       this.#quotas.set(user, { since: now, limit, use, fullAt: steadyNow, willBytes: 0 });
-      const filler = fillerText(use && fillerOf(use, () => true));
+      const filler = fillerText(use && fillerOf(use));
       events.note('quota_full', { user, limit, filler }, occurrence(user, limit));
     }
   }

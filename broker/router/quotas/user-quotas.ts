@@ -1,4 +1,4 @@
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
+import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { Filler, Quotas } from '../../../proto/quotas.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
@@ -92,8 +92,7 @@ export class UserQuotas {
     return users.map((user) => {
       const parts = partsByUser && this.#sums.size === ports.all.length && (partsByUser.get(user.username) ?? []);
       const maxBytes = parts && { maxBytes: sumOf(parts) };
-      const filledBy = parts &&
-        user.maxBytes && { filledBy: usesOf(catalog, parts).map((use) => fillerOf(use, () => true)) };
+      const filledBy = parts && user.maxBytes && { filledBy: usesOf(catalog, parts).map((use) => fillerOf(use)) };
       const maxConnections = Math.max(0, ...byNode.map((byUser) => byUser.get(user.username)?.length ?? 0));
       return {
         ...user,
@@ -124,8 +123,7 @@ export class UserQuotas {
     };
     await Promise.all(directory.ports.all.map(ask));
     const { catalog } = directory;
-    const userOf = (payer: Payer) => (typeof payer === 'string' ? payer : payerOf(catalog.definitionById(payer)));
-    const partsByUser = Map.groupBy([...this.#sums.values()].flat(), ({ payer }) => userOf(payer));
+    const partsByUser = Map.groupBy([...this.#sums.values()].flat(), ({ payer }) => userOf(catalog, payer));
     const largestUses = new Map<string, Use | undefined>();
     for (const [user, limit] of catalog.quotaIndex.byteLimits) {
       const parts = partsByUser.get(user) ?? [];
@@ -155,6 +153,13 @@ export class UserQuotas {
 
 const sumOf = (parts: readonly { readonly bytes: number }[]) => parts.reduce((sum, { bytes }) => sum + bytes, 0);
 
+/** The user whom a partition's payer stands for. Sessions count once every node knows of that rule. */
+function userOf(catalog: CatalogFold, payer: Payer): string {
+  if (typeof payer === 'string') return payer;
+  const session = catalog.featureLevel >= sharesFeatureLevel ? catalog.clientById(payer) : undefined;
+  return session?.user ?? payerOf(catalog.definitionById(payer));
+}
+
 /** Converts a sum from a leader of an older release. It names no queue or topic, so it is part of no `Use`. */
 function toPart([payer, bytes]: readonly [Payer, number]): StoredPart {
   return { payer, stored: 'messages', bytes, largest: { id: 0, bytes: 0 } };
@@ -169,7 +174,7 @@ function usesOf(catalog: CatalogFold, parts: readonly StoredPart[]): Use[] {
       ({ id }) => id,
     );
     const [id] = [...byId].reduce((most, one) => (sumOf(one[1]) > sumOf(most[1]) ? one : most));
-    const largest = catalog.groupById(id) ?? catalog.topicById(id);
+    const largest = catalog.groupById(id) ?? catalog.topicById(id) ?? catalog.clientById(id);
     return largest ? [{ stored, bytes: sumOf(ofKind), largest }] : [];
   });
   return uses.sort((a, b) => b.bytes - a.bytes);

@@ -3,7 +3,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IMessage } from '../../../proto/log-messages.ts';
 import { payerOf } from '../../core/catalog/catalog-record.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
-import { payerKey } from '../../core/partition/over-quota.ts';
+import { payerKey, payingPublisher } from '../../core/partition/over-quota.ts';
 import type { Producer, PublishOutcome, Refused } from '../../core/partition/partition-input.ts';
 import { Batched } from '../../runtime/batched.ts';
 import type { Directory } from '../directory.ts';
@@ -124,7 +124,9 @@ export class PublishQueue {
     if (message.qos === storedQos0) return false;
     const { catalog } = this.#directory;
     if (sender !== 'mqtt5') return sender === 'mqtt3';
-    return catalog.user(payerOf(catalog.topicById(message.stream!)))?.quotas?.mqtt5WhenFull !== 'refuse';
+    const topic = catalog.topicById(message.stream!);
+    const payer = (topic && payingPublisher(topic, message)) ?? payerOf(topic);
+    return catalog.user(payer)?.quotas?.mqtt5WhenFull !== 'refuse';
   }
 
   #isBehindWaiting(queued: QueuedMessage): boolean {
@@ -157,7 +159,7 @@ export class PublishQueue {
   #stillWaits(queued: QueuedMessage): boolean {
     const { catalog, overQuota, runtime } = this.#directory;
     const topic = catalog.topicById(queued.message.stream!);
-    const isFull = topic !== undefined && overQuota.has(payerKey(topic));
+    const isFull = topic !== undefined && overQuota.has(payingPublisher(topic, queued.message) ?? payerKey(topic));
     return isFull && !queued.signal?.aborted && !runtime.notServing && this.#mayWait(queued);
   }
 

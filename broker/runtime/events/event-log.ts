@@ -32,6 +32,7 @@ const maxByCode: Partial<Record<EventCode, number>> = {
   purged: 100,
   message_deleted: 50,
   topic_created: 20,
+  publish_dropped: 20,
   token_expires: 50,
   quota_full: 50,
   quota_has_room: 50,

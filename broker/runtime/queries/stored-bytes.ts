@@ -2,7 +2,7 @@ import type { IRetainedBlock } from '../../../proto/log-messages.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
 import type { Identity } from '../../core/group/group-definition.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
-import { type Payer, payerKey } from '../../core/partition/over-quota.ts';
+import { type Payer, payerKey, payingPublisher } from '../../core/partition/over-quota.ts';
 import { activeGroups } from './partition-counts.ts';
 import type { Answers, QueryOf, StoredPart } from './partition-query.ts';
 import { type QuerySource, readEntries } from './query-source.ts';
@@ -12,8 +12,18 @@ export const messageOverheadBytes = 100;
 /** One count stops reading retained messages after about this many bytes. The next counts read the rest. */
 const readBytesMax = 1024 * 1024;
 
+interface KnownSizes {
+  readonly trimmed: number;
+  readonly offsets: readonly number[];
+  readonly sizes: readonly number[];
+  /** The publishers who pay for their messages, by offset. Empty for most topics. */
+  readonly publishers: ReadonlyMap<number, string>;
+  /** The bytes with their overhead, by paying publisher. The key `undefined` stands for the topic's payer. */
+  readonly sums: ReadonlyMap<string | undefined, number>;
+}
+
 /** The sizes of retained messages that are older than their topic's retention. The retained index has no sizes. */
-const knownSizes = new WeakMap<IRetainedBlock, { trimmed: number; offsets: number[]; sizes: number[] }>();
+const knownSizes = new WeakMap<IRetainedBlock, KnownSizes>();
 
 /** Sums the bytes that count for quotas in this partition. Nodes of an older release ask for one sum for each payer. */
 export async function storedBytes(source: QuerySource, query: QueryOf<'storedBytes'>): Promise<Answers['storedBytes']> {
@@ -26,14 +36,15 @@ export async function storedBytes(source: QuerySource, query: QueryOf<'storedByt
 
 /** Sums the bytes by payer and kind. It skips idle queues and subscriptions that are empty. */
 async function storedParts(source: QuerySource): Promise<StoredPart[]> {
-  const { topics } = source.log.fold;
+  const { topics, inboxes } = source.log.fold;
   const parts: Record<StoredKind, Map<Payer, StoredPart>> = {
     messages: new Map(),
     dead: new Map(),
     retention: new Map(),
     retained: new Map(),
+    sessions: new Map(),
   };
-  const add = (definition: Identity, stored: StoredKind, size: number, count: number) => {
+  const add = (definition: Pick<Identity, 'id' | 'owner'>, stored: StoredKind, size: number, count: number) => {
     const payer = payerKey(definition);
     const own = { id: definition.id, bytes: size + count * messageOverheadBytes };
     const part = parts[stored].get(payer) ?? { payer, stored, bytes: 0, largest: own };
@@ -46,14 +57,16 @@ async function storedParts(source: QuerySource): Promise<StoredPart[]> {
     if (dead.count > 0) add(definition, 'dead', dead.bytes, dead.count);
   }
   for (const { definition, kept, keptBytes } of topics.values()) add(definition, 'retention', keptBytes, kept);
+  for (const { session: id, waiting } of inboxes.bySession.values())
+    if (waiting.count > 0) add({ id, owner: '' }, 'sessions', waiting.bytes, waiting.count);
   for (const [definition, bytes] of await olderRetainedBytes(source)) add(definition, 'retained', bytes, 0);
   return Object.values(parts).flatMap((byPayer) => [...byPayer.values()]);
 }
 
 /** Sums each topic's retained messages that are older than its retention, with their overhead. */
-async function olderRetainedBytes(source: QuerySource): Promise<ReadonlyMap<Identity, number>> {
+async function olderRetainedBytes(source: QuerySource): Promise<[payer: Identity, bytes: number][]> {
   const { topics, retained } = source.log.fold;
-  const sums = new Map<Identity, number>();
+  const parts: [Identity, number][] = [];
   let readBytes = 0;
   for (const block of [...retained.parts.values()]) {
     const topic = topics.get(block.topic!);
@@ -64,15 +77,25 @@ async function olderRetainedBytes(source: QuerySource): Promise<ReadonlyMap<Iden
     const known = knownSizes.get(block);
     if ((known?.trimmed !== trimmed || known.offsets.length !== offsets.length) && readBytes < readBytesMax) {
       const byOffset = new Map(known?.offsets.map((offset, index) => [offset, known.sizes[index]!]));
+      const publishers = new Map([...(known?.publishers ?? [])].filter(([offset]) => offsets.includes(offset)));
       const unknown = offsets.filter((offset) => !byOffset.has(offset));
       for await (const { offset, entry } of readEntries(source, unknown)) {
         byOffset.set(offset, messageSize(entry.message!));
         readBytes += byOffset.get(offset)! + messageOverheadBytes;
+        const publisher = payingPublisher(definition, entry.message!);
+        if (publisher !== undefined) publishers.set(offset, publisher);
       }
-      knownSizes.set(block, { trimmed, offsets, sizes: offsets.map((offset) => byOffset.get(offset) ?? 0) });
+      const sizes = offsets.map((offset) => byOffset.get(offset) ?? 0);
+      const sums = new Map<string | undefined, number>();
+      for (const [index, offset] of offsets.entries())
+        sums.set(
+          publishers.get(offset),
+          (sums.get(publishers.get(offset)) ?? 0) + sizes[index]! + messageOverheadBytes,
+        );
+      knownSizes.set(block, { trimmed, offsets, sizes, publishers, sums });
     }
-    const bytes = knownSizes.get(block)?.sizes.reduce((sum, size) => sum + size, 0) ?? 0;
-    sums.set(definition, (sums.get(definition) ?? 0) + bytes + offsets.length * messageOverheadBytes);
+    for (const [publisher = '', bytes] of knownSizes.get(block)?.sums ?? [])
+      parts.push([{ ...definition, owner: definition.owner || publisher }, bytes]);
   }
-  return sums;
+  return parts;
 }

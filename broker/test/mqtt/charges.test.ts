@@ -100,6 +100,51 @@ testUsers('the group of a disabled maker goes on, and is charged to another memb
   assert.equal(await (await fay.connect(stays('a'))).payloads(1), ['kept']);
 });
 
+testUsers("the waiting messages of a session count in its user's quota", async (node, eve, fay, cam) => {
+  await node.call('PATCH', `/users/${eve.name}`, { maxBytes: 20_000 });
+  await subscribeAndLeave(eve, 'phone', `${cam}/#`);
+  for (const _ of numbers(2)) await fay.publish(`${cam}/door`, picture);
+  assert.equal((await eve.call('GET', '/users/me')).body.filledBy, [
+    { stored: 'sessions', bytes: 20_200, kind: 'session', name: `${eve.name}/phone` },
+  ]);
+  await eve.call('DELETE', `/clients/${eve.name}/phone`);
+  assert.is((await usedBy(eve)).maxBytes, 0);
+});
+
+testUsers('old retained messages below @mqtt count for their publisher', async (node, eve, fay) => {
+  await node.call('PATCH', `/users/${eve.name}`, { maxBytes: 20_000 });
+  const [device, other] = [await eve.connect(), await fay.connect()];
+  for (const n of numbers(2)) await device.publish(`/eve/${n}`, picture, { retain: true });
+  await node.call('PATCH', '/topics/@mqtt', { retentionMs: 1_000 });
+  await waitUntil('the retention has passed', async () => (await usedBy(eve)).maxBytes === 20_200);
+  assert.is(await device.publish('/eve/2', picture, { retain: true }), quotaExceeded);
+  assert.is(await other.publish('/fay/0', picture, { retain: true }), 0);
+  assert.is(await device.publish('/eve/0', '', { retain: true }), 0);
+});
+
+testUsers(
+  'a dropped publish is reported to its user and to admins, also after the client has left',
+  async (node, eve, fay) => {
+    await node.call('POST', '/topics', { name: 'vault', private: true });
+    const device = await eve.connect({ protocolVersion: 4, clientId: 'lamp' });
+    for (const _ of numbers(2)) await device.publish('vault/door', 'open');
+    await device.disconnect();
+    const [{ user, sentence }] = (await eve.call('GET', '/stats')).body.node.droppedPublishes;
+    assert.is(user, eve.name);
+    assert.match(
+      sentence,
+      /^Dropped MQTT publishes: 2, the last from the client lamp. A message to vault\/door was refused/,
+    );
+    assert.is((await fay.call('GET', '/stats')).body.node.droppedPublishes, undefined);
+    const { events } = await node.call('GET', '/cluster/events');
+    const own = events.filter(({ facts }: { facts: { client?: string } }) => facts.client === 'lamp');
+    assert.equal(
+      own.map(({ code }: { code: string }) => code),
+      ['publish_dropped'],
+    );
+  },
+);
+
 test('one user gets three quarters of the sessions, wildcard sessions and automatic topics that others leave', () =>
   withLimits({ clientSessionsMax: 8, wildcardSessionsMax: 4, automaticTopicsMax: 4 }, () =>
     withMqttNode({}, async (node) => {

@@ -6,13 +6,16 @@ const password = 'correct horse battery';
 
 export const grantPath = (user: string, pattern: string): string => `/grants/${user}/${encodeURIComponent(pattern)}`;
 
+/** The node at which a person makes calls. */
+export type Door = Pick<MqttNode, 'url' | 'connect'>;
+
 /** A user of a node, who makes REST calls and connects over MQTT. */
 export class Person {
   readonly name: string;
-  readonly #node: MqttNode;
+  readonly #node: Door;
   #token: string;
 
-  constructor(node: MqttNode, name: string, token = '') {
+  constructor(node: Door, name: string, token = '') {
     this.#node = node;
     this.name = name;
     this.#token = token;
@@ -55,7 +58,11 @@ export class Person {
   }
 }
 
-export async function signUp(node: MqttNode, username: string, { admin = false } = {}): Promise<Person> {
+export async function signUp(
+  node: Door & Pick<MqttNode, 'call'>,
+  username: string,
+  { admin = false } = {},
+): Promise<Person> {
   await node.call('POST', '/users', { username, password });
   if (admin) await node.call('PATCH', `/users/${username}`, { admin });
   return new Person(node, username).logIn();

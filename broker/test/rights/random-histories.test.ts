@@ -8,7 +8,7 @@ import { RandomHistory } from './random-history.ts';
 const stepsPerHistory = 120;
 const [from = 0, until = from + 1] = process.env.SEEDS?.split('-').map(Number) ?? [0, 12];
 
-test('in random histories, no message, chart or mark reaches a reader whom the rules refuse', () =>
+test('in random histories, no message, chart or mark reaches a reader whom the rules refuse, and no wildcard misses one', () =>
   withMqttNode({}, async (node) => {
     const users = ['ann', 'bob', 'cid'].map((name) => signUp(node, name));
     const people = await Promise.all([signUp(node, 'boss', { admin: true }), ...users]);
@@ -34,6 +34,7 @@ test('in random histories, no message, chart or mark reaches a reader whom the r
       'mqtt',
       'queue',
       'retained',
+      'share',
       'subscription',
     ]);
   }));

@@ -13,7 +13,7 @@ interface Player extends Caller {
 
 interface Device {
   readonly player: Player;
-  readonly filter: string;
+  readonly channel: 'mqtt' | 'share';
   readonly connection: PacketClient;
   /** The messages that the device was allowed to get at any time since it connected. */
   readonly allowed: Set<string>;
@@ -25,6 +25,7 @@ const weights = {
   ...{ create: 5, delete: 1.5, makePrivate: 1, grant: 6, revoke: 3, disable: 0.4, handOver: 0.6, createToken: 1 },
   ...{ publish: 14, send: 4, read: 10, receive: 10, watch: 2, poll: 8, connect: 6, chart: 6, purge: 1 },
   latest: 4,
+  readByWildcard: 4,
 };
 const paths = { queue: '/queues', topic: '/topics', subscription: '/subscriptions' };
 
@@ -272,29 +273,54 @@ export class RandomHistory {
     const player = { ...this.#player(), client: random.pick(['c1', 'c2', '#']) };
     const isPersistent = player.client !== 'c2';
     const filter = isPersistent ? this.#sessionFilter(player) : this.#filter(player);
-    const shared = !isPersistent && random.chance(0.3) ? '$share/g/' : '';
+    const shared = !isPersistent && random.chance(0.6) ? '$share/g/' : '';
     this.steps.push(`${describe(player)} subscribes to ${shared}${filter}`);
     const session = isPersistent ? { clean: false, properties: { sessionExpiryInterval: 60 } } : {};
     const connection = await player.person.connect({ clientId: player.client, ...session });
     if (connection.connack.reasonCode !== 0) return;
-    const device = { player, filter, connection, allowed: new Set<string>() };
+    const device: Device = { player, channel: shared ? 'share' : 'mqtt', connection, allowed: new Set() };
     this.#devices.push(device);
     await connection.subscribe(shared + filter);
   }
 
-  /** The one filter of a persistent session, so that a delivery can be told from its filter. */
+  /** Checks that a granted wildcard delivers a new message if its reader gets that message by name. */
+  async readByWildcard(): Promise<void> {
+    const [random, source] = [this.#random, this.#thing('topic')];
+    if (source === undefined) return;
+    const player = { ...this.#player(), client: 'wide' };
+    const [address, id] = [`${source.name}/${this.#level()}/p`, `${source.name}-${this.#messages.size}`];
+    const path = random.pick(['clean', 'persistent', 'shared']);
+    const filter = (path === 'shared' ? `$share/${id}/` : '') + random.pick(['#', '+/+/p']);
+    this.steps.push(`${describe(player)} reads ${address} through ${filter}, ${path}`);
+    const properties = { sessionExpiryInterval: path === 'persistent' ? 1 : 0 };
+    const connection = await player.person.connect({ clientId: player.client, properties });
+    if (connection.connack.reasonCode !== 0) return;
+    const isGranted = (await connection.subscribe(filter, { rh: 2 })) === 1;
+    await this.#admin.publish(address, id, { retain: true });
+    this.#messages.set(id, { source, address, wasPrivate: source.isPrivate });
+    const byName = await this.#call(player, 'GET', `/retained?${new URLSearchParams({ filter: address })}`);
+    if (isGranted && idsOf(byName.body).includes(id)) {
+      assert.equal(await connection.payloads(1), [id]);
+      this.#check(path === 'shared' ? 'share' : 'mqtt', player, [id], (one) =>
+        this.#model.mayGet(player, 'consume', one),
+      );
+    }
+    await connection.disconnect();
+  }
+
+  /** The one filter of a persistent session. */
   #sessionFilter({ client }: Player): string {
     return client === 'c1' ? '#' : `${this.#names[0]}/#`;
   }
 
   async #checkDevice(device: Device): Promise<void> {
-    const { player, connection, allowed } = device;
+    const { player, channel, connection, allowed } = device;
     for (const [id, message] of this.#messages) if (this.#model.mayGet(player, 'consume', message)) allowed.add(id);
     // The answer to a ping follows the messages that the node has written so far.
     await connection.ping().catch(() => undefined);
     const count = connection.packets.filter(({ cmd }) => cmd === 'publish').length;
     const ids = await connection.payloads(count);
-    this.#check('mqtt', player, ids, (_, id) => allowed.has(id));
+    this.#check(channel, player, ids, (_, id) => allowed.has(id));
     if (connection.socket.closed) this.#devices = this.#devices.filter((other) => other !== device);
   }
 

@@ -113,6 +113,7 @@ function readProblems(screen: Screen): Reading<readonly Problem[]> {
   const groups = readings.flatMap(({ value }) => value?.items ?? []).sort((a, b) => waitingIn(b) - waitingIn(a));
   const quotas = problemsOfQuotas(screen);
   const problems = [...problemsOfCluster(screen), ...quotas, ...groups.flatMap((one) => problemsOfGroup(one, quotas))];
+  problems.push(...problemsOfPublishers(screen));
   problems.sort((a, b) => Number(b.isFailure) - Number(a.isFailure) || a.rank - b.rank);
   const isLoading = readings.some((reading) => reading.isLoading);
   const isMissing = readings.some((reading) => reading.isLoading && reading.value === undefined);
@@ -140,6 +141,17 @@ function problemsOfQuotas(screen: Screen): Problem[] {
     about: user,
     text: sentence,
     of: () => screen.show('users', user),
+  }));
+}
+
+function problemsOfPublishers(screen: Screen): Problem[] {
+  return (screen.connection.totals().value?.droppedPublishes ?? []).map(({ user, sentence }, index) => ({
+    id: `dropped ${user} ${index}`,
+    isFailure: false,
+    rank: -1,
+    about: user,
+    text: sentence,
+    of: () => screen.show('clients'),
   }));
 }
 

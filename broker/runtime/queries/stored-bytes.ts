@@ -15,12 +15,13 @@ const readBytesMax = 1024 * 1024;
 interface KnownSizes {
   readonly trimmed: number;
   readonly offsets: readonly number[];
+  /** The size of each message, with its overhead. */
   readonly sizes: readonly number[];
-  /** The publishers who pay for their messages, by offset. Empty for most topics. */
-  readonly publishers: ReadonlyMap<number, string>;
-  /** The bytes with their overhead, by paying publisher. The key `undefined` stands for the topic's payer. */
-  readonly sums: ReadonlyMap<string | undefined, number>;
+  /** The publisher who pays for each message. Absent for most topics. */
+  readonly publishers?: readonly (string | undefined)[];
 }
+
+type Sized = readonly [size: number, publisher: string | undefined];
 
 /** The sizes of retained messages that are older than their topic's retention. The retained index has no sizes. */
 const knownSizes = new WeakMap<IRetainedBlock, KnownSizes>();
@@ -76,26 +77,32 @@ async function olderRetainedBytes(source: QuerySource): Promise<[payer: Identity
     const offsets = block.offsets!.filter((offset) => offset < trimmed);
     const known = knownSizes.get(block);
     if ((known?.trimmed !== trimmed || known.offsets.length !== offsets.length) && readBytes < readBytesMax) {
-      const byOffset = new Map(known?.offsets.map((offset, index) => [offset, known.sizes[index]!]));
-      const publishers = new Map([...(known?.publishers ?? [])].filter(([offset]) => offsets.includes(offset)));
+      const byOffset = new Map(
+        known?.offsets.map((offset, at) => [offset, [known.sizes[at]!, known.publishers?.[at]] as Sized]),
+      );
       const unknown = offsets.filter((offset) => !byOffset.has(offset));
       for await (const { offset, entry } of readEntries(source, unknown)) {
-        byOffset.set(offset, messageSize(entry.message!));
-        readBytes += byOffset.get(offset)! + messageOverheadBytes;
-        const publisher = payingPublisher(definition, entry.message!);
-        if (publisher !== undefined) publishers.set(offset, publisher);
+        const size = messageSize(entry.message!) + messageOverheadBytes;
+        byOffset.set(offset, [size, payingPublisher(definition, entry.message!)]);
+        readBytes += size;
       }
-      const sizes = offsets.map((offset) => byOffset.get(offset) ?? 0);
-      const sums = new Map<string | undefined, number>();
-      for (const [index, offset] of offsets.entries())
-        sums.set(
-          publishers.get(offset),
-          (sums.get(publishers.get(offset)) ?? 0) + sizes[index]! + messageOverheadBytes,
-        );
-      knownSizes.set(block, { trimmed, offsets, sizes, publishers, sums });
+      knownSizes.set(block, sizesOf(trimmed, offsets, byOffset));
     }
-    for (const [publisher = '', bytes] of knownSizes.get(block)?.sums ?? [])
-      parts.push([{ ...definition, owner: definition.owner || publisher }, bytes]);
+    parts.push(...partsOf(definition, knownSizes.get(block)));
   }
   return parts;
+}
+
+function sizesOf(trimmed: number, offsets: number[], byOffset: ReadonlyMap<number, Sized>): KnownSizes {
+  const sizes = offsets.map((offset) => byOffset.get(offset)?.[0] ?? 0);
+  const publishers = offsets.map((offset) => byOffset.get(offset)?.[1]);
+  return { trimmed, offsets, sizes, ...(publishers.some(Boolean) && { publishers }) };
+}
+
+/** Sums a block's sizes for its topic, or for each publisher who pays in place of the topic's owner. */
+function partsOf(topic: Identity, known: KnownSizes | undefined): [Identity, number][] {
+  const sumOf = (sizes: readonly number[] = []) => sizes.reduce((sum, size) => sum + size, 0);
+  if (topic.owner !== '' || known?.publishers === undefined) return [[topic, sumOf(known?.sizes)]];
+  const byPublisher = Map.groupBy(known.sizes, (_, at) => known.publishers![at] ?? '');
+  return Array.from(byPublisher, ([owner, sizes]) => [{ ...topic, owner }, sumOf(sizes)]);
 }

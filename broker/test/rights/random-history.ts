@@ -222,9 +222,13 @@ export class RandomHistory {
   async chart(): Promise<void> {
     const player = this.#player();
     const thing = this.#thing();
+    // The user and the token each need a right, but not the same one.
+    const callers = [{ user: player.user }, { ...player, user: this.#admin.name }];
     const mayChart = (one: Thing | undefined) =>
-      ['publish', 'watch', 'admin'].some(
-        (right) => one && this.#model.has(player, right, one, `${one.name}/any/other`),
+      callers.every((caller) =>
+        ['publish', 'watch', 'admin'].some(
+          (right) => one && this.#model.has(caller, right, one, `${one.name}/any/other`),
+        ),
       );
     if (thing && (await this.#call(player, 'GET', `${paths[thing.kind]}/${thing.name}/history`)).ok) {
       assert.ok(mayChart(thing), `the chart of the ${thing.kind} ${thing.name} reached ${describe(player)}`);

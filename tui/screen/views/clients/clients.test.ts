@@ -31,4 +31,16 @@ test('the view lists clients, says why one gets nothing, disconnects it and dele
     await ui.until(/No MQTT clients/);
   }));
 
+test('dropped publishes need attention on home, and Enter opens the view', () =>
+  withMqttNode({ store: 'memory:' }, async (node) => {
+    await node.call('POST', '/topics', { name: 'vault', private: true });
+    await (await node.connect({ clientId: 'lamp', protocolVersion: 4 })).publish('vault/door', 'open');
+    const { accessToken } = await node.call('POST', '/sessions', { ...ana, password: String(ana.password) });
+    await using client = await connect({ nodes: node.url('http'), token: accessToken });
+    await using ui = new TestScreen(client, {});
+    await ui.until(/Needs attention.*ana +Dropped MQTT publishes: 1.*vault\/door/s);
+    await ui.press('<shift-tab><enter>');
+    await ui.until(/No addresses yet/);
+  }));
+
 test.run();

@@ -115,7 +115,9 @@ testUsers('old retained messages below @mqtt count for their publisher', async (
   await node.call('PATCH', `/users/${eve.name}`, { maxBytes: 20_000 });
   const [device, other] = [await eve.connect(), await fay.connect()];
   for (const n of numbers(2)) await device.publish(`/eve/${n}`, picture, { retain: true });
-  await node.call('PATCH', '/topics/@mqtt', { retentionMs: 1_000 });
+  // An admin's change would adopt the topic.
+  await node.call('PUT', `/grants/${fay.name}/*`, { rights: ['admin'] });
+  assert.ok((await fay.call('PATCH', '/topics/@mqtt', { retentionMs: 1_000 })).ok);
   await waitUntil('the retention has passed', async () => (await usedBy(eve)).maxBytes === 20_200);
   assert.is(await device.publish('/eve/2', picture, { retain: true }), quotaExceeded);
   assert.is(await other.publish('/fay/0', picture, { retain: true }), 0);

@@ -18,6 +18,7 @@ test('in random histories, no message, chart or mark reaches a reader whom the r
       try {
         await history.begin();
         for (let step = 0; step < stepsPerHistory; step++) await history.step();
+        for (let read = 0; read < 6; read++) await history.readByWildcard();
       } catch (error) {
         const repeat = `Repeat with: SEEDS=${seed} npm test -- random-histories`;
         assert.unreachable([...history.steps, (error as Error).message, repeat].join('\n'));

@@ -25,7 +25,6 @@ const weights = {
   ...{ create: 5, delete: 1.5, makePrivate: 1, grant: 6, revoke: 3, disable: 0.4, handOver: 0.6, createToken: 1 },
   ...{ publish: 14, send: 4, read: 10, receive: 10, watch: 2, poll: 8, connect: 6, chart: 6, purge: 1 },
   latest: 4,
-  readByWildcard: 4,
 };
 const paths = { queue: '/queues', topic: '/topics', subscription: '/subscriptions' };
 

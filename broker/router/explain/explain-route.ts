@@ -68,7 +68,8 @@ function matchSubscriptions({ catalog }: Directory, actor: Actor, address: strin
   const [isShown, topic] = [isShownTo(catalog, actor), firstLevel(address)];
   const records = [...catalog.subscriptions.values()].filter((one) => isMeantFor(one.filter, topic) && isShown(one));
   const trie = new FilterTrie<SubscriptionRecord>();
-  for (const record of records) for (const route of record.routes ?? [record.filter]) trie.add(route.split('/'), record);
+  for (const record of records)
+    for (const route of record.routes ?? [record.filter]) trie.add(route.split('/'), record);
   const ifPublic = new Set(trie.matches(address.split('/')));
   const reached = isPrivate ? new Set(trie.matches(markPrivate(address).split('/'))) : ifPublic;
   return records.map((record) => {

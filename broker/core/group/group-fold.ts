@@ -31,7 +31,7 @@ import { KnownMatches, type MatchBlock } from './known-matches.ts';
 import { PackedDedupIds } from './packed-dedup-ids.ts';
 import { RetainedIndex } from './retained-addresses.ts';
 import { SenderTables } from './sender-tables.ts';
-import { SubscriptionIndex } from './subscription-index.ts';
+import { SubscriptionRoutes } from './subscription-routes.ts';
 import { decodeTopicDefinition, TopicStream } from './topic-stream.ts';
 import { UniqueIdTables } from './unique-ids.ts';
 
@@ -79,7 +79,7 @@ export class GroupFold implements Fold {
    */
   readonly #removedEarly = new Set<number>();
   trimmed = 0;
-  readonly #subscriptions = new SubscriptionIndex();
+  readonly #subscriptions = new SubscriptionRoutes();
   readonly #dirty = new Set<number>();
   readonly orderIndexes = new OrderIndexes(this.#dirty);
   readonly uniqueIds = new UniqueIdTables(this.#dirty);

@@ -5,7 +5,7 @@ import type { GroupDefinition } from './group-definition.ts';
 const routesOf = ({ routes, filter }: GroupDefinition) => routes ?? [filter];
 
 /** The subscriptions of a partition, by the addresses that they get. */
-export class SubscriptionIndex {
+export class SubscriptionRoutes {
   readonly #trie = new FilterTrie<DeliveryGroup>();
   /** The `$share` groups that have routes. Several routes of one group may match an address. */
   readonly #routed = new Set<DeliveryGroup>();

@@ -3,7 +3,15 @@ import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { decodeFrame, encodeFrame, type Frame, frameKinds } from '../../../proto/call-frames.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
-import type { Script } from './scripted-node.ts';
+
+/** A script, as far as a socket can follow it. */
+type Script = (asked: {
+  method: string;
+  path: string;
+  headers: IncomingMessage['headers'];
+  body: unknown;
+}) => Answer | Promise<Answer>;
+type Answer = { status?: number; body?: unknown; text?: string; drop?: boolean; cut?: boolean };
 
 /** The sockets of a scripted node. They carry sends and settles with JSON bodies. */
 export class ScriptedSockets {

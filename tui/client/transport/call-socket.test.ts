@@ -7,8 +7,7 @@ import { decodeFrame, encodeFrame, frameKinds } from '../../../proto/call-frames
 import { callSocket, frameOf, opcodes } from '../../../proto/call-socket.ts';
 import { withClock } from '../test/with-clock.ts';
 import { CallSocket } from './call-socket.ts';
-import type { MessageCall } from './message-call.ts';
-import type { SocketTry } from './pool.ts';
+import type { MessageCall, SocketTry } from './message-call.ts';
 import { nextTurn } from './timers.ts';
 
 const { Receiver } = createRequire(import.meta.url)('ws');
@@ -33,7 +32,7 @@ function open({ echoes = true } = {}) {
   const stream = new Duplex({ read() {}, write });
   const hold = (holds: boolean) => () => (seen.holdsProcess = holds);
   const socket = new CallSocket(
-    Object.assign(stream, { ref: hold(true), unref: hold(false), setTimeout() {} }) as never as Socket,
+    Object.assign(stream, { ref: hold(true), unref: hold(false), setTimeout: () => stream }) as never as Socket,
     'a',
   );
   /** Passes bytes through a buffer that is overwritten afterwards, as the real one is. */

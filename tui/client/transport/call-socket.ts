@@ -4,8 +4,7 @@ import { callSocket, frameOf, MessageReader, opcodes } from '../../../proto/call
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { patienceMs } from './exchange-poll.ts';
 import { ExchangeError } from './http-exchange.ts';
-import { isReceive, type MessageCall } from './message-call.ts';
-import type { SocketTry } from './pool.ts';
+import { isReceive, type MessageCall, type SocketTry } from './message-call.ts';
 import { after } from './timers.ts';
 
 /** A call without an answer. */

@@ -1,7 +1,9 @@
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { packedBatchType } from '../../../proto/packed-batch.ts';
-import type { Answer, Call, CallOptions } from './transport.ts';
+import type { Answer, Call, CallOptions } from './call.ts';
+import type { ExchangeError, HttpAnswer, HttpRequest } from './http-exchange.ts';
+import type { Pool } from './pool.ts';
 
 /** The queue or subscription of a receive or settle. */
 export type Group = { readonly queue: string } | { readonly subscription: string };
@@ -16,6 +18,26 @@ export interface MessageCall extends CallOptions, Pick<Call, 'repeatable' | 'wai
 }
 
 export type MessageAnswer = Pick<Answer, 'body' | 'repeated' | 'requestId'>;
+
+/** A try of a call on a socket. It ends with one call of `onResult` or `onFailure`. */
+export interface SocketTry extends Pick<HttpRequest, 'onSilence'> {
+  readonly call: MessageCall;
+  readonly token: string;
+  /** When the try began, in `performance.now()` ms. */
+  readonly begun: number;
+  readonly timeoutMs: number;
+  onResult(body: unknown, requestId: string | undefined): void;
+  /** Gets the node's refusal, or the reason why no answer came. */
+  onFailure(outcome: HttpAnswer | ExchangeError): void;
+}
+
+/** The connections to one node. In Node.js, they may include a socket. */
+export interface NodePool extends Pool {
+  /** Notes whether a REST answer announces a socket. */
+  noteAnswer?(answer: HttpAnswer): void;
+  /** Writes a call to the node's socket. Returns false if no socket can carry it. */
+  callOnSocket?(attempt: SocketTry): boolean;
+}
 
 export const isReceive = ({ kind }: MessageCall): boolean => kind === 'receive' || kind === 'receiveJson';
 

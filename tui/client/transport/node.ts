@@ -1,8 +1,9 @@
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
 import { exchange, type HttpAnswer, userAgent } from './http-exchange.ts';
+import type { NodePool } from './message-call.ts';
 import type { NodeAddress } from './node-address.ts';
-import type { OpenPool, Pool } from './pool.ts';
+import type { OpenPool } from './pool.ts';
 import { SilenceWatch } from './silence-watch.ts';
 
 /** How long a failed node is avoided. */
@@ -15,7 +16,7 @@ const probeTimeoutMs = 2_000;
  */
 export class Node {
   readonly address: NodeAddress;
-  readonly pool: Pool;
+  readonly pool: NodePool;
   readonly silence = new SilenceWatch((signal) => this.#askReady(signal));
   /** Whether the cluster reports the node as up and not draining. */
   isPreferred = true;

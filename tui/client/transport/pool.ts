@@ -1,31 +1,12 @@
-import type { ExchangeError, HttpAnswer, HttpRequest } from './http-exchange.ts';
-import type { MessageCall } from './message-call.ts';
-
-/** The connections to one node. For REST, the interface is the part of undici's pool that the client uses. */
+/** The connections to one node. The interface is the part of undici's pool that the client uses. */
 export interface Pool {
   dispatch(request: PoolRequest, handler: ResponseHandler): boolean;
-  /** Notes whether a REST answer announces a socket. */
-  noteAnswer?(answer: HttpAnswer): void;
-  /** Writes a call to the node's socket. Returns false if no socket can carry it. */
-  callOnSocket?(attempt: SocketTry): boolean;
   /** Makes the next requests on new connections. The running ones finish on theirs. */
   renew?(): void;
   /** Closes the connections after the running requests have finished. */
   close(): Promise<void>;
   /** Closes the connections at once. Running requests fail. */
   destroy(): Promise<void>;
-}
-
-/** A try of a call on a socket. It ends with one call of `onResult` or `onFailure`. */
-export interface SocketTry extends Pick<HttpRequest, 'onSilence'> {
-  readonly call: MessageCall;
-  readonly token: string;
-  /** When the try began, in `performance.now()` ms. */
-  readonly begun: number;
-  readonly timeoutMs: number;
-  onResult(body: unknown, requestId: string | undefined): void;
-  /** Gets the node's refusal, or the reason why no answer came. */
-  onFailure(outcome: HttpAnswer | ExchangeError): void;
 }
 
 /** The way to a node, as its pool needs to know it. */

@@ -1,14 +1,15 @@
 import { callSocket } from '../../../proto/call-socket.ts';
 import type { CallSocket } from './call-socket.ts';
 import type { HttpAnswer } from './http-exchange.ts';
-import type { Pool, PoolRequest, ResponseHandler, SocketTry } from './pool.ts';
+import type { NodePool, SocketTry } from './message-call.ts';
+import type { PoolRequest, ResponseHandler } from './pool.ts';
 import { hasFakeTimers, type RestPool } from './rest-pool.ts';
 
 /** How long the client stays with REST after a refused upgrade or a failed socket. */
 const refusedMs = 60_000;
 
 /** The REST connections to one node, and a WebSocket for send, receive and settle once the node has announced one. */
-export class SocketPool implements Pool {
+export class SocketPool implements NodePool {
   readonly #rest: RestPool;
   readonly #upgrade: (token: string) => Promise<CallSocket>;
   /** The open sockets. Only the last one takes new calls. */

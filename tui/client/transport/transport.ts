@@ -1,88 +1,20 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
-import { callOptions } from '../known-options.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
+import { type Answer, type Call, callFields } from './call.ts';
 import { checkCall } from './check-call.ts';
 import { exchangePoll } from './exchange-poll.ts';
 import { foreignFailure } from './foreign-answer.ts';
 import { ExchangeError, exchange, type HttpAnswer, type HttpRequest, userAgent } from './http-exchange.ts';
-import { Leaders, type Place, type ReportedLeaders } from './leaders.ts';
-import type { MessageAnswer, MessageCall } from './message-call.ts';
+import { Leaders, type ReportedLeaders } from './leaders.ts';
+import type { MessageAnswer, MessageCall, SocketTry } from './message-call.ts';
 import type { Node } from './node.ts';
 import { type KnownNodes, NodeList, type ReportedNode } from './node-list.ts';
-import type { SocketTry } from './pool.ts';
 import { type Failure, lostRule, retryRules } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
-export interface CallOptions {
-  /** Cancels the call. It then rejects with the signal's reason. */
-  readonly signal?: AbortSignal | undefined;
-  /** Timeout of the call including its retries, in ms. Default 30 s. */
-  readonly timeoutMs?: number | undefined;
-  /**
-   * An id for the node's log and for errors: 1 to 128 printable ASCII characters. By default each request gets its own.
-   */
-  readonly requestId?: string | undefined;
-}
-
-export interface Call extends CallOptions {
-  readonly method: 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE';
-  readonly path: string;
-  /** The URL's query parameters. Lists become repeated parameters; `undefined` is left out. */
-  readonly query?: Readonly<Record<string, unknown>> | undefined;
-  /** The request body: JSON text, unless `headers` name another content type. */
-  readonly body?: string | Uint8Array | undefined;
-  readonly headers?: Readonly<Record<string, string>> | undefined;
-  /**
-   * Whether the call is idempotent and may be retried after a lost response. `once` allows one retry at another node.
-   */
-  readonly repeatable: boolean | 'once';
-  /** Duration of a long-poll, in ms. */
-  readonly waitMs?: number | undefined;
-  /** Whether the answer may carry leased messages. An abort then waits for it. */
-  readonly leases?: boolean | undefined;
-  /** The queue or partition that the call concerns. Its leader is tried first, which saves a hop. */
-  readonly place?: Place | undefined;
-  /** Called at each try when the request begins to leave this machine. */
-  readonly onSent?: (() => void) | undefined;
-  /** A field that every result of a node has. A response without it comes from another server. */
-  readonly resultField?: string | undefined;
-  /** Accepts a response as a result although its status is not 2xx. */
-  readonly isAnswer?: ((body: unknown) => boolean) | undefined;
-}
-
-const callFields: Record<keyof Call, true> = {
-  ...callOptions,
-  method: true,
-  path: true,
-  query: true,
-  body: true,
-  headers: true,
-  repeatable: true,
-  waitMs: true,
-  leases: true,
-  place: true,
-  onSent: true,
-  resultField: true,
-  isAnswer: true,
-};
-
-export interface Answer {
-  readonly status: number;
-  /** The parsed JSON. Undefined for an empty body, and for a long-poll that a proxy cut off (status 504). */
-  readonly body: unknown;
-  /** The response body before parsing. */
-  readonly bytes: Uint8Array;
-  /** Whether the call was retried after a lost response, so an earlier try may already have taken effect. */
-  readonly repeated: boolean;
-  /** Address of the node that responded. */
-  readonly node: string;
-  /** The response's `Date` header. */
-  readonly sentAt: string | undefined;
-  /** The response's `X-Request-Id` header. */
-  readonly requestId: string | undefined;
-}
+export type { Answer, Call, CallOptions } from './call.ts';
 
 /** A failed try, passed to `onRetry` before the next one. */
 export interface Retry {

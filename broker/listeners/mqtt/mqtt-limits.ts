@@ -20,8 +20,6 @@ export const mqttLimits = {
   restoreMs: 15_000,
   clientIdBytesMax: 256,
   filtersMax: 10_000,
-  /** The filters, or the properties, of one packet. */
-  packetItemsMax: 20_000,
   topicAliasMax: 10,
   /** The most QoS 2 messages that may wait for their PUBREL. The limit is high because some clients, such as mqtt.js, ignore it. */
   receiveMaximum: 10_000,

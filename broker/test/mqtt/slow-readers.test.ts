@@ -4,6 +4,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { turnMax } from '../../listeners/mqtt/in-turns.ts';
 import { mqttLimits } from '../../listeners/mqtt/mqtt-limits.ts';
+import { packetItemsMax } from '../../listeners/mqtt/packets/decode.ts';
 import { Subscriber } from '../../listeners/mqtt/subscriber.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { admin, ana, type MqttNode, numbers, replace, testsOnOneNode } from './mqtt-node.ts';
@@ -143,7 +144,7 @@ scenario('the most filters are added and removed over many turns, and all work a
 
 scenario('a packet with too many filters closes its connection', async (node) => {
   const client = await node.connect();
-  client.send({ cmd: 'unsubscribe', messageId: 1, unsubscriptions: numbers(mqttLimits.packetItemsMax + 1) });
+  client.send({ cmd: 'unsubscribe', messageId: 1, unsubscriptions: numbers(packetItemsMax + 1) });
   assert.is(await client.closed(), 0x97);
 });
 

@@ -1,7 +1,6 @@
 // The codec is our own, because `mqtt-packet` loses the order of user properties and hides invalid UTF-8. The tests use
 // that package as an independent reference.
 import { parseShare } from '../../../../proto/mqtt-names.ts';
-import { mqttLimits } from '../mqtt-limits.ts';
 import {
   type Ack,
   type Connect,
@@ -190,9 +189,11 @@ function readDisconnect(reader: PacketReader, version: Version): Disconnect {
   return { type: 'disconnect', reasonCode, properties };
 }
 
+/** The most filters, or properties, of one packet. */
+export const packetItemsMax = 20_000;
+
 /** Refuses a packet with so many items that reading them would block the node. */
 function checkCount(count: number, items: string): void {
-  const { packetItemsMax } = mqttLimits;
   if (count > packetItemsMax) throw new MqttError('quotaExceeded', `A packet may have ${packetItemsMax} ${items}.`);
 }
 

@@ -10,8 +10,8 @@ export const featureMutants: readonly Mutant[] = [
   },
   {
     name: 'socket: a call is not validated',
-    find: 'if (validate?.(call[part]) === false)',
-    replace: "if (part !== 'params' && validate?.(call[part]) === false)",
+    find: "checkPart('params', schemas.group, { name });",
+    replace: '',
     killer: { test: 'http/socket-calls.test' },
   },
   {

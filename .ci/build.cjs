@@ -1,9 +1,9 @@
-// Generates the protobuf code where a .proto file changed, compiles the TypeScript into dist/, copies the script of the
-// page /docs, and links the SDK.
+// Generates the protobuf code where a .proto file changed, compiles the TypeScript into dist/, bundles the program,
+// copies the script of the page /docs, and links the SDK.
 // After `install-once.cjs --runtime` it compiles only the program, without tests and without checking types.
 const { spawnSync } = require('node:child_process');
 const { createHash } = require('node:crypto');
-const { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } = require('node:fs');
+const { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } = require('node:fs');
 const { runInNewContext } = require('node:vm');
 
 const isRuntimeOnly = existsSync('node_modules/.installed-runtime');
@@ -11,7 +11,7 @@ const pbjsOptions =
   '-t static-module -w esm --force-number --no-service --no-verify --no-convert --no-delimited --no-typeurl';
 
 function run(program, args) {
-  const { status } = spawnSync(process.execPath, [`node_modules/${program}`, ...args], { stdio: 'inherit' });
+  const { status } = spawnSync(process.execPath, [program, ...args], { stdio: 'inherit' });
   if (status !== 0) process.exit(status ?? 1);
 }
 
@@ -25,8 +25,20 @@ function generate(name, ...options) {
   const stamp = `${output}.sha256`;
   if (existsSync(stamp) && existsSync(`${output}.js`) && readFileSync(stamp, 'utf8') === wanted) return;
   rmSync(stamp, { force: true });
-  run('protobufjs-cli/bin/pbjs', [...pbjsOptions.split(' '), ...options, '-o', `${output}.js`, source]);
+  run('node_modules/protobufjs-cli/bin/pbjs', [...pbjsOptions.split(' '), ...options, '-o', `${output}.js`, source]);
   writeFileSync(stamp, wanted);
+}
+
+/** Bundles the program, unless the bundle is newer than all that it is made of. */
+function bundle() {
+  const changedAt = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const compiled = ['broker', 'migrations', 'proto', 'storage-adapters', 'tui'].flatMap((room) =>
+    readdirSync(`dist/${room}`, { recursive: true }).map((file) => `dist/${room}/${file}`),
+  );
+  const program = compiled.filter((file) => file.endsWith('.js') && !/\.test\.|\/test\//.test(file));
+  const bundledAt = changedAt('dist/bundle/plugin.js');
+  if ([...program, 'package-lock.json', '.ci/bundle.cjs'].some((file) => changedAt(file) >= bundledAt))
+    run('.ci/bundle.cjs', []);
 }
 
 /** Copies the script of the page /docs, below its licence. Scalar's package has it only as a string in its source. */
@@ -57,7 +69,8 @@ const declarations = isRuntimeOnly ? [] : ['--dts'];
 generate('log', ...declarations);
 // Both files declare the package `chasqui`, so the second needs its own protobufjs root.
 generate('peer', ...declarations, '-r', 'chasqui-peer');
-run('typescript/bin/tsc', ['-b', isRuntimeOnly ? '.ci/tsconfig.runtime.json' : 'tsconfig.json']);
-cpSync('proto/generated', 'dist/proto/generated', { recursive: true, filter: (path) => !path.endsWith('.sha256') });
+run('node_modules/typescript/bin/tsc', ['-b', isRuntimeOnly ? '.ci/tsconfig.runtime.json' : 'tsconfig.json']);
+cpSync('proto/generated', 'dist/proto/generated', { recursive: true, preserveTimestamps: true, filter: (path) => !path.endsWith('.sha256') });
+bundle();
 copyScalar();
 linkClient();

@@ -42,7 +42,7 @@ async function installRuntime() {
   say(`downloading libraries${needsNode ? ` and Node ${nodeVersion}` : ''} into node_modules (once) …`);
   rmSync(draft, { recursive: true, force: true });
   const onProgress = (done, total) => showProgress(`${done} of ${total} libraries`);
-  const tools = ['typescript', 'protobufjs-cli', scalar];
+  const tools = ['typescript', 'protobufjs-cli', 'esbuild', scalar];
   const results = await Promise.allSettled([
     needsNode && downloadNode(join(draft, 'node'), platform, signal).then(() => say(`Node is ready (${seconds()})`)),
     installPackages(draft, { tools, signal, onProgress }).then(() => say(`the libraries are ready (${seconds()})`)),

@@ -10,7 +10,8 @@ if (isNewEnough) {
   process.env.NODE_ENV ??= 'production'; // React's development build costs twice the CPU.
   // A service may have no home folder, and it starts too rarely to gain anything.
   if (process.argv[2] !== 'serve') await import('./compile-cache.ts');
-  const { main } = await import('./run-cli.ts');
+  const { loadBundle } = await import('./bundled-program.ts');
+  const { main } = (await loadBundle()) ?? (await import('./run-cli.ts'));
   await main();
 } else {
   const { runWithNewerNode } = await import('./run-with-newer-node.ts');

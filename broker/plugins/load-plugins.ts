@@ -66,10 +66,16 @@ let hooks: ModuleHooks | undefined;
 
 async function importPlugin(file: string): Promise<Plugin> {
   // Every plugin gets the node's own module. The error classes of a second copy would fail the node's `instanceof` checks.
-  const url = new URL(`../plugin${extname(import.meta.filename)}`, import.meta.url).href;
+  const path = `../plugin${extname(import.meta.filename)}`;
+  // In the bundle, only `import.meta.resolve` leads to the bundled module.
+  const own = { url: import.meta.resolve(path), shortCircuit: true };
+  const unbundled = new URL(path, import.meta.url).href;
   hooks?.deregister();
   hooks = registerHooks({
-    resolve: (name, context, next) => (name === 'chasqui/plugin' ? { url, shortCircuit: true } : next(name, context)),
+    resolve(name, context, next) {
+      const resolved = name === 'chasqui/plugin' ? own : next(name, context);
+      return resolved.url === unbundled ? own : resolved;
+    },
   });
   const loaded = await callPlugin(file, 'cannot be loaded', deadlineMs, () => import(pathToFileURL(file).href));
   const { socket, scheme, create, contract = 1 } = (loaded.default ?? {}) as Partial<Plugin>;

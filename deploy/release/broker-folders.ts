@@ -20,6 +20,7 @@ const installer: {
 const copiedFiles = [
   'chasqui',
   'dist/scalar.js',
+  'dist/bundle/**/*.{js,lines}',
   'LICENSE',
   '*.md',
   'docs/*.md',

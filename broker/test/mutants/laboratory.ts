@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
 import { listTestFiles } from '../runner/list-test-files.ts';
@@ -29,6 +29,8 @@ export class Laboratory {
 
   constructor(folder: string) {
     this.#folder = folder;
+    // A mutant changes one compiled file, and the bundle would hide that from the processes that tests start.
+    rmSync(join(folder, 'dist/bundle'), { recursive: true, force: true });
     this.#compileCache = join(folder, 'dist/.compile-cache');
     const paths = globSync('{broker,storage-adapters,proto,tui/client,tui/commands/queue}/**/*.ts', {
       cwd: folder,

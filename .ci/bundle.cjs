@@ -1,0 +1,78 @@
+// Joins the compiled program and its libraries into dist/bundle/. That halves the time of a start, because finding and
+// linking a thousand modules takes longer than running them. tui/bundled-program.ts loads the result.
+const { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } = require('node:fs');
+const { SourceMap } = require('node:module');
+const { dirname, relative, resolve, sep } = require('node:path');
+const { build } = require('esbuild');
+
+const folder = resolve('dist/bundle');
+/** The folder of all files but the plugins' entry. From here, broker/plugins/load-plugins.ts finds `../plugin.js`. */
+const programFolder = resolve(folder, 'program');
+
+/** Libraries that stay in node_modules: they are native, read files beside them, or are loaded only later. */
+const external = ['better-sqlite3', 'knex', 'pg', 'mysql2', 'ink', 'react', 'yaml', '@peculiar/*', '@grpc/proto-loader'];
+
+/** Makes `import.meta` name a module's own file in dist/, so that the module finds the files beside it. */
+const ownPaths = {
+  name: 'own-paths',
+  setup({ onLoad }) {
+    onLoad({ filter: /\.js$/ }, ({ path }) => {
+      if (!path.startsWith(dirname(folder) + sep)) return undefined;
+      const url = (target) => `new URL(${JSON.stringify(relative(programFolder, target))}, import.meta.url)`;
+      const file = (target) => `require('node:url').fileURLToPath(${url(target)})`;
+      const values = { url: `${url(path)}.href`, filename: file(path), dirname: `require('node:path').dirname(${file(path)})` };
+      const text = readFileSync(path, 'utf8');
+      return { contents: text.replace(/import\.meta\.(url|filename|dirname)/g, (_, name) => values[name]) };
+    });
+  },
+};
+
+/** Lists where each line of a bundled file came from: an index into `sources`, and a line number. */
+function lineTable(text, map) {
+  const { sources } = map;
+  const indexes = new Map(sources.map((source, index) => [source, index]));
+  const entries = new SourceMap(map);
+  const lines = text.split('\n').map((line, number) => {
+    const { generatedLine, originalSource, originalLine } = entries.findEntry(number, line.search(/\S|$/));
+    return generatedLine === number ? [indexes.get(originalSource), originalLine + 1] : 0;
+  });
+  return { sources, lines };
+}
+
+async function bundle() {
+  const { outputFiles } = await build({
+    entryPoints: { 'program/run-cli': 'dist/tui/run-cli.js', plugin: 'dist/broker/plugin.js' },
+    chunkNames: 'program/[name]-[hash]',
+    outdir: folder,
+    write: false,
+    bundle: true,
+    splitting: true,
+    format: 'esm',
+    platform: 'node',
+    external,
+    plugins: [ownPaths],
+    // CommonJS libraries need `require` for Node's own modules.
+    banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
+    sourcemap: 'external',
+    sourcesContent: false,
+    logLevel: 'warning',
+  });
+  const texts = new Map(outputFiles.map(({ path, text }) => [path, text]));
+  // The files go to another folder first, so that an interrupted build leaves no half of a bundle.
+  const draft = `${folder}.new`;
+  rmSync(draft, { recursive: true, force: true });
+  mkdirSync(resolve(draft, 'program'), { recursive: true });
+  for (const [path, text] of texts) {
+    if (path.endsWith('.map')) continue;
+    const file = resolve(draft, relative(folder, path));
+    writeFileSync(file, text);
+    writeFileSync(`${file}.lines`, JSON.stringify(lineTable(text, JSON.parse(texts.get(`${path}.map`)))));
+  }
+  rmSync(folder, { recursive: true, force: true });
+  renameSync(draft, folder);
+}
+
+bundle().catch((error) => {
+  console.error(`chasqui: bundling failed: ${error.message}`);
+  process.exit(1);
+});

@@ -1,4 +1,4 @@
-// Loads the program from dist/bundle/, which .ci/bundle.cjs builds for a quick start.
+// Loads the program from dist/bundle/, which deploy/build/bundle.cjs builds for a quick start.
 import { existsSync, readFileSync } from 'node:fs';
 
 type Program = typeof import('./run-cli.ts');

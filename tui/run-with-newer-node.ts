@@ -58,7 +58,7 @@ function downloadNode(): string | undefined {
   const cache = process.env.XDG_CACHE_HOME || join(homedir(), '.cache');
   const folder = resolve(cache, 'chasqui', `node-${version}-${process.platform}-${process.arch}`);
   const node = join(folder, 'bin', 'node');
-  const script = join(own, '.ci', 'download-node.cjs');
+  const script = join(own, 'deploy', 'build', 'download-node.cjs');
   if (!existsSync(node)) spawnSync(process.execPath, [script, folder], { stdio: ['ignore', 2, 2] });
   return existsSync(node) ? node : undefined;
 }

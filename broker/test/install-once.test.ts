@@ -1,6 +1,6 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -22,7 +22,11 @@ test('a Ctrl-C ends the installation at once, and does not begin it again', () =
     const npm = join(folder, 'npm.cjs');
     writeFileSync(npm, stubborn);
     const env = { ...process.env, npm_execpath: npm };
-    const installing = spawn(process.execPath, [resolve('.ci/install-once.cjs')], { cwd: folder, env, stdio: 'pipe' });
+    const installing = spawn(process.execPath, [resolve('deploy/build/install-once.cjs')], {
+      cwd: folder,
+      env,
+      stdio: 'pipe',
+    });
     let told = '';
     installing.stderr.setEncoding('utf8').on('data', (text: string) => {
       told += text;
@@ -34,6 +38,49 @@ test('a Ctrl-C ends the installation at once, and does not begin it again', () =
     assert.match(told, /installing was stopped; the next start begins it anew/);
     assert.not.ok(processIsAlive(pid));
     assert.is(begun().length, 1);
+  }));
+
+/** Runs the installation in an empty folder, on a machine that claims to have these properties of `process`. */
+function installOn(folder: string, machine: object, npm = 'process.exit(1)') {
+  copyFileSync('package-lock.json', join(folder, 'package-lock.json'));
+  writeFileSync(join(folder, 'npm.cjs'), npm);
+  const program = `
+    for (const [name, value] of Object.entries(${JSON.stringify(machine)})) Object.defineProperty(process, name, { value });
+    require(${JSON.stringify(resolve('deploy/build/install-once.cjs'))});`;
+  const env = { ...process.env, npm_execpath: join(folder, 'npm.cjs') };
+  return spawnSync(process.execPath, ['-e', program], { cwd: folder, env, encoding: 'utf8' });
+}
+
+test('Windows, and an old Node on a platform without a download, are refused first and in one sentence', () =>
+  withTemporaryFolder(async (folder) => {
+    const onWindows = installOn(folder, { platform: 'win32' });
+    assert.match(onWindows.stderr, /^chasqui: Chasqui does not run on Windows itself: use WSL 2 .*\n$/);
+    const onOldNode = installOn(folder, { arch: 'arm', versions: { node: '20.18.1' } });
+    assert.match(onOldNode.stderr, /^chasqui: Node 20.18.1 is too old, .*-arm: install Node 24.7 or newer.\n$/);
+    assert.equal([onWindows.status, onOldNode.status], [1, 1]);
+  }));
+
+test('a download of Node with a wrong checksum is not unpacked', () =>
+  withTemporaryFolder(async (folder) => {
+    const npm = `
+      const [verb, spec, , target] = process.argv.slice(2);
+      if (verb === 'pack') require('node:fs').writeFileSync(target + '/' + spec.replace('@', '-') + '.tgz', 'other');`;
+    assert.match(installOn(folder, {}, npm).stderr, 'has a wrong checksum');
+    assert.equal(readdirSync(join(folder, 'node_modules/node')), []);
+  }));
+
+test('no script of the package starts npm, whose Node an installation may delete', () => {
+  const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));
+  assert.equal(
+    Object.values<string>(scripts).filter((script) => /\bnp[mx] /.test(script)),
+    [],
+  );
+});
+
+test('a checkout with the settings of Git for Windows keeps the line ends of the launcher', () =>
+  withTemporaryFolder(async (folder) => {
+    execFileSync('git', ['-c', 'core.autocrlf=true', 'checkout-index', `--prefix=${folder}/`, 'chasqui']);
+    assert.match(readFileSync(join(folder, 'chasqui'), 'utf8'), /^#!\/bin\/sh\n[^\r]+$/);
   }));
 
 test.run();

@@ -179,8 +179,8 @@ test('the file that was slowest starts first', () =>
 test('with --watch a changed source is built and tested again, and a failed build runs nothing', () =>
   withRepository(async ({ add, folder }) => {
     add('a.test.ts', failing);
-    mkdirSync(join(folder, '.ci'));
-    const setBuild = (program: string) => writeFileSync(join(folder, '.ci/build.cjs'), program);
+    mkdirSync(join(folder, 'deploy/build'), { recursive: true });
+    const setBuild = (program: string) => writeFileSync(join(folder, 'deploy/build/build.cjs'), program);
     const run = spawn(process.execPath, [runner, '--watch'], { cwd: folder });
     let output = '';
     run.stdout.on('data', (text) => (output += text));

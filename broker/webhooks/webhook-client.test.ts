@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type After, machineClock } from '../runtime/time/clock.ts';
+import { lacksLinux, testUnless } from '../test/rig/test-unless.ts';
 import { AddressGuard } from './address-guard.ts';
 import { withTarget } from './test/with-target.ts';
 import { WebhookClient } from './webhook-client.ts';
@@ -42,7 +43,9 @@ test('a forbidden address gets no connection, whether the URL or DNS names it', 
     assert.is(target.connections, 0);
   }));
 
-test('each connection uses the one DNS answer that was checked, also after the answer has changed', () =>
+const onLinux = testUnless(lacksLinux('the address 127.0.0.2'));
+
+onLinux('each connection uses the one DNS answer that was checked, also after the answer has changed', () =>
   withTarget((allowed) =>
     withTarget(
       async (inner) => {
@@ -58,7 +61,8 @@ test('each connection uses the one DNS answer that was checked, also after the a
       '127.0.0.2',
       allowed.port,
     ),
-  ));
+  ),
+);
 
 test('a redirect is not followed', () =>
   withTarget((target) =>
@@ -130,4 +134,4 @@ test('a process without a free file blames neither the address nor the name of a
     assert.equal(JSON.parse(stdout), [{ isOutOfFiles: true }, { isOutOfFiles: true }]);
   }));
 
-test.run();
+onLinux.run();

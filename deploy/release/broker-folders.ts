@@ -7,7 +7,7 @@ import { copyGccLibraries } from './gcc-libraries.ts';
 export const platforms = ['linux-x64', 'linux-arm64', 'darwin-x64', 'darwin-arm64'] as const;
 type Platform = (typeof platforms)[number];
 
-const load = (file: string) => createRequire(import.meta.url)(resolve('.ci', file));
+const load = (file: string) => createRequire(import.meta.url)(resolve('deploy/build', file));
 
 /** The installer of `npm start`. A release gets the same libraries and the same Node. */
 const installer: {

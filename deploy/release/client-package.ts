@@ -21,7 +21,7 @@ export async function packClient(work: string, file: string): Promise<void> {
     process.execPath,
     'node_modules/typescript/bin/tsc',
     '-p',
-    '.ci/tsconfig.commonjs.json',
+    'deploy/build/tsconfig.commonjs.json',
     '--outDir',
     commonJs,
   );

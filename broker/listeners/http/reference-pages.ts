@@ -28,7 +28,7 @@ Scalar.createApiReference('#app', { ...${JSON.stringify(configuration)}, ...plac
 </body>
 </html>`;
 
-/** The build copies this file out of Scalar's package: see `.ci/build.cjs`. */
+/** The build copies this file out of Scalar's package: see `deploy/build/build.cjs`. */
 const scriptFile = new URL('../../../scalar.js', import.meta.url);
 
 /** Serves the API reference at `/docs/`. Its script has 4 MB and is read on first use: most nodes never need it. */

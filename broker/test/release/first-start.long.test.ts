@@ -43,6 +43,7 @@ test('npm start in a fresh clone installs little, reports its steps and delivers
   assert.ok(mebibytes <= mebibytesMax, `node_modules has ${mebibytes} MiB`);
   if (!isFullMatrix) return;
   await run(['npm', 'run', 'release', '--', 'client'], { cwd });
+  assert.match(await run(['npm', 'pack', '--silent'], { cwd }), /chasqui-.*\.tgz/);
   assert.match(await run(['npm', 'test', '--', 'install-once'], { cwd }), / 0 failed/);
   await run(['npm', 'run', 'prestart'], { cwd });
   assert.ok(existsSync(join(cwd, 'node_modules/uvu')), 'a later start keeps the tools for tests');

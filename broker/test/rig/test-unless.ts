@@ -27,6 +27,10 @@ export function testUnless(reason: string | undefined): SkippableTest {
   return Object.assign(skip, { after: () => {}, run });
 }
 
+/** Returns a reason to skip tests on other systems than Linux. `feature` is the part of Linux that they use. */
+export const lacksLinux = (feature: string): string | undefined =>
+  process.platform === 'linux' ? undefined : `needs Linux, for ${feature}`;
+
 /** Returns a reason to skip tests if one of these packages is missing. */
 export function missingPackage(...names: readonly string[]): string | undefined {
   const missing = systemPackages.filter((entry) => names.includes(entry.package) && !isThere(entry));

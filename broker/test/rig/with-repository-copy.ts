@@ -32,5 +32,5 @@ export function withRepositoryCopy<T>(body: (folder: string) => Promise<T>): Pro
 function requireInstalled(folder: string): void {
   const env = { ...process.env };
   delete env.npm_execpath;
-  execFileSync(process.execPath, ['.ci/install-once.cjs'], { cwd: folder, env, stdio: 'pipe' });
+  execFileSync(process.execPath, ['deploy/build/install-once.cjs'], { cwd: folder, env, stdio: 'pipe' });
 }

@@ -25,6 +25,6 @@ export async function runOnEachChange(run: (signal: AbortSignal) => Promise<void
     if (signal.aborted) return;
     changed = new AbortController();
     console.log('--    building');
-    isBuilt = spawnSync(process.execPath, ['.ci/build.cjs'], { stdio: 'inherit' }).status === 0;
+    isBuilt = spawnSync(process.execPath, ['deploy/build/build.cjs'], { stdio: 'inherit' }).status === 0;
   }
 }

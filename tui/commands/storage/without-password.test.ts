@@ -4,6 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { lacksLinux, testUnless } from '../../../broker/test/rig/test-unless.ts';
 import { spawnChasqui } from '../test/spawn-chasqui.ts';
 import { withoutPassword } from './without-password.ts';
 
@@ -23,7 +24,9 @@ test('the URL of a store is shown without its password, also one that is not esc
   }
 });
 
-test('the process list does not show the password of a store', () =>
+const onLinux = testUnless(lacksLinux('/proc'));
+
+onLinux('the process list does not show the password of a store', () =>
   withTemporaryFolder(async (data) => {
     await using database = createServer((socket) => socket.on('error', () => {}).resume()).listen(0, '127.0.0.1');
     await once(database, 'listening');
@@ -44,6 +47,7 @@ test('the process list does not show the password of a store', () =>
         await ended;
       }
     }
-  }));
+  }),
+);
 
-test.run();
+onLinux.run();

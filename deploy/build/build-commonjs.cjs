@@ -2,7 +2,7 @@
 const { execFileSync } = require('node:child_process');
 const { readFileSync, writeFileSync } = require('node:fs');
 
-const options = ['--project', '.ci/tsconfig.commonjs.json', '--outDir', 'dist/cjs', '--sourceMap', 'false'];
+const options = ['--project', 'deploy/build/tsconfig.commonjs.json', '--outDir', 'dist/cjs', '--sourceMap', 'false'];
 execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', ...options], { stdio: 'inherit' });
 writeFileSync('dist/cjs/package.json', '{ "type": "commonjs" }\n');
 // CommonJS has no `import.meta`. The entry needs it to find the broker, so it gets the URL of its ES module.

@@ -1,4 +1,4 @@
-// Runs npm. Like all of .ci/, this is CommonJS without dependencies: it runs before any install.
+// Runs npm. Like all of this folder, it is CommonJS for Node 20: it runs before anything is installed or compiled.
 const { spawn } = require('node:child_process');
 
 const quiet = ['--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error', '--fetch-retries=1', '--no-progress'];
@@ -10,10 +10,15 @@ function npmOfScript() {
   return [process.env.npm_node_execpath ?? process.execPath, process.env.npm_execpath];
 }
 
-/** Runs npm. Rejects if it fails, or if `signal` aborts. `stdout` is a file descriptor for its summary. */
+/**
+ * Runs npm. Rejects if it fails, or if `signal` aborts. `stdout` is a file descriptor for its summary.
+ * @param {string[]} args
+ * @param {{ signal?: AbortSignal | undefined, stdout?: number | 'ignore', npm?: string[] | undefined }} options
+ * @returns {Promise<void>}
+ */
 function runNpm(args, { signal, stdout = 'ignore', npm = npmOfScript() } = {}) {
   return new Promise((resolve, reject) => {
-    const [program, ...before] = npm;
+    const [program = 'npm', ...before] = npm;
     signal?.throwIfAborted();
     const child = spawn(program, [...before, ...args, ...quiet], { stdio: ['ignore', stdout, 2] });
     child.once('error', reject);
@@ -23,7 +28,10 @@ function runNpm(args, { signal, stdout = 'ignore', npm = npmOfScript() } = {}) {
   });
 }
 
-/** Calls `download` a second time if it fails. npm gives up when one of hundreds of downloads is cut. */
+/**
+ * Calls `download` a second time if it fails. npm gives up when one of hundreds of downloads is cut.
+ * @param {(attempt: { isRetry: boolean }) => Promise<void>} download
+ */
 const withRetry = (download) => download({ isRetry: false }).catch(() => download({ isRetry: true }));
 
 module.exports = { runNpm, withRetry };

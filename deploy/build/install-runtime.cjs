@@ -4,6 +4,23 @@ const { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, w
 const { join } = require('node:path');
 const { runNpm, withRetry } = require('./run-npm.cjs');
 
+/** @typedef {Record<string, string>} Versions */
+/**
+ * @typedef {object} Locked An entry of the lock file.
+ * @property {string | undefined} [name]
+ * @property {string | undefined} [version]
+ * @property {Versions} [dependencies]
+ * @property {Versions} [devDependencies]
+ * @property {Versions} [optionalDependencies]
+ * @property {Versions} [peerDependencies]
+ * @property {Record<string, { optional?: boolean }>} [peerDependenciesMeta]
+ * @property {boolean} [optional]
+ * @property {boolean} [dev]
+ * @property {boolean} [devOptional]
+ * @property {boolean} [inBundle]
+ */
+
+/** @type {{ packages: Record<string, Locked> }} */
 const { packages: locked } = JSON.parse(readFileSync('package-lock.json', 'utf8'));
 
 /** Dependencies of our dependencies that Chasqui never loads. The release tests would notice a wrong entry. */
@@ -29,18 +46,26 @@ const unused = [
 /** The declarations that the compiler needs to write those of the SDK. */
 const sdkTypes = /^(?:@types\/node|@typescript|typebox|undici|undici-types)\/.*\.d\.m?ts$/;
 
-/** Finds the lock file's entry that the package at `from` gets for `name`, as Node would. */
+/**
+ * Finds the lock file's entry that the package at `from` gets for `name`, as Node would.
+ * @type {(from: string, name: string) => string | undefined}
+ */
 function locate(from, name) {
   const path = `${from}${from === '' ? '' : '/'}node_modules/${name}`;
   if (path in locked) return path;
   return from === '' ? undefined : locate(from.slice(0, Math.max(0, from.lastIndexOf('/node_modules/'))), name);
 }
 
-/** Reduces the lock file to the runtime dependencies, `tools`, and the packages that they load. */
+/**
+ * Reduces the lock file to the runtime dependencies, `tools`, and the packages that they load.
+ * @param {string[]} tools
+ */
 function reduceLock(tools) {
-  const { name, version, dependencies, devDependencies } = locked[''];
-  const wanted = { ...dependencies, ...Object.fromEntries(tools.map((tool) => [tool, devDependencies[tool]])) };
+  const { name, version, dependencies, devDependencies = {} } = locked[''] ?? {};
+  const wanted = { ...dependencies, ...Object.fromEntries(tools.map((tool) => [tool, String(devDependencies[tool])])) };
+  /** @type {Record<string, Locked>} */
   const packages = {};
+  /** @type {(path: string, entry: Locked) => void} */
   const add = (path, { dev, devOptional, inBundle, peerDependencies = {}, peerDependenciesMeta, ...entry }) => {
     const peers = Object.entries(peerDependencies).filter(([peer]) => !peerDependenciesMeta?.[peer]?.optional);
     const declared = path.endsWith(scalar) ? [] : [...Object.entries(entry.dependencies ?? {}), ...peers];
@@ -48,25 +73,29 @@ function reduceLock(tools) {
     packages[path] = { ...entry, dependencies: Object.fromEntries(needed) };
     for (const one of Object.keys({ ...packages[path].dependencies, ...entry.optionalDependencies })) {
       const found = locate(path, one);
-      if (found !== undefined && !(found in packages)) add(found, locked[found]);
+      if (found !== undefined && !(found in packages)) add(found, locked[found] ?? {});
     }
   };
   add('', { name, version, dependencies: wanted });
   return packages;
 }
 
-/** Adds each package's usual address in the user's registry. Without it, npm first downloads a list of all versions. */
+/**
+ * Adds each package's usual address in the user's registry. Without it, npm first downloads a list of all versions.
+ * @param {Record<string, Locked>} packages
+ */
 function withAddresses(packages) {
-  const ask = [process.env.npm_execpath, 'config', 'get', 'registry'];
+  const ask = [String(process.env.npm_execpath), 'config', 'get', 'registry'];
   const registry = execFileSync(process.execPath, ask, { encoding: 'utf8' }).trim().replace(/\/$/, '');
   const entries = Object.entries(packages).map(([path, entry]) => {
-    const name = entry.name ?? path.split('node_modules/').pop();
+    const name = entry.name ?? path.replace(/.*node_modules\//, '');
     const resolved = `${registry}/${name}/-/${name.split('/').pop()}-${entry.version}.tgz`;
     return [path, path === '' ? entry : { resolved, ...entry }];
   });
   return Object.fromEntries(entries);
 }
 
+/** @type {(folder: string, isUnused: (path: string) => boolean, prefix?: string) => void} */
 function removeFiles(folder, isUnused, prefix = '') {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     const [file, path] = [join(folder, entry.name), prefix + entry.name];
@@ -78,10 +107,12 @@ function removeFiles(folder, isUnused, prefix = '') {
 /**
  * Installs the runtime dependencies into `folder`/node_modules, in their locked versions and without unused files.
  * `tools` are further packages for the build. `onProgress` gets the number of unpacked packages, and their total.
+ * @param {string} folder
+ * @param {{ tools?: string[], signal?: AbortSignal, onProgress?: (done: number, total: number) => void }} options
  */
 async function installPackages(folder, { tools = [], signal, onProgress } = {}) {
   const packages = reduceLock(tools);
-  const paths = Object.keys(packages).filter((path) => path !== '' && !packages[path].optional);
+  const paths = Object.keys(packages).filter((path) => path !== '' && !packages[path]?.optional);
   const countUnpacked = () => paths.filter((path) => existsSync(join(folder, path, 'package.json'))).length;
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, 'package.json'), JSON.stringify(packages['']));
@@ -91,19 +122,28 @@ async function installPackages(folder, { tools = [], signal, onProgress } = {}) 
     writeFileSync(join(folder, 'package-lock.json'), JSON.stringify(lock));
     await runNpm(['ci', '--prefix', folder, '--ignore-scripts', '--include=optional'], { signal });
   }).finally(() => clearInterval(timer));
+  /** @param {string} path */
   const isKept = (path) => tools.length > 0 && sdkTypes.test(path);
   removeFiles(join(folder, 'node_modules'), (path) => unused.some((pattern) => pattern.test(path)) && !isKept(path));
   rmSync(join(folder, 'node_modules/.package-lock.json'));
 }
 
-/** Removes SQLite's binaries for all platforms but one, such as `linux-x64`. */
+/**
+ * Removes SQLite's binaries for all platforms but one, such as `linux-x64`.
+ * @type {(folder: string, platform: string) => void}
+ */
 function keepOnlyPlatform(folder, platform) {
   removeFiles(join(folder, 'node_modules/better-sqlite3/prebuilds'), (file) => file !== `${platform}.node`);
 }
 
-/** Links `folder`/node_modules/.bin/node, where npm's scripts and the launcher look for Node. */
+/**
+ * Links `folder`/node_modules/.bin/node, where npm's scripts and the launcher look for Node.
+ * @param {string} folder
+ */
 function linkNode(folder) {
-  symlinkSync('../node/bin/node', join(folder, 'node_modules/.bin/node'));
+  const link = join(folder, 'node_modules/.bin/node');
+  rmSync(link, { force: true });
+  symlinkSync('../node/bin/node', link);
 }
 
 module.exports = { installPackages, keepOnlyPlatform, linkNode, scalar };

@@ -4,17 +4,18 @@
 const { createHash } = require('node:crypto');
 const { existsSync, readFileSync, renameSync, rmSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');
-const { checkLibatomic, downloadNode, nodeVersion } = require('./download-node.cjs');
+const { checkLibatomic, downloadNode } = require('./download-node.cjs');
 const { installPackages, keepOnlyPlatform, linkNode, scalar } = require('./install-runtime.cjs');
+const { exitUnlessSupported, needsDownload, nodePackages, nodeVersion, thisMachine } = require('./platforms.cjs');
 const { runNpm, withRetry } = require('./run-npm.cjs');
 
 const fullStamp = 'node_modules/.installed-lock';
 const runtimeStamp = 'node_modules/.installed-runtime';
-const platform = `${process.platform}-${process.arch}`;
+const machine = thisMachine();
+const { platform } = machine;
 const wanted = createHash('sha256').update(readFileSync('package-lock.json')).update(platform).digest('hex');
+/** @param {string} stamp */
 const isCurrent = (stamp) => existsSync(stamp) && readFileSync(stamp, 'utf8') === wanted;
-const [major, minor] = process.versions.node.split('.').map(Number);
-const isNodeTooOld = major < 24 || (major === 24 && minor < 7);
 
 const stop = new AbortController();
 const { signal } = stop;
@@ -22,34 +23,41 @@ for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stop.
 
 const clearLine = process.stderr.isTTY ? '\r\x1b[K' : '';
 const seconds = () => `${Math.round(process.uptime())} s`;
+/** @param {string} text */
 const say = (text) => process.stderr.write(`${clearLine}chasqui: ${text}\n`);
-/** Shows a line that the next one replaces. A log file gets none of these. */
+/**
+ * Shows a line that the next one replaces. A log file gets none of these.
+ * @param {string} text
+ */
 const showProgress = (text) => clearLine && process.stderr.write(`${clearLine}chasqui: ${text} (${seconds()}) `);
 
 async function installEverything() {
   say('installing all dependencies, with the tools for tests (once) …');
-  // Only the package `node` needs its script. npm 10 would also run node-gyp for SQLite, which needs Python and make.
+  // With scripts, npm 10 would run node-gyp for SQLite, which needs Python and make.
   await withRetry(() => runNpm(['ci', '--include=dev', '--ignore-scripts'], { signal, stdout: 2 }));
-  await withRetry(() => runNpm(['rebuild', 'node'], { signal }));
+  if (platform in nodePackages) {
+    await downloadNode('node_modules/node', platform, signal);
+    linkNode('.');
+  }
   writeFileSync(fullStamp, wanted);
 }
 
 /** Installs into another folder first, so that an interrupted run leaves no half-filled node_modules. */
 async function installRuntime() {
   // If node_modules has a Node, this script runs on it, and its version says nothing about the system's.
-  const needsNode = isNodeTooOld || existsSync('node_modules/node');
+  const needsNode = needsDownload(machine) || existsSync('node_modules/node/bin/node');
   const draft = 'dist/.install';
   say(`downloading libraries${needsNode ? ` and Node ${nodeVersion}` : ''} into node_modules (once) …`);
   rmSync(draft, { recursive: true, force: true });
+  /** @type {(done: number, total: number) => void} */
   const onProgress = (done, total) => showProgress(`${done} of ${total} libraries`);
   const tools = ['typescript', 'protobufjs-cli', 'esbuild', scalar];
   const results = await Promise.allSettled([
     needsNode && downloadNode(join(draft, 'node'), platform, signal).then(() => say(`Node is ready (${seconds()})`)),
     installPackages(draft, { tools, signal, onProgress }).then(() => say(`the libraries are ready (${seconds()})`)),
   ]);
-  for (const { reason } of results) if (reason !== undefined) throw reason;
-  const isMusl = process.platform === 'linux' && !process.report.getReport().header.glibcVersionRuntime;
-  keepOnlyPlatform(draft, isMusl ? `linuxmusl-${process.arch}` : platform);
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
+  keepOnlyPlatform(draft, platform);
   if (needsNode) {
     renameSync(join(draft, 'node'), join(draft, 'node_modules/node'));
     linkNode(draft);
@@ -62,12 +70,13 @@ async function installRuntime() {
 }
 
 async function main() {
+  exitUnlessSupported(machine);
   if (isCurrent(fullStamp)) return;
   const hasTestTools = existsSync('node_modules/@biomejs') && !existsSync(runtimeStamp);
   const mode = process.argv[2];
   if (mode === '--unless-installed' && hasTestTools) return;
   if (mode !== '--runtime' || hasTestTools) await installEverything();
-  else if (!isCurrent(runtimeStamp) || isNodeTooOld) await installRuntime();
+  else if (!isCurrent(runtimeStamp) || needsDownload(machine)) await installRuntime();
 }
 
 main().catch((error) => {

@@ -18,7 +18,10 @@ function repairGlobalInstall() {
   unlinkSync(folder);
   mkdirSync(folder);
   const { npm_config_global, npm_config_location, ...env } = process.env;
-  const { status } = spawnSync(process.execPath, ['.ci/install-once.cjs', '--runtime'], { stdio: 'inherit', env });
+  const { status } = spawnSync(process.execPath, ['deploy/build/install-once.cjs', '--runtime'], {
+    stdio: 'inherit',
+    env,
+  });
   if (status !== 0) process.exit(status ?? 1);
 }
 

@@ -10,31 +10,50 @@ const folder = resolve('dist/bundle');
 const programFolder = resolve(folder, 'program');
 
 /** Libraries that stay in node_modules: they are native, read files beside them, or are loaded only later. */
-const external = ['better-sqlite3', 'knex', 'pg', 'mysql2', 'ink', 'react', 'yaml', '@peculiar/*', '@grpc/proto-loader'];
+const external = [
+  'better-sqlite3',
+  'knex',
+  'pg',
+  'mysql2',
+  'ink',
+  'react',
+  'yaml',
+  '@peculiar/*',
+  '@grpc/proto-loader',
+];
 
-/** Makes `import.meta` name a module's own file in dist/, so that the module finds the files beside it. */
+/**
+ * Makes `import.meta` name a module's own file in dist/, so that the module finds the files beside it.
+ * @type {import('esbuild').Plugin}
+ */
 const ownPaths = {
   name: 'own-paths',
   setup({ onLoad }) {
     onLoad({ filter: /\.js$/ }, ({ path }) => {
       if (!path.startsWith(dirname(folder) + sep)) return undefined;
-      const url = (target) => `new URL(${JSON.stringify(relative(programFolder, target))}, import.meta.url)`;
-      const file = (target) => `require('node:url').fileURLToPath(${url(target)})`;
-      const values = { url: `${url(path)}.href`, filename: file(path), dirname: `require('node:path').dirname(${file(path)})` };
+      const url = `new URL(${JSON.stringify(relative(programFolder, path))}, import.meta.url)`;
+      const filename = `require('node:url').fileURLToPath(${url})`;
+      /** @type {Record<string, string>} */
+      const values = { url: `${url}.href`, filename, dirname: `require('node:path').dirname(${filename})` };
       const text = readFileSync(path, 'utf8');
-      return { contents: text.replace(/import\.meta\.(url|filename|dirname)/g, (_, name) => values[name]) };
+      return { contents: text.replace(/import\.meta\.(url|filename|dirname)/g, (_, name) => String(values[name])) };
     });
   },
 };
 
-/** Lists where each line of a bundled file came from: an index into `sources`, and a line number. */
+/**
+ * Lists where each line of a bundled file came from: an index into `sources`, and a line number.
+ * @param {string} text
+ * @param {import('node:module').SourceMapPayload} map
+ */
 function lineTable(text, map) {
   const { sources } = map;
   const indexes = new Map(sources.map((source, index) => [source, index]));
   const entries = new SourceMap(map);
   const lines = text.split('\n').map((line, number) => {
-    const { generatedLine, originalSource, originalLine } = entries.findEntry(number, line.search(/\S|$/));
-    return generatedLine === number ? [indexes.get(originalSource), originalLine + 1] : 0;
+    const entry = entries.findEntry(number, line.search(/\S|$/));
+    if (!('generatedLine' in entry) || entry.generatedLine !== number) return 0;
+    return [indexes.get(entry.originalSource), entry.originalLine + 1];
   });
   return { sources, lines };
 }
@@ -66,7 +85,7 @@ async function bundle() {
     if (path.endsWith('.map')) continue;
     const file = resolve(draft, relative(folder, path));
     writeFileSync(file, text);
-    writeFileSync(`${file}.lines`, JSON.stringify(lineTable(text, JSON.parse(texts.get(`${path}.map`)))));
+    writeFileSync(`${file}.lines`, JSON.stringify(lineTable(text, JSON.parse(String(texts.get(`${path}.map`))))));
   }
   rmSync(folder, { recursive: true, force: true });
   renameSync(draft, folder);

@@ -3,19 +3,33 @@
 // After `install-once.cjs --runtime` it compiles only the program, without tests and without checking types.
 const { spawnSync } = require('node:child_process');
 const { createHash } = require('node:crypto');
-const { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } = require('node:fs');
+const {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} = require('node:fs');
 const { runInNewContext } = require('node:vm');
 
 const isRuntimeOnly = existsSync('node_modules/.installed-runtime');
 const pbjsOptions =
   '-t static-module -w esm --force-number --no-service --no-verify --no-convert --no-delimited --no-typeurl';
 
+/** @type {(program: string, args: string[]) => void} */
 function run(program, args) {
   const { status } = spawnSync(process.execPath, [program, ...args], { stdio: 'inherit' });
   if (status !== 0) process.exit(status ?? 1);
 }
 
-/** Runs pbjs unless its output is current. It takes seconds, and `npm start` builds each time. */
+/**
+ * Runs pbjs unless its output is current. It takes seconds, and `npm start` builds each time.
+ * @type {(name: string, ...options: string[]) => void}
+ */
 function generate(name, ...options) {
   const source = `proto/${name}.proto`;
   const output = `proto/generated/${name}`;
@@ -31,18 +45,20 @@ function generate(name, ...options) {
 
 /** Bundles the program, unless the bundle is newer than all that it is made of. */
 function bundle() {
+  /** @param {string} file */
   const changedAt = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const compiled = ['broker', 'migrations', 'proto', 'storage-adapters', 'tui'].flatMap((room) =>
     readdirSync(`dist/${room}`, { recursive: true }).map((file) => `dist/${room}/${file}`),
   );
   const program = compiled.filter((file) => file.endsWith('.js') && !/\.test\.|\/test\//.test(file));
   const bundledAt = changedAt('dist/bundle/plugin.js');
-  if ([...program, 'package-lock.json', '.ci/bundle.cjs'].some((file) => changedAt(file) >= bundledAt))
-    run('.ci/bundle.cjs', []);
+  if ([...program, 'package-lock.json', 'deploy/build/bundle.cjs'].some((file) => changedAt(file) >= bundledAt))
+    run('deploy/build/bundle.cjs', []);
 }
 
 /** Copies the script of the page /docs, below its licence. Scalar's package has it only as a string in its source. */
 function copyScalar() {
+  /** @param {string} file */
   const read = (file) => readFileSync(`node_modules/@scalar/fastify-api-reference/${file}`, 'utf8');
   const literal = read('dist/index.js').match(/^var standalone_default = ("[^\n]*");$/m)?.[1];
   if (literal === undefined) throw new Error('This version of Scalar keeps its script elsewhere. Adapt copyScalar.');
@@ -69,8 +85,12 @@ const declarations = isRuntimeOnly ? [] : ['--dts'];
 generate('log', ...declarations);
 // Both files declare the package `chasqui`, so the second needs its own protobufjs root.
 generate('peer', ...declarations, '-r', 'chasqui-peer');
-run('node_modules/typescript/bin/tsc', ['-b', isRuntimeOnly ? '.ci/tsconfig.runtime.json' : 'tsconfig.json']);
-cpSync('proto/generated', 'dist/proto/generated', { recursive: true, preserveTimestamps: true, filter: (path) => !path.endsWith('.sha256') });
+run('node_modules/typescript/bin/tsc', ['-b', isRuntimeOnly ? 'deploy/build/tsconfig.runtime.json' : 'tsconfig.json']);
+cpSync('proto/generated', 'dist/proto/generated', {
+  recursive: true,
+  preserveTimestamps: true,
+  filter: (path) => !path.endsWith('.sha256'),
+});
 bundle();
 copyScalar();
 linkClient();

@@ -121,6 +121,7 @@ type Reading =
  */
 export class GroupDispatcher {
   readonly group: DeliveryGroup;
+  /** Leases by offset. Invariant: a message that is here or in `ending` is not picked for delivery. */
   readonly leases = new Map<number, Lease>();
   /** Offsets of unleased messages whose expiry or removal is appended but not committed. */
   readonly ending = new Set<number>();
@@ -136,6 +137,7 @@ export class GroupDispatcher {
   readonly #fold: GroupFold;
   /** Reads the messages that are delivered oldest first: all that are not delivered by key or priority. */
   #backlog: BacklogReader;
+  /** Invariant: at most one read runs, for delivery and the expiry check together. */
   #reading: Reading | undefined;
   #headCheck: HeadCheck | undefined;
 

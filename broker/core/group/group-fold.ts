@@ -43,7 +43,9 @@ const foldVersion = 1;
 
 /** A data partition's state, computed from its committed entries: queues, subscriptions, topics and producers. */
 export class GroupFold implements Fold {
+  /** Queues and subscriptions by id. Invariant: the sets of groups below hold only members of this map. */
   readonly groups = new Map<number, DeliveryGroup>();
+  /** Topics by id. Invariant: no topic has the id of a group, so a message's `stream` names one of the two. */
   readonly topics = new Map<number, TopicStream>();
   /** Subscriptions that start in the past and are still getting their earlier messages. */
   readonly filling = new Set<DeliveryGroup>();
@@ -80,6 +82,7 @@ export class GroupFold implements Fold {
   readonly #removedEarly = new Set<number>();
   trimmed = 0;
   readonly #subscriptions = new SubscriptionRoutes();
+  /** Invariant: this set has the key of every part that differs from the last checkpoint. */
   readonly #dirty = new Set<number>();
   readonly orderIndexes = new OrderIndexes(this.#dirty);
   readonly uniqueIds = new UniqueIdTables(this.#dirty);

@@ -8,9 +8,13 @@ import type { ProposalOutcome } from './replica-input.ts';
 
 /** The leader role, for one epoch: commits entries and changes the in-sync set (docs/replication.md, rules 14 to 19). */
 export class Leading {
+  /** The in-sync set. Invariant: the commit position rises only over entries that all of `view.maximal` have on disk. */
   readonly view: InSyncView;
   readonly followers: Followers;
-  /** The first offset of this epoch. All entries that earlier leaders committed are below it. */
+  /**
+   * The first offset of this epoch. Invariants: all entries that earlier leaders committed are below it, and it is never
+   * beyond `log.writeEnd`.
+   */
   startOffset: number;
   readonly #context: ReplicaContext;
   readonly confirms: ConfirmRounds;

@@ -20,6 +20,7 @@ export class ReplicaContext {
   readonly self: LocalMember;
   /** The name of this process in its current session with the coordinator. */
   incarnation: string;
+  /** Invariant: `log.committed` never falls, and no entry below it is truncated. Only a snapshot replaces the log. */
   log: PartitionLog;
   readonly settings: ReplicaSettings;
   now = 0;

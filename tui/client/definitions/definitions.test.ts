@@ -180,8 +180,8 @@ test('pruning deletes only what is empty and not needed, and only of the listed 
       'keep queue used: It has 1 message.',
       'keep topic read: The subscription behind needs it.',
       'delete topic unread',
-      'keep user admin: Users are never deleted.',
-      'keep user ana: Users are never deleted.',
+      'keep user admin: Only chasqui user rm deletes a user.',
+      'keep user ana: Only chasqui user rm deletes a user.',
     ]);
     const { queues, topics } = await definitions.export();
     assert.equal(

@@ -53,6 +53,8 @@ interface Unanswered {
 const defaultContentType = 'application/octet-stream';
 /** The pause between attempts to publish to a topic that is being deleted. */
 const deletionRetryMs = 200;
+/** The pause between two tries to create a topic at a full quota. */
+const quotaRetryMs = 2_000;
 
 /** The router's calls for MQTT. They take topic names and filters as the client wrote them. */
 export class MqttTopics {
@@ -61,7 +63,7 @@ export class MqttTopics {
   readonly #queues: readonly PublishQueue[];
   /** Caches the publish buffers of each topic's partitions, so that the topic name is not hashed for every message. */
   readonly #queuesOf = new WeakMap<TopicRecord, readonly PublishQueue[]>();
-  /** The messages that wait for their topic to be created or deleted, in order, by topic name. */
+  /** The messages that wait for their topic to be created or deleted, in order, by topic name or `quotaLineOf`. */
   readonly #held = new Map<string, Unanswered[]>();
 
   constructor(directory: Directory, automatic: AutomaticTopics) {
@@ -186,7 +188,9 @@ export class MqttTopics {
     if (refused !== undefined) finish(refused);
     else if (!may(actor, 'send', topic ?? this.#automatic.thingOf(name, actor), address)) {
       finish(refusal('forbidden', `The right to publish to ${message.name} in the topic ${name} is missing.`));
-    } else if (this.#held.has(name)) this.#held.get(name)!.push(unanswered);
+    } else if (this.#held.size > 0 && waitsForRoom(unanswered) && this.#held.has(quotaLineOf(name, actor)))
+      this.#holdForQuota(name, unanswered);
+    else if (this.#held.has(name)) this.#held.get(name)!.push(unanswered);
     else if (topic !== undefined && (isCaughtUp || !topic.awaitsPublisher)) this.#enqueue(unanswered, topic, address);
     else if (isCaughtUp) finish(refusal('topic_not_found', `Create the topic ${name} first.`));
     else this.#holdForCreation(name, unanswered);
@@ -211,7 +215,8 @@ export class MqttTopics {
       const code = 'error' in result ? result.error.code : undefined;
       // The topic was deleted while the message waited.
       if (code === 'topic_not_found') this.#route(unanswered);
-      else if (code === 'partition_unavailable') this.#holdForDeletion(topic.name, unanswered);
+      // The topic is being deleted. The partition's other topics must not wait for that.
+      else if (code === 'partition_unavailable') this.#hold(topic.name, unanswered, deletionRetryMs);
       else unanswered.finish(result, isWaiting);
     };
     const passesQuota =
@@ -233,14 +238,20 @@ export class MqttTopics {
     return queues[queues.length === 1 ? 0 : hashText(address.slice(topic.name.length + 1)) % queues.length]!;
   }
 
-  /** Sets a message aside while its topic is being deleted, so that the partition's other topics do not wait. */
-  #holdForDeletion(name: string, unanswered: Unanswered): void {
+  /** Sets a message aside until its user's quota allows another topic. */
+  #holdForQuota(name: string, unanswered: Unanswered, detail?: string): void {
+    unanswered.finish(refusal('quota_exceeded', detail), true);
+    this.#hold(quotaLineOf(name, unanswered.actor), unanswered, quotaRetryMs);
+  }
+
+  /** Sets a message aside under a key of `#held`, and routes all messages of that key again after `ms`. */
+  #hold(name: string, unanswered: Unanswered, ms: number): void {
     if (this.#held.has(name)) {
       this.#held.get(name)!.push(unanswered);
       return;
     }
     this.#held.set(name, [unanswered]);
-    this.#directory.runtime.after(deletionRetryMs, () => {
+    this.#directory.runtime.after(ms, () => {
       this.#dropAbandoned(name);
       const held = this.#held.get(name)!;
       this.#held.delete(name);
@@ -254,8 +265,11 @@ export class MqttTopics {
     const error = await retrying(this.#directory.runtime, () => this.#dropAbandoned(name), create).catch(asBrokerError);
     const held = this.#held.get(name)!;
     this.#held.delete(name);
+    const isFull = error instanceof BrokerError && error.code === 'quota_exceeded';
     for (const unanswered of held) {
-      if (error instanceof BrokerError && !isTemporary(error.code))
+      if (isFull && unanswered.actor.user !== first.actor.user) this.#route(unanswered);
+      else if (isFull && waitsForRoom(unanswered)) this.#holdForQuota(name, unanswered, error.detail);
+      else if (error instanceof BrokerError && !isTemporary(error.code))
         unanswered.finish(refusal(error.code, error.detail));
       else if (this.#directory.runtime.notServing !== undefined) unanswered.finish(refusal('shutting_down'));
       else this.#route(unanswered, error === undefined);
@@ -271,6 +285,12 @@ export class MqttTopics {
     return wanted.length > 0;
   }
 }
+
+/** Whether a message must wait at a full quota. MQTT 3 cannot refuse it, and an ack would confirm it. */
+const waitsForRoom = ({ sender, message }: Unanswered): boolean => sender === 'mqtt3' && message.qos > 0;
+
+/** The key of a user's messages that wait for the creation of a topic. No topic has such a name. */
+const quotaLineOf = (name: string, { user }: Actor): string => `${name}/${user}`;
 
 /** Returns the refusal of an invalid message, or undefined if it is valid. */
 function refusalOf(message: MqttMessage, address: string): Refusal | undefined {

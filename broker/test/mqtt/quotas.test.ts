@@ -151,6 +151,21 @@ test('a metric counts the full quotas by what fills them', () =>
     assert.match(page, /chasqui_quotas_full{stored="dead"} 0\nchasqui_quotas_full{stored="retention"} 1\n/);
   }));
 
+test('an MQTT 3 message whose topic the quota of queues does not allow waits in order, and MQTT 5 is refused', () =>
+  withMqttNode({}, async (node) => {
+    await node.router.topics.create({ user: 'ana', admin: false }, 'first', {});
+    await node.call('PATCH', '/users/ana', { maxQueues: 1 });
+    const [waiting, refused] = [await node.connect({ protocolVersion: 4 }), await node.connect()];
+    await refused.subscribe('#');
+    for (const payload of numbers(3)) waiting.send(waiting.message('second/a', payload));
+    assert.is(await waiting.publish('first/a', 'overtakes'), 0);
+    assert.equal([await refused.payloads(1), waiting.packets], [['overtakes'], []]);
+    assert.is(await refused.publish('second/a', 'lost'), quotaExceeded);
+    await node.call('PATCH', '/users/ana', { maxQueues: 0 });
+    waiting.send(waiting.message('second/a', '3'));
+    assert.equal(await refused.payloads(4), numbers(4));
+  }));
+
 test('a connection beyond the quota is refused, but a client may replace its own', () =>
   withMqttNode({}, async (node) => {
     await node.call('PATCH', '/users/ana', { maxConnections: 1 });

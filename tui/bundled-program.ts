@@ -23,7 +23,7 @@ export async function loadBundle(): Promise<Program | undefined> {
 /** Makes stack traces name the original file and line. Node's own source maps would be read at every start. */
 function nameOriginsInStackTraces(): void {
   const format = Error.prepareStackTrace;
-  const places = new RegExp(`${RegExp.escape(folder.href)}([\\w.-]+):(\\d+):\\d+`, 'g');
+  const places = new RegExp(`${folder.href.replace(/\W/g, '\\$&')}([\\w.-]+):(\\d+):\\d+`, 'g');
   Error.prepareStackTrace = (error, calls) =>
     String(format(error, calls)).replace(places, (place, file, line) => originOf(file, Number(line)) ?? place);
 }

@@ -228,7 +228,8 @@ function planRemovals(extra: ReadonlyMap<string, Existing>, wanted: DefinitionSe
     const named = { kind, name: nameOf(kind, item), fields: [] };
     if (!prune) return { action: 'keep', ...named };
     const foreign = state.isAdmin || item.owner === state.user ? undefined : `It belongs to ${item.owner}.`;
-    const reason = kind === 'user' ? 'Only chasqui user rm deletes a user.' : (foreign ?? whyNotEmpty ?? neededBy.get(key));
+    const reason =
+      kind === 'user' ? 'Only chasqui user rm deletes a user.' : (foreign ?? whyNotEmpty ?? neededBy.get(key));
     if (reason === undefined) return { action: 'delete', ...named };
     retain(kind, item);
     return { action: 'keep', ...named, reason };

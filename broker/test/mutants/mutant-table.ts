@@ -114,8 +114,8 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'journal: a write is confirmed before it is durable',
-    find: 'await this.#storage.append(items.flatMap(',
-    replace: 'void this.#storage.append(items.flatMap(',
+    find: 'return this.#storage.append(batches);',
+    replace: 'return Promise.resolve(void this.#storage.append(batches));',
     killer: { simulator: 'standalone' },
   },
   {

@@ -184,7 +184,7 @@ export class MqttTopics {
     const address = addressOfName(message.name);
     const name = firstLevel(address);
     const topic = this.#directory.catalog.topics.get(name);
-    const refused = refusalOf(message, address);
+    const refused = refusalOf(unanswered, address);
     if (refused !== undefined) finish(refused);
     else if (!may(actor, 'send', topic ?? this.#automatic.thingOf(name, actor), address)) {
       finish(refusal('forbidden', `The right to publish to ${message.name} in the topic ${name} is missing.`));
@@ -293,11 +293,12 @@ const waitsForRoom = ({ sender, message }: Unanswered): boolean => sender === 'm
 const quotaLineOf = (name: string, { user }: Actor): string => `${name}/${user}`;
 
 /** Returns the refusal of an invalid message, or undefined if it is valid. */
-function refusalOf(message: MqttMessage, address: string): Refusal | undefined {
+function refusalOf({ message, sender }: Unanswered, address: string): Refusal | undefined {
   const { payload, contentType = defaultContentType, headers = [], dedupId } = message;
   if (!isAddress(address)) return refusal('invalid_address');
   if (payload.length > limits.payloadBytesMax) return refusal('payload_too_large');
-  if (contentType === defaultContentType && headers.length === 0 && dedupId === undefined) return undefined;
+  // The listener has checked the content of a client's message. Parsing megabytes of JSON again would hold up the node.
+  if (sender === 'mqtt3' || sender === 'mqtt5') return undefined;
   const fault = contentFault({ payload, contentType, headers, dedupId });
   return fault === undefined ? undefined : refusal('invalid_request', fault);
 }

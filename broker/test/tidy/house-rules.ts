@@ -39,9 +39,9 @@ export const houseRules: readonly HouseRule[] = [
     forbids: /\btest\.(?:only|skip)\(/,
   },
   {
-    name: 'a quick test needs only Node and is never skipped: name the file *.long.test.ts',
+    name: 'a quick test needs only Node and is never skipped on Linux: name the file *.long.test.ts',
     appliesTo: (path) => isTest(path) && !isOwnChecker(path) && !/\.long\.|test-unless/.test(path),
-    forbids: /\btestUnless\(|\bif \(!isOnPath\(/,
+    forbids: /\btestUnless\((?!lacksLinux\()|\bif \(!isOnPath\(/,
   },
   {
     name: 'uvu lets a throw in before pass: set up with withX(async (x) => …)',

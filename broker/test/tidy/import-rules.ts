@@ -242,6 +242,7 @@ export const rooms: readonly Room[] = [
   },
   { at: ['migrations/'], ours: [], packages: ['type:knex'], node: false },
   { at: ['tui/client/'], ours: ['proto/'], packages: ['undici', 'type:typebox'], node: true },
+  { at: ['tui/bundled-program.ts'], ours: ['tui/run-cli.ts'], packages: ['(computed)'], node: true },
   { at: ['tui/main.ts'], ours: ['dynamic:tui/'], packages: [], node: false },
   {
     at: ['tui/commands/serve/', 'tui/commands/storage/', 'tui/commands/cert/', 'tui/commands/cluster/'],

@@ -68,6 +68,8 @@ async function bundle() {
     splitting: true,
     format: 'esm',
     platform: 'node',
+    // Resolves packages as Node does. `npm start` does not install the files that only bundlers would choose.
+    conditions: [],
     external,
     plugins: [ownPaths],
     // CommonJS libraries need `require` for Node's own modules.

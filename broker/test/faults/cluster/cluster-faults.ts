@@ -130,6 +130,7 @@ async function weather(
   const urls = () => cluster.nodes.flatMap(({ mqttAddress }) => mqttAddress ?? []);
   const load = {
     login: mqttLogin,
+    isOld: (url: string) => cluster.nodes.some((node) => node.mqttAddress === url && node.release !== undefined),
     urls,
     random: new Random(seed + 1),
     levels: [0, 1, 2],

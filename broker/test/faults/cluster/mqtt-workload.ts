@@ -1,6 +1,6 @@
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Anomaly } from './anomaly.ts';
-import { type Qos, type Roaming, RoamingClient, willTopic } from './roaming-client.ts';
+import { oldNodeMark, type Qos, type Roaming, RoamingClient, willTopic } from './roaming-client.ts';
 
 export interface MqttLoad extends Omit<Roaming, 'cuts' | 'owedWills'> {
   readonly levels: readonly Qos[];
@@ -91,7 +91,9 @@ export class MqttWorkload {
         anomalies.push({ kind, text: `MQTT client ${id}, ${texts.length} times: ${texts.slice(0, 5)}` });
     };
     report('lost', this.#wills, without(this.shared.owedWills, this.#wills.received));
-    report('doubled', this.#wills, repeated(this.#wills.received));
+    // A stalled node of release 0.2.0 can record a CONNECT twice, and its will is then sent twice.
+    const ownWills = this.#wills.received.filter((will) => !will.endsWith(oldNodeMark));
+    report('doubled', this.#wills, repeated(ownWills));
     for (const client of this.#clients) {
       if (client.hasLostSession) report('lost', client, ['its session']);
       if (client.inFlight > 0) report('unanswered', client, ['its last messages']);

@@ -10,6 +10,8 @@ export interface Roaming {
   readonly login: { readonly username: string; readonly password: Buffer };
   /** Lists the MQTT listeners that may be up. */
   urls(): readonly string[];
+  /** Whether the listener at this URL belongs to an earlier release. */
+  isOld?(url: string): boolean;
   readonly random: Random;
   /** The connection is cut in place of every so many packets of one type and direction. */
   readonly cutEvery: number;
@@ -20,6 +22,8 @@ export interface Roaming {
 }
 
 export const willTopic = 'wills';
+/** The end of a will whose CONNECT went to a node of an earlier release. */
+export const oldNodeMark = ' at an old node';
 const windowMax = 100;
 /** A node counts as frozen after this silence. It may take longer to answer a CONNECT. */
 const silenceMs = { connected: 5_000, connecting: 20_000 };
@@ -59,7 +63,7 @@ export class RoamingClient {
   async run(): Promise<void> {
     while (!this.#isStopped) {
       const urls = this.#shared.urls();
-      if (urls.length > 0) await this.#connect(new URL(this.#shared.random.pick(urls)));
+      if (urls.length > 0) await this.#connect(this.#shared.random.pick(urls));
       await pause(50);
     }
   }
@@ -81,9 +85,10 @@ export class RoamingClient {
   }
 
   /** Resolves when the connection has ended. */
-  async #connect({ hostname: host, port }: URL): Promise<void> {
+  async #connect(url: string): Promise<void> {
+    const { hostname: host, port } = new URL(url);
     const socket = connect({ host, port: Number(port), noDelay: true });
-    const text = `${this.id}/${++this.#connections}`;
+    const text = `${this.id}/${++this.#connections}${this.#shared.isOld?.(url) ? oldNodeMark : ''}`;
     let heardAt = performance.now();
     const parser = codec.parser().on('packet', (packet) => {
       heardAt = performance.now();

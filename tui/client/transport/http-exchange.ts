@@ -4,7 +4,7 @@ import type { Pool } from './pool.ts';
 import { after } from './timers.ts';
 
 export interface HttpRequest {
-  readonly method: Dispatcher.HttpMethod;
+  readonly method: string;
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | Uint8Array | null;

@@ -57,6 +57,20 @@ test('a stop lets open requests finish for 4 s, and then releases their messages
     assert.equal([ready, dead], [1, 0]);
   }));
 
+test('a pusher that stops on a running node retries the release of its messages', () =>
+  withOpenRequests(async (rig, _target, webhooks) => {
+    await rig.router.updateQueue(ana, 'q', { webhook: '' });
+    const refused = changeLeaderOnce(rig.router.queues, 'release');
+    rig.clock.tick(100);
+    rig.clock.tick(4_000);
+    await refused;
+    await waitUntil('both messages are ready', async () => {
+      rig.clock.tick(10);
+      return (await countsOf(rig)).ready === 2;
+    });
+    await webhooks.close();
+  }));
+
 for (const [kind, status, state] of [
   ['ack', 200, 'acked'],
   ['release', 503, 'ready'],

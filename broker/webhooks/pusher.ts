@@ -25,6 +25,8 @@ interface PusherTools {
   readonly client: WebhookClient;
   readonly pool: SlotPool;
   readonly log: Logger;
+  /** Aborts when the node's stop allows no more retries. After a mere change of leader, settlements go on. */
+  readonly stopping: AbortSignal;
   /** The node's counts of finished requests, for metrics. */
   readonly requests: { succeeded: number; failed: number };
   /** Reports that a request was not sent, because the node could not open another file. */
@@ -35,7 +37,7 @@ const consumerPrefix = 'webhook@';
 /** The time to settle a message after its request timed out. A lease is this much longer than the timeout. */
 const settleMs = 5_000;
 /** How long a stopping pusher waits for open requests. Then it cancels them and releases their messages. */
-const finishMs = 4_000;
+export const finishMs = 4_000;
 /** The pause before a refused call to the broker is repeated. */
 const retryMs = 500;
 
@@ -233,9 +235,9 @@ export class Pusher {
 
   /** Creates the owner's consumer. It retries a settlement for as long as a lease lasts. */
   #sourceOf(owner: Actor, { name, options }: GroupRecord): GroupConsumer {
-    const { runtime, calls, log } = this.#tools;
+    const { runtime, calls, log, stopping } = this.#tools;
     const time = { steady: () => runtime.steadyNow, after: runtime.after, retryForMs: options.leaseMs + settleMs };
-    return new GroupConsumer(owner, name, { ...time, calls, log, stopping: this.#cancel.signal });
+    return new GroupConsumer(owner, name, { ...time, calls, log, stopping });
   }
 
   /** Waits until the time is up, a request ends, the definition changes or the pusher stops. */

@@ -5,7 +5,7 @@ import type { Router } from '../router/router.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 import type { AddressGuard } from './address-guard.ts';
-import { Pusher } from './pusher.ts';
+import { finishMs, Pusher } from './pusher.ts';
 import { defaultSlots, SlotPool } from './slot-pool.ts';
 import { WebhookClient } from './webhook-client.ts';
 
@@ -39,6 +39,7 @@ export class Webhooks {
   /** The monotonic time before which each event is not reported again. */
   readonly #quietUntil = { webhooks_limited: 0, webhooks_out_of_files: 0 };
   #stopTicking = () => {};
+  readonly #closed = new AbortController();
   /** All queues and subscriptions of the cluster that have a webhook, by id. */
   readonly #records = new Map<number, GroupRecord>();
   readonly #pushers = new Map<number, Pusher>();
@@ -75,7 +76,8 @@ export class Webhooks {
   async close(): Promise<void> {
     this.#stopTicking();
     for (const id of this.#pushers.keys()) this.#stop(id);
-    await Promise.all(this.#stopping.values());
+    const stopTimer = this.#node.runtime.after(finishMs, () => this.#closed.abort());
+    await Promise.all(this.#stopping.values()).finally(stopTimer);
     this.#client.close();
   }
 
@@ -145,6 +147,7 @@ export class Webhooks {
     const calls = kind === 'queue' ? router.queues : router.subscriptions;
     const onOutOfFiles = () => this.#report('webhooks_out_of_files');
     const tools = {
+      stopping: this.#closed.signal,
       runtime,
       calls,
       log,

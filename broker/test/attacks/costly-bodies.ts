@@ -3,7 +3,8 @@ import { limits } from '../../../proto/limits.ts';
 /** These bodies all have the same length. */
 const bodyBytes = limits.batchBytesMax / 4;
 const filled = (count: (bytes: number) => string): string => count(bodyBytes);
-export const ordinaryBody = filled((bytes) => `{"messages":[{"payload":[${'"0123456",'.repeat(bytes / 10)}0]}]}`);
+/** A body that is quick to parse. Its unknown field keeps it from being stored. */
+export const ordinaryBody = filled((bytes) => `{"messages":[{"payload":[${'"0123456",'.repeat(bytes / 10)}0]}],"x":0}`);
 /** Bodies that could be slow to parse. */
 export const costlyBodies: Readonly<Record<string, string>> = {
   'lists in lists': filled((bytes) => '['.repeat(bytes / 2) + ']'.repeat(bytes / 2)),

@@ -11,7 +11,11 @@ const quiet = ['gpu', 'quic', 'background-networking', 'component-update', 'sync
 
 /** The options of a headless browser that keeps its profile in `folder` and can reach only this machine. */
 const chromiumOptions = (folder: string): string[] => [
-  ...['--headless', '--no-first-run', ...quiet],
+  '--headless',
+  '--no-first-run',
+  // The API reference draws only the parts near the window.
+  '--window-size=1280,1200',
+  ...quiet,
   ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
   `--user-data-dir=${join(folder, 'profile')}`,
   '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',

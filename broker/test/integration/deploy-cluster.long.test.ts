@@ -17,7 +17,9 @@ const start = guide.filter(({ section }) => section === 'Three machines');
 async function receives(shell: Shell, command: string, payload: string): Promise<void> {
   const first = await shell.run(`${command} --json`);
   // A node on a busy machine may answer too late. The message then comes again when its lease ends.
-  const { output } = first.output.includes('outcome_unknown') ? await shell.run(`${command} --timeout 60s --json`) : first;
+  const { output } = first.output.includes('outcome_unknown')
+    ? await shell.run(`${command} --timeout 60s --json`)
+    : first;
   assert.ok(output.includes(`"payload":${payload}`), output);
 }
 

@@ -9,7 +9,8 @@ const badUserNameOrPassword = 0x86;
 
 test('a user who owns something, and the caller, cannot be deleted', () =>
   withBrokerEdge(async ({ as }) => {
-    const [alice, boss] = [await as('alice'), await as('admin')];
+    const alice = await as('alice');
+    const boss = await as('admin');
     for (const name of 'abcdefg') await alice('POST', '/v1/queues', { json: { name } });
     const { body } = await boss('DELETE', '/v1/users/alice');
     assert.is(body.code, 'user_in_use');
@@ -22,7 +23,8 @@ test('a user who owns something, and the caller, cannot be deleted', () =>
 
 test("a deleted user's tokens and grants end, and the name is reserved until an admin frees it", () =>
   withBrokerEdge(async ({ as, call }) => {
-    const [alice, boss] = [await as('alice'), await as('admin')];
+    const alice = await as('alice');
+    const boss = await as('admin');
     const register = () => call('POST', '/v1/users', { json: { username: 'Alice', password } });
     const names = async (query: string) =>
       (await boss('GET', `/v1/users${query}`)).body.users.map((user: { username: string }) => user.username);
@@ -56,7 +58,8 @@ test("a deleted user's tokens and grants end, and the name is reserved until an 
 
 test('a name is not freed while a dead-letter target would run on the rights of its next user', () =>
   withBrokerEdge(async ({ as }) => {
-    const [alice, boss] = [await as('alice'), await as('admin')];
+    const alice = await as('alice');
+    const boss = await as('admin');
     await boss('POST', '/v1/queues', { json: { name: 'failed' } });
     await alice('POST', '/v1/queues', { json: { name: 'jobs', deadTo: 'failed' } });
     await boss('POST', '/v1/users/alice/handover', { json: { to: 'admin' } });

@@ -4,7 +4,8 @@ import * as assert from 'uvu/assert';
 import { Histogram } from './histogram.ts';
 
 test('a histogram is rendered exactly as prom-client renders its own', async () => {
-  const [ours, theirs] = [new Registry(), new Registry()];
+  const ours = new Registry();
+  const theirs = new Registry();
   const metric = { type: 'histogram', help: 'Help.', labels: ['route', 'status'], buckets: [0.5, 1, 5] } as const;
   const histogram = new Histogram('h', metric);
   ours.registerMetric(histogram as never);

@@ -25,7 +25,7 @@ interface PusherTools {
   readonly client: WebhookClient;
   readonly pool: SlotPool;
   readonly log: Logger;
-  /** Aborts when the node's stop allows no more retries. After a mere change of leader, settlements go on. */
+  /** A signal that ends the retries of settlements when the node stops. A change of leader does not end them. */
   readonly stopping: AbortSignal;
   /** The node's counts of finished requests, for metrics. */
   readonly requests: { succeeded: number; failed: number };

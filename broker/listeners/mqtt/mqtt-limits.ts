@@ -36,7 +36,7 @@ export const mqttLimits = {
   unsentBytesMax: 256 * 1024,
   /** Bytes of acks and other replies for a client that does not read. Beyond this, it is disconnected. */
   unsentReplyBytesMax: 8 * mebibyte,
-  /** The same limit while the user's share of the budget `outgoing` is used up. */
+  /** Bytes of replies for a client that does not read, while its user's share of the budget `outgoing` is used up. */
   shortReplyBytesMax: mebibyte,
   /** Bytes of messages in a slow client's queue. Later messages are read from the log when the client is ready. */
   queuedBytesMax: 8 * mebibyte,

@@ -53,7 +53,8 @@ testUsers(
 testUsers("a connected member goes on receiving at its maker's full quota", async (node, eve, fay, cam) => {
   await node.call('PATCH', `/users/${eve.name}`, { maxBytes: 1 });
   await (await eve.connect()).publish(`own-${cam}/x`, 'fills the quota');
-  const [member, camera] = [await eve.connect(), await fay.connect()];
+  const member = await eve.connect();
+  const camera = await fay.connect();
   await member.subscribe(`$share/${cam}/${cam}/#`);
   for (const size of [1, 100, 10_000]) {
     await camera.publish(`${cam}/door`, 'x'.repeat(size));
@@ -113,7 +114,8 @@ testUsers("the waiting messages of a session count in its user's quota", async (
 
 testUsers('old retained messages below @mqtt count for their publisher', async (node, eve, fay) => {
   await node.call('PATCH', `/users/${eve.name}`, { maxBytes: 20_000 });
-  const [device, other] = [await eve.connect(), await fay.connect()];
+  const device = await eve.connect();
+  const other = await fay.connect();
   for (const n of numbers(2)) await device.publish(`/eve/${n}`, picture, { retain: true });
   // An admin's change would adopt the topic.
   await node.call('PUT', `/grants/${fay.name}/*`, { rights: ['admin'] });

@@ -191,7 +191,7 @@ export const rooms: readonly Room[] = [
       'proto/',
       ...coreErrors,
     ],
-    packages: ['fastify', '@fastify/ajv-compiler', '@fastify/swagger', '(computed)', 'type:pino', 'typebox', 'ws'],
+    packages: ['fastify', '@fastify/ajv-compiler', '@fastify/swagger', '(computed)', 'type:pino', 'typebox'],
     node: true,
   },
   {

@@ -1,5 +1,5 @@
 // The options of queues, subscriptions, topics and messages. Types, REST schemas, log decoding, command-line flags, form
-// fields and docs/options.md are derived from these tables. A stored option also needs a field of its name in log.proto.
+// fields and docs/commands.md#options are derived from these tables. A stored option also needs a field of its name in log.proto.
 // The tables are plain data because the SDK and the command line load them.
 import { limits } from './limits.ts';
 

@@ -1,6 +1,6 @@
 export interface Metric {
   readonly type: 'counter' | 'gauge' | 'histogram';
-  /** The description that Prometheus and `docs/metrics.md` show. */
+  /** The description that Prometheus and `docs/codes.md#metrics` show. */
   readonly help: string;
   readonly labels?: readonly string[];
   /** The upper bounds of a histogram's buckets. */

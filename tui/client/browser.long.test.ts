@@ -19,7 +19,7 @@ function blocksOf(page: string, language: string): string[] {
   return [...text.matchAll(new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``, 'g'))].map(([, block]) => block!);
 }
 
-const pages = blocksOf('browser.md', 'html');
+const pages = blocksOf('programs.md', 'html');
 const addressInManual = 'http://127.0.0.1:7470';
 const sdkFolder = '/node_modules/chasqui-client/esm/';
 
@@ -39,37 +39,40 @@ async function withSite(body: (site: Site) => Promise<void>): Promise<void> {
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   await withNodeProcess({ allowedOrigins: [url] }, (node) =>
-    withReverseProxy(nginx(blocksOf('node.md', 'nginx')[0]!.replace(addressInManual, node.address)), async (proxy) => {
-      await using admin = await connect({ nodes: node.address, token: node.adminToken });
-      await admin.queues.create({ name: 'orders', private: true });
-      const newToken = () => admin.tokens.create({ name: 'page', pattern: 'orders', rights: ['watch'] });
-      let token = await newToken();
-      await using watcher = await connect({ nodes: node.address, token: () => token.token, timeoutMs: 1_000 });
-      const contentOf = async (path: string): Promise<[type: string, content: string]> => {
-        if (path === '/token.json') return ['application/json', JSON.stringify(token)];
-        if (path === '/ticket')
-          return ['application/json', JSON.stringify(await watcher.feedTicket({ queue: 'orders' }))];
-        if (!path.startsWith(sdkFolder))
-          return ['text/html', pages[Number(path.slice(1))]?.replace(addressInManual, proxy) ?? ''];
-        return [
-          'text/javascript',
-          await readFile(new URL(`../../${path.slice(sdkFolder.length)}`, import.meta.url), 'utf8'),
-        ];
-      };
-      server.on('request', (request, response) =>
-        contentOf(request.url!).then(
-          ([type, content]) =>
-            response.writeHead(200, { 'content-type': type, 'cache-control': 'max-age=600' }).end(content),
-          () => response.writeHead(503).end(),
-        ),
-      );
-      const replaceToken = async () => {
-        const { id } = token;
-        token = await newToken();
-        await admin.tokens.remove(id);
-      };
-      await body({ url, proxy, node, admin, replaceToken });
-    }),
+    withReverseProxy(
+      nginx(blocksOf('production.md', 'nginx')[0]!.replace(addressInManual, node.address)),
+      async (proxy) => {
+        await using admin = await connect({ nodes: node.address, token: node.adminToken });
+        await admin.queues.create({ name: 'orders', private: true });
+        const newToken = () => admin.tokens.create({ name: 'page', pattern: 'orders', rights: ['watch'] });
+        let token = await newToken();
+        await using watcher = await connect({ nodes: node.address, token: () => token.token, timeoutMs: 1_000 });
+        const contentOf = async (path: string): Promise<[type: string, content: string]> => {
+          if (path === '/token.json') return ['application/json', JSON.stringify(token)];
+          if (path === '/ticket')
+            return ['application/json', JSON.stringify(await watcher.feedTicket({ queue: 'orders' }))];
+          if (!path.startsWith(sdkFolder))
+            return ['text/html', pages[Number(path.slice(1))]?.replace(addressInManual, proxy) ?? ''];
+          return [
+            'text/javascript',
+            await readFile(new URL(`../../${path.slice(sdkFolder.length)}`, import.meta.url), 'utf8'),
+          ];
+        };
+        server.on('request', (request, response) =>
+          contentOf(request.url!).then(
+            ([type, content]) =>
+              response.writeHead(200, { 'content-type': type, 'cache-control': 'max-age=600' }).end(content),
+            () => response.writeHead(503).end(),
+          ),
+        );
+        const replaceToken = async () => {
+          const { id } = token;
+          token = await newToken();
+          await admin.tokens.remove(id);
+        };
+        await body({ url, proxy, node, admin, replaceToken });
+      },
+    ),
   );
 }
 

@@ -30,7 +30,7 @@ export class ChasquiError extends Error {
     shareAcrossCopies(ChasquiError, 'chasqui.ChasquiError');
   }
 
-  /** A stable error code. docs/errors.md lists them. */
+  /** A stable error code. docs/codes.md#errors lists them. */
   readonly code: ErrorCode;
   /** HTTP status of the response. Without a response, the usual status of the code. */
   readonly status: number;

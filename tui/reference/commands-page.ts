@@ -43,7 +43,7 @@ function optionBlocks(options: OptionSet): string[] {
   const runsNode = Object.keys(nodeOptions).every((key) => key in options);
   const own = Object.entries(options).filter(([key]) => !runsNode || !(key in nodeOptions));
   return [
-    ...(runsNode ? ['All [settings of a node](settings.md) are options, and'] : []),
+    ...(runsNode ? ['All [settings of a node](commands.md#settings-of-a-node) are options, and'] : []),
     ...(own.length === 0 ? [] : [optionsTable(Object.fromEntries(own))]),
   ];
 }

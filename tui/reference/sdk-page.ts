@@ -78,7 +78,7 @@ export function sdkPage(): string {
   }
   return page(
     '# SDK',
-    'Everything that `chasqui-client` offers, generated from its types. [Programs](programs.md) and [Workers](workers.md) have examples. [Options](options.md) lists the options of queues, topics and messages. A type without a section here is a body of the REST API: a node shows those at `/docs`.',
+    'Everything that `chasqui-client` offers, generated from its types. [Programs](programs.md) and [Workers](workers.md) have examples. [Options](commands.md#options) lists the options of queues, topics and messages. A type without a section here is a body of the REST API: a node shows those at `/docs`.',
     ...sections.filter(Boolean),
   );
 }

@@ -1,4 +1,4 @@
-// The catalog's record of an MQTT session, and the rules by which entries change it. docs/sessions.md explains them.
+// The catalog's record of an MQTT session, and the rules by which entries change it. docs/replication.md#how-mqtt-sessions-are-replicated explains them.
 import type { IEntry, ISessionFilter, IWill } from '../../../proto/log-messages.ts';
 
 /** One subscription of a persistent MQTT session. */

@@ -13,7 +13,7 @@ const test = testUnless(missingPackage('nginx', 'haproxy'));
 
 /** The manual's proxy configuration in this code block language, with the node's address filled in. */
 function example(language: string, node: string): string {
-  const page = readFileSync(new URL('../../../../docs/node.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../../docs/production.md', import.meta.url), 'utf8');
   const text = new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``).exec(page)![1]!;
   return text.replace('127.0.0.1:7470', new URL(node).host);
 }

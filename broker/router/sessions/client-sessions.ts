@@ -39,7 +39,7 @@ const takeOverMs = 1_000;
 const attachMs = 15_000;
 const notCovered = { detail: 'This token does not cover the filters or the will of that client id. Use another id.' };
 
-/** The MQTT sessions of this node's connections. docs/sessions.md explains how they work in a cluster. */
+/** The MQTT sessions of this node's connections. docs/replication.md#how-mqtt-sessions-are-replicated explains how they work in a cluster. */
 export class ClientSessions implements SessionHost {
   readonly log: ClientLog;
   readonly #ports = new Map<number, InboxPort>();

@@ -30,7 +30,7 @@ function withSteps(section: string, server: string, home: string, body: (steps: 
   installProgram(join(home, 'bin'), process.cwd());
   const path = [join(home, 'bin'), dirname(process.execPath), join(mysqlClientFolder, 'bin'), process.env.PATH];
   const env = { PATH: path.join(':'), HOME: home, PGHOST: hostname, PGPORT: port, PGUSER: username };
-  const commands = commandsOf('docs/databases.md').filter((command) =>
+  const commands = commandsOf('docs/production.md').filter((command) =>
     command.section.endsWith(`Steps for ${section}`),
   );
   const here = (text: string) => text.replace(/\w+:\/\/chasqui:secret@localhost\//, server);

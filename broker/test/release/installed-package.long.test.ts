@@ -53,9 +53,9 @@ async function installSystem({ node, npm }: System): Promise<string> {
   return [dirname(await installNode(node)), join(folder, 'node_modules/.bin'), userEnv.PATH].join(delimiter);
 }
 
-/** Runs the sample of docs/testing.md, as an ES module and as CommonJS. It must leave no file behind. */
+/** Runs the sample of docs/workers.md, as an ES module and as CommonJS. It must leave no file behind. */
 async function assertTestBrokerRuns({ cwd, env }: Required<Place>): Promise<void> {
-  const [, sample] = /```js\n(.*?)```/s.exec(readFileSync('docs/testing.md', 'utf8'))!;
+  const [, sample] = /```js\n(.*?)```/s.exec(readFileSync('docs/workers.md', 'utf8'))!;
   writeFileSync(join(cwd, 'orders.test.mjs'), sample!);
   writeFileSync(join(cwd, 'orders.test.cjs'), sample!.replace(/^import (.*) from (.*);/gm, 'const $1 = require($2);'));
   const TMPDIR = join(cwd, 'tmp');

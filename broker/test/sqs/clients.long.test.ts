@@ -208,7 +208,7 @@ test('behind nginx with TLS, the samples of both pages keep the signature, the s
     const own = sampleOf(node, 'Behind a proxy')
       .replace(/^server \{|\}\n$/g, '')
       .replaceAll('/etc/chasqui/certs', folder);
-    const general = /```nginx\n(.*?)```/s.exec(readFileSync('docs/node.md', 'utf8'))![1]!;
+    const general = /```nginx\n(.*?)```/s.exec(readFileSync('docs/production.md', 'utf8'))![1]!;
     const mixed = own.split('location')[0] + general.replace('127.0.0.1:7470', new URL(node.endpoint).host);
     for (const server of [own, mixed]) {
       const host = `127.0.0.1:${(await freePorts(1))[0]}`;

@@ -16,7 +16,7 @@ import type { TraceHeaders } from '../tracing.ts';
 import { encodeJson, wrongField } from './encode-json.ts';
 import { wholeDelay } from './whole-delay.ts';
 
-/** A message to send. docs/options.md explains its options. */
+/** A message to send. docs/commands.md#options explains its options. */
 export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
   /**
    * A JSON value, bytes (ArrayBuffer, typed array or Blob), or text with a `contentType` that is not JSON. To send JSON

@@ -26,7 +26,7 @@ export const events = defineCommand({
   name: 'cluster events',
   summary: 'Show what happened to nodes and copies, and who deleted; for admins',
   details:
-    'The newest thousand events of each node. A restart keeps those of the last day. The page docs/events.md lists all kinds.',
+    'The newest thousand events of each node. A restart keeps those of the last day. The page docs/codes.md#events lists all kinds.',
   arguments: {},
   options: { follow: flag('Also show what happens from now on, until Ctrl-C') },
   examples: [

@@ -45,7 +45,7 @@ export const operationRoutes = [
     querystring: exact({ match: ListQuery.match }),
     answers: {
       200: {
-        description: 'The Prometheus text format; docs/metrics.md lists all metrics',
+        description: 'The Prometheus text format; docs/codes.md#metrics lists all metrics',
         schema: Type.String({ examples: ['chasqui_ready 1\nchasqui_messages_accepted_total 1240\n'] }),
         contentType: 'text/plain',
       },

@@ -1,7 +1,7 @@
 import { errorCatalogue } from '../../proto/error-catalogue.ts';
 import { code, page, prose, table } from './markdown.ts';
 
-export function errorsPage(): string {
+export function errorsSection(): string {
   const rows = Object.entries(errorCatalogue).map(([name, { status, exit, retryable, sentence }]) => [
     code(name),
     String(status),
@@ -10,7 +10,7 @@ export function errorsPage(): string {
     prose(sentence),
   ]);
   return page(
-    '# Errors',
+    '## Errors',
     'Every error has a stable `code`: in REST (`application/problem+json`), in the SDK (`ChasquiError`), and on stderr of a command with `--json`. `detail` describes the specific case. *Retry* means that the same request may succeed later.',
     table(['code', 'status', 'exit code', 'retry', 'what it means'], rows),
   );

@@ -1,22 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { type AccessRule, accessTable } from '../../proto/access-table.ts';
-import { table } from './markdown.ts';
+import { page, table } from './markdown.ts';
 
-const begin = '<!-- made by npm run reference -->';
-const end = '<!-- end of what is made -->';
-
-/** `docs/access.md` with its table of rights made anew. The rest of that page is written by hand. */
-export function accessPage(): string {
-  const page = readFileSync('docs/access.md', 'utf8');
-  const before = page.slice(0, page.indexOf(begin));
-  const after = page.slice(page.indexOf(end));
-  return `${before}${begin}\n\n${rightsTable()}\n\n${after}`;
-}
-
-/** One row for all actions with the same rule. */
-function rightsTable(): string {
+/** The table of rights, with one row for all actions with the same rule. */
+export function rightsSection(): string {
   const rows = Map.groupBy(Object.values<AccessRule>(accessTable), ({ who, right = 'none' }) => `${who}/${right}`);
-  return table(
+  const rights = table(
     ['what', 'who may', 'if it is private', 'right'],
     [...rows.values()].map((rules) => {
       const { who, right } = rules[0]!;
@@ -26,4 +14,5 @@ function rightsTable(): string {
       return [rules.map(({ title }) => title).join('; '), open, hidden, right ?? 'none'];
     }),
   );
+  return page(rights);
 }

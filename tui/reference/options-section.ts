@@ -12,22 +12,22 @@ import { scheduleOptions } from '../../proto/schedule-options.ts';
 import { flagName, flagOf, typedText } from '../commands/option-flags.ts';
 import { code, page, prose, table } from './markdown.ts';
 
-export function optionsPage(): string {
+export function optionsSection(): string {
   return page(
-    '# Options',
+    '## Options',
     'REST and the SDK take times in milliseconds, sizes in bytes, and `true` or `false`. The command line and the screen take `90s`, `100MiB`, and `yes` or `no`.',
-    '## Queues and subscriptions',
+    '### Queues and subscriptions',
     optionRows(groupOptions),
-    '## Topics',
+    '### Topics',
     optionRows(newTopicOptions),
-    '## Messages',
+    '### Messages',
     optionRows(messageOptions),
     'REST and the SDK also take `deliverAt`, a date and time, instead of `delayMs`.',
     'Only the messages of queues have this option:',
     optionRows(queueMessageOptions),
     'Only the messages of topics have this option:',
     optionRows(topicMessageOptions),
-    '## Schedules',
+    '### Schedules',
     optionRows(scheduleOptions),
   );
 }

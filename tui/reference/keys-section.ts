@@ -8,9 +8,8 @@ const row = (keys: readonly string[], meaning: string) => [
   prose(meaning),
 ];
 
-export function keysPage(): string {
+export function keysSection(): string {
   return page(
-    '# Keys',
     'A key has the same meaning in every view. The footer shows the most useful keys, and `?` shows all that work where you are. Rare actions have no key: `:` finds them by name. No letter answers a question: choose with the cursor, then press Enter or Esc.',
     table(
       ['key', 'meaning'],
@@ -19,7 +18,7 @@ export function keysPage(): string {
         ...Object.values(keyTable).map(({ keys, meaning }) => row(keys, meaning)),
       ],
     ),
-    '## In a text field',
+    '### In a text field',
     table(
       ['key', 'meaning'],
       fieldKeys.map(({ keys, help }) => row(keys, help)),

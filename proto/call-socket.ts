@@ -1,4 +1,4 @@
-// A WebSocket on the REST port that carries the calls send, receive and settle. docs/programs.md describes it.
+// A WebSocket on the REST port that carries the calls send, receive and settle. docs/format.md describes it.
 // This file has its names, its limits and the framing of RFC 6455. call-frames.ts lays out the messages.
 
 export const callSocket = {

@@ -140,7 +140,7 @@ export const systemPackages: readonly SystemPackage[] = [
   {
     package: 'python3',
     brings: { command: 'python3' },
-    neededBy: /coming-from/,
+    neededBy: /python-and-go/,
     why: 'it runs a sample of the manual',
   },
   ...['boto3', 'celery', 'pycurl'].map((library) => ({
@@ -178,7 +178,7 @@ export const systemPackages: readonly SystemPackage[] = [
     neededBy: /sqs\/clients/,
     why: 'it is an SQS client of a node',
   },
-  { package: 'golang-go', brings: { command: 'go' }, neededBy: /coming-from/, why: 'it runs a sample of the manual' },
+  { package: 'golang-go', brings: { command: 'go' }, neededBy: /python-and-go/, why: 'it runs a sample of the manual' },
   {
     package: 'node-red@5.0.7',
     installer: ['npm', 'install', '--prefix', nodeRedFolder, '--ignore-scripts', '--no-audit', '--omit=optional'],

@@ -1,4 +1,4 @@
-// Follows "Moving from Mosquitto" in docs/mqtt.md. Only its ports and the folder of Mosquitto are replaced.
+// Follows "Moving from Mosquitto" in docs/coming-from.md. Only its ports and the folder of Mosquitto are replaced.
 import { exec, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -54,8 +54,8 @@ async function startMosquitto(folder: string, url: string) {
 async function move({ run, folder, addresses }: CommandRig): Promise<void> {
   const [port] = await freePorts(1);
   const [oldUrl, newUrl] = [`mqtt://127.0.0.1:${port}`, addresses[1]!];
-  const page = /^## Moving from Mosquitto\n(.+?)^## /ms
-    .exec(readFileSync('docs/mqtt.md', 'utf8'))![1]!
+  const page = /\n#+ Moving from Mosquitto\n(.+?)(?:\n## |$)/s
+    .exec(readFileSync('docs/coming-from.md', 'utf8'))![1]!
     .replace(/188[34]/g, (found) => new URL(found === '1883' ? oldUrl : newUrl).port)
     .replaceAll('/etc/mosquitto', folder);
   await writeMosquitto(folder, port!);

@@ -35,7 +35,7 @@ const reasons = {
     'A new topic keeps all messages for 7 days, up to 1 GiB. Mosquitto keeps only retained ones. `chasqui topic update NAME --retention 1h` keeps less.',
   noAcl: 'There is no acl_file, so each of these users gets a grant for #. It holds for all topics, also private ones.',
   messages:
-    'Retained messages and sessions are not imported. Copy the messages with a bridge, whose user needs grants to publish and consume. See docs/mqtt.md#moving-from-mosquitto.',
+    'Retained messages and sessions are not imported. Copy the messages with a bridge, whose user needs grants to publish and consume. See docs/coming-from.md#moving-from-mosquitto.',
   allowAnonymous: `Add \`--mqtt-anonymous-user ${anonymous}\` to \`chasqui serve\`. That holds for all listeners.`,
   anyName:
     'Mosquitto takes any user name without a password_file. For that, also add `--mqtt-unknown-users anonymous`.',

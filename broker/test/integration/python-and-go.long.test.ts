@@ -1,4 +1,4 @@
-// Runs the samples of docs/coming-from.md as they stand there. Only the node's address is replaced.
+// Runs the samples in Python and Go of docs/programs.md as they stand there. Only the node's address is replaced.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as assert from 'uvu/assert';
@@ -10,7 +10,7 @@ import { withShell } from '../readme/with-shell.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 
 const test = testUnless(missingPackage('python3', 'golang-go'));
-const page = 'docs/coming-from.md';
+const page = 'docs/programs.md';
 
 test('the samples in Python and Go have at most 20 lines, and send, receive and ack a message', () =>
   withCommands(async ({ url, folder, run }) => {
@@ -29,7 +29,8 @@ test('the samples in Python and Go have at most 20 lines, and send, receive and 
       ['jobs.py', 'jobs.go'],
     );
     await withShell({ folder, env, terminal: true }, async (shell) => {
-      await runCommands(shell, commandsOf(page), (text) => text.replace('http://127.0.0.1:7470', url));
+      const commands = commandsOf(page).filter(({ section }) => section.endsWith('Python and Go'));
+      await runCommands(shell, commands, (text) => text.replace('http://127.0.0.1:7470', url));
       for (const [, command, file, code] of samples) {
         assert.ok(code!.trimEnd().split('\n').length <= 20, `${file} is too long`);
         writeFileSync(join(folder, file!), code!);

@@ -280,7 +280,12 @@ async function openCoordination(
   const { keepCopiesAside } = await import('./offline/keep-copies-aside.ts');
   const place = parseZooKeeperUrl(cluster.coordinator);
   const network = await GrpcPeerNetwork.listen({
-    ...{ node, listen: peerListen, advertise: peerAdvertise, insecure, ...about, log },
+    node,
+    listen: peerListen,
+    advertise: peerAdvertise,
+    insecure,
+    ...about,
+    log,
     ...(tls === undefined ? {} : { tls: readPeerTls(tls) }),
     clock,
     after: afterOn(clock),
@@ -293,8 +298,12 @@ async function openCoordination(
   return {
     coordinator: () => new ZooKeeperCoordinator({ ...place, node, secret, onFailure }),
     cluster: {
-      ...{ network, address: network.address, expectNodes, place: cluster.coordinator },
-      ...{ forgetFailure: guard?.forgetFailure, onWaiting: waitingPages.show },
+      network,
+      address: network.address,
+      expectNodes,
+      place: cluster.coordinator,
+      forgetFailure: guard?.forgetFailure,
+      onWaiting: waitingPages.show,
       given: cluster.given,
       keepAside: (storage, partitions) => keepCopiesAside(storage, partitions, settings.data, new Date(clock.now())),
       newCluster: () => ({ id: randomUUID(), partitions: initialPartitions(settings), copies, minInSync }),

@@ -28,8 +28,15 @@ function complaintOfDevice(url: string, token: string): Promise<string> {
 test('the device says what is wrong with its address or its token', () =>
   withTemporaryFolder(async (data) => {
     const node = await startNode({
-      ...{ node: 'a', data, store: 'memory:', listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'], partitions: 1 },
-      ...{ localAdmin: true, registration: 'open', logLevel: 'silent', insecure: false },
+      node: 'a',
+      data,
+      store: 'memory:',
+      listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'],
+      partitions: 1,
+      localAdmin: true,
+      registration: 'open',
+      logLevel: 'silent',
+      insecure: false,
     });
     const [rest, mqtt] = node.addresses as [string, string];
     try {

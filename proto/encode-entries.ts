@@ -1,8 +1,9 @@
 import protobuf from 'protobufjs/minimal.js';
 import { Entry, type IEntry, Message } from './log-messages.ts';
 
-/** The protobuf tags of the fields `timestamp` and `message` of an entry. */
-const [timestampTag, messageTag] = [1 << 3, (3 << 3) | 2];
+// The protobuf tags of the fields `timestamp` and `message` of an entry.
+const timestampTag = 1 << 3;
+const messageTag = (3 << 3) | 2;
 const slabBytes = 64 * 1024;
 let slab = Buffer.alloc(0);
 let used = 0;

@@ -21,7 +21,8 @@ const isClosing = (token: string | undefined): boolean => token === '}' || token
 
 /** The nesting depth of non-empty arrays and objects. */
 export function jsonHeight(json: string): number {
-  let [depth, height] = [0, 0];
+  let depth = 0;
+  let height = 0;
   for (const token of tokensOf(encodeUtf8(json))) {
     if (isClosing(token)) depth -= 1;
     else height = Math.max(height, depth);
@@ -34,7 +35,8 @@ export function jsonHeight(json: string): number {
 export function prettyJson(json: string, depth = Number.POSITIVE_INFINITY): string {
   const tokens = [...tokensOf(encodeUtf8(json))];
   const lineBreak = (level: number): string => `\n${'  '.repeat(level)}`;
-  let [text, level] = ['', 0];
+  let text = '';
+  let level = 0;
   for (let at = 0; at < tokens.length; at++) {
     const token = tokens[at]!;
     if (isOpening(token) && !isClosing(tokens[at + 1])) {
@@ -54,7 +56,9 @@ export function prettyJson(json: string, depth = Number.POSITIVE_INFINITY): stri
 
 /** The end and the number of members of the array or object that begins at `start`. */
 function measure(tokens: readonly string[], start: number): { readonly end: number; readonly size: number } {
-  let [end, size, depth] = [start, 1, 0];
+  let end = start;
+  let size = 1;
+  let depth = 0;
   for (; end < tokens.length; end++) {
     const token = tokens[end];
     if (isOpening(token)) depth += 1;

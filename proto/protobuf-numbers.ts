@@ -32,7 +32,10 @@ function readNumber(this: protobuf.Reader): number {
 function writeNumber(this: protobuf.Writer, value: number): protobuf.Writer {
   if (isShort(value)) return this.uint32(value);
   if (!(value > 0 && value <= Number.MAX_SAFE_INTEGER)) return writeAny.call(this, value);
-  const [a, b, c, d] = [value & 0x7f, value & 0x3f80, value & 0x1fc000, value & 0xfe00000];
+  const a = value & 0x7f;
+  const b = value & 0x3f80;
+  const c = value & 0x1fc000;
+  const d = value & 0xfe00000;
   // Writes the first four varint bytes at once, each with its continuation bit.
   return this.fixed32(a | (b << 1) | (c << 2) | (d << 3) | 0x80808080).uint32(value / 2 ** 28);
 }

@@ -31,7 +31,8 @@ test('many connections of one user evict neither each other nor a session', () =
 
 test('a connection ends with its password or its session', () =>
   withAna(async ({ auth }, token, identity) => {
-    const [byPassword, byToken] = [await auth.connect(ana), await auth.connect({ token })];
+    const byPassword = await auth.connect(ana);
+    const byToken = await auth.connect({ token });
     await auth.changePassword(identity, ana.password, 'another password');
     auth.catalogChanged();
     assert.equal([byPassword.signal.aborted, byToken.signal.aborted], [true, false]);

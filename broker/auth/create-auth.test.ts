@@ -253,7 +253,8 @@ test('a flood of log-ins is refused beyond the hashes that run and wait', async 
 test('a new password counts from now on, and ends every session but the one that changed it', () =>
   withAuth(async ({ auth }) => {
     await auth.register('ada', password);
-    const [mine, other] = [await auth.logIn('ada', password), await auth.logIn('ada', password)];
+    const mine = await auth.logIn('ada', password);
+    const other = await auth.logIn('ada', password);
     const identity = auth.verify(mine.accessToken);
     const ended: string[] = [];
     auth.onSessionEnd(identity.sessionId, () => ended.push('mine'));

@@ -277,7 +277,8 @@ export class NodeAuth implements Auth {
   async handOver(by: Actor, username: string, { to, pattern = '*', kind: only }: Handover): Promise<HandoverCounts> {
     mustBeAllowed(by, 'manageUsers');
     const { catalog, clock } = this.#env;
-    const [from, successor] = [await this.#accounts.find(username), await this.#accounts.find(to)];
+    const from = await this.#accounts.find(username);
+    const successor = await this.#accounts.find(to);
     if (successor.disabled) {
       throw new BrokerError('forbidden', {
         detail: `${successor.name} is disabled: choose an enabled user as the new owner.`,

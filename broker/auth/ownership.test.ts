@@ -9,7 +9,10 @@ const withBills = (
   body: (users: Record<'alice' | 'bob' | 'eve' | 'admin', Call>, clock: BrokerEdge['clock']) => Promise<void>,
 ) =>
   withBrokerEdge(async ({ as, clock }) => {
-    const [alice, bob, eve, admin] = [await as('alice'), await as('bob'), await as('eve'), await as('admin')];
+    const alice = await as('alice');
+    const bob = await as('bob');
+    const eve = await as('eve');
+    const admin = await as('admin');
     await alice('POST', '/v1/queues', { json: { name: 'bills', private: true } });
     await body({ alice, bob, eve, admin }, clock);
   });

@@ -25,7 +25,8 @@ const withPeople = (body: (people: People) => Promise<void>) =>
 
 test('a password change keeps service tokens, and ends other sessions', () =>
   withPeople(async ({ auth, logIn, program }) => {
-    const [own, other] = [await logIn('ada'), await logIn('ada')];
+    const own = await logIn('ada');
+    const other = await logIn('ada');
     // Plugins rely on the return type.
     await (auth.changePassword(auth.verify(own), password, 'another horse') satisfies Promise<void>);
     assert.is(auth.serviceTokens.list(auth.verify(own)).length, 1);

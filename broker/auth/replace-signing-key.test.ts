@@ -16,9 +16,11 @@ async function populate({ auth, catalog }: AuthRig) {
   const create = (name: string, short: boolean) =>
     auth.serviceTokens.create(admin, { name, short, pattern: '*', rights: ['consume'], lifetimeMs: 600_000 });
   catalog.commitNow({ featureLevelRaised: { level: keyReplacementFeatureLevel - 1 } });
-  const [olderSigned, olderShort] = [await create('older-signed', false), await create('older-short', true)];
+  const olderSigned = await create('older-signed', false);
+  const olderShort = await create('older-short', true);
   catalog.commitNow({ featureLevelRaised: { level: keyReplacementFeatureLevel } });
-  const [signed, short] = [await create('signed', false), await create('short', true)];
+  const signed = await create('signed', false);
+  const short = await create('short', true);
   return { session, admin, create, olderSigned, olderShort, signed, short };
 }
 
@@ -112,7 +114,8 @@ test('two replacements at once both succeed, and leave one new key', () =>
 
 test('a node that lags accepts the tokens and tickets of the new key', () =>
   withAdmin(async ({ auth, laggingNode, admin }) => {
-    const [first, second] = [laggingNode(), laggingNode()];
+    const first = laggingNode();
+    const second = laggingNode();
     await auth.replaceSigningKey(admin);
     const { accessToken } = await auth.logIn('admin', password);
     await first.auth.verifyAnew(accessToken);

@@ -15,8 +15,15 @@ const receiveBody = JSON.stringify({ max: batch });
 
 const bytes = Buffer.from(JSON.stringify(payload));
 const deliveries: Delivery[] = Array.from({ length: batch }, (_, n) => ({
-  ...{ id: `7-${n}`, publishedAt: 1_900_000_000_000 + n, publishedBy: 'alice', contentType: 'application/json' },
-  ...{ headers: [], key: '', payload: bytes, lease: `5.${n}.2.z.1.1.1.12669qt.1u6r8lh`, attempt: 1 },
+  id: `7-${n}`,
+  publishedAt: 1_900_000_000_000 + n,
+  publishedBy: 'alice',
+  contentType: 'application/json',
+  headers: [],
+  key: '',
+  payload: bytes,
+  lease: `5.${n}.2.z.1.1.1.12669qt.1u6r8lh`,
+  attempt: 1,
   leaseUntil: 1_900_000_030_000,
 }));
 

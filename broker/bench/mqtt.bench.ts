@@ -57,7 +57,8 @@ async function runRounds(
 ): Promise<number> {
   const end = performance.now() + seconds * 1000;
   const done = Promise.withResolvers<void>();
-  let [rounds, got] = [0, 0];
+  let rounds = 0;
+  let got = 0;
   const count = ({ length }: { length: number }) => {
     got += length;
     while (got >= (rounds - 1) * bytes && performance.now() < end) writer.write(packets[rounds++ % 2]!);
@@ -111,7 +112,8 @@ async function reconnectDevices(
   await node.end('SIGTERM');
   await node.start();
   const port = mqttPortOf(broker);
-  let [sockets, slowestMs] = [[] as Socket[], 0];
+  let sockets: Socket[] = [];
+  let slowestMs = 0;
   const logIn = async () => {
     const since = performance.now();
     await broker.client.sessions.logIn({ username: 'bench', password });
@@ -172,7 +174,8 @@ export const mqtt: Question = {
       throw new Error('This bench needs Mosquitto: apt-get install mosquitto');
     await using mosquitto = new RivalServers();
     const mosquittoPort = await startMosquitto(mosquitto);
-    const [rows, findings] = [[] as Row[], [] as Finding[]];
+    const rows: Row[] = [];
+    const findings: Finding[] = [];
     const works = {
       'QoS 1 publish by mqtt.js': publishWithLibrary,
       'QoS 1 publish by a bare socket': publishBare,
@@ -206,7 +209,8 @@ async function publishFromAll(devices: readonly Socket[], packetOf: (device: num
   const end = performance.now() + seconds * 1000;
   let messages = 0;
   await times(devices.length, async (device) => {
-    const [socket, packet] = [devices[device]!, packetOf(device)];
+    const socket = devices[device]!;
+    const packet = packetOf(device);
     for (; performance.now() < end; messages++) {
       socket.write(packet);
       await once(socket, 'data');

@@ -53,7 +53,8 @@ async function openScreen({ token, url, folder }: BenchBroker) {
   child.stdout.setEncoding('utf8').on('data', (text) => terminal.write(text));
   /** Types keys, and returns the ms until the screen has drawn the expected text. Without one, any output counts. */
   const press = async (keys: string, expected?: RegExp): Promise<number> => {
-    const [since, signal] = [performance.now(), AbortSignal.timeout(60_000)];
+    const since = performance.now();
+    const signal = AbortSignal.timeout(60_000);
     child.stdin.write(keys);
     let hasDrawn = false;
     while (!(expected?.test(shown()) ?? hasDrawn)) {

@@ -134,7 +134,8 @@ export class NodeMetrics {
   }
 
   #updateMqtt({ sessionDrops }: NodeFigures): void {
-    const [metrics, counts] = [this.#metrics, this.mqtt];
+    const metrics = this.#metrics;
+    const counts = this.mqtt;
     metrics.chasqui_mqtt_connections.set(counts.connections);
     setByLabel(metrics.chasqui_mqtt_packets_total, 'direction', counts.packets);
     setByLabel(metrics.chasqui_mqtt_messages_total, 'direction', counts.messages);

@@ -51,7 +51,8 @@ test('a node that begins with the copy of a store has every message, dead letter
     const { rows, partitions } = await copyStore(from, to, patient);
     assert.is(partitions, 4);
     assert.ok(rows > 100);
-    const [original, copied] = [await describeStore(from), await describeStore(to)];
+    const original = await describeStore(from);
+    const copied = await describeStore(to);
     assert.equal(
       [copied.cluster, copied.entries, copied.copies],
       [original.cluster, original.entries, original.copies],
@@ -75,7 +76,8 @@ test('no node starts on an interrupted copy, and the next attempt completes it',
 
 test('copying a missing store fails and creates nothing', () =>
   withTemporaryFolder(async (folder) => {
-    const [from, to] = [join(folder, 'from'), join(folder, 'to')];
+    const from = join(folder, 'from');
+    const to = join(folder, 'to');
     assert.match(await refusal(copyStore(`sqlite:${from}`, `sqlite:${to}`, patient)), /There is no store at/);
     assert.equal([existsSync(from), existsSync(to)], [false, false]);
   }));

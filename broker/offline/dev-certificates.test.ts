@@ -47,7 +47,8 @@ test("valid files are kept, and a new node's certificate has the same CA", () =>
 test('a certificate that is damaged, from another CA or about to expire is replaced', () =>
   withTemporaryFolder(async (folder) => {
     const { nodes, ca } = makeDevCertificates({ folder, nodes: ['a', 'b'], now });
-    const [a, b] = [nodes.get('a')!, nodes.get('b')!];
+    const a = nodes.get('a')!;
+    const b = nodes.get('b')!;
     writeFileSync(a.cert, 'not a certificate');
     writeFileSync(b.cert, read(ca));
     const repaired = makeDevCertificates({ folder, nodes: ['a', 'b'], now });

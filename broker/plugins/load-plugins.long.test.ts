@@ -103,7 +103,8 @@ test("the storage commands work on a plugin's store", () =>
   withTemporaryFolder(async (folder) => {
     await (await startNode(testNodeSettings(folder))).close();
     cpSync('examples/custom-store', folder, { recursive: true });
-    const [plugin, store] = [join(folder, 'custom-store.ts'), `log:${join(folder, 'log')}`];
+    const plugin = join(folder, 'custom-store.ts');
+    const store = `log:${join(folder, 'log')}`;
     const storage = async (exitCode: number, args: string[], env = {}) => {
       const command = spawnChasqui(['storage', ...args, '--data', folder, '--config', 'none'], { env });
       assert.is(await command.ended, exitCode, command.err());

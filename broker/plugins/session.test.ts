@@ -89,7 +89,8 @@ test('the router refuses an identity that auth did not make, except under contra
 
 test('a waiting receive ends when its user is disabled, its session closes or the node stops', () =>
   withSession(async (disabled, { address, adminToken: token, logIn, running }) => {
-    const [closed, stopped] = [await logIn({ token }), await logIn({ token })];
+    const closed = await logIn({ token });
+    const stopped = await logIn({ token });
     const waits = [disabled, closed, stopped].map((session) => session.receive(orders, { waitMs: 3_600_000 }));
     await using admin = await connect({ nodes: address, token });
     await admin.users.update(disabled.user, { disabled: true });

@@ -77,13 +77,15 @@ function append(bytes: number): PeerMessage {
 }
 
 test('each side sends a heartbeat at once', async () => {
-  const [a, b] = [side(), side()];
+  const a = side();
+  const b = side();
   await deliver(a, b);
   assert.equal(b.vitals, [vitals]);
 });
 
 test('small messages that are sent together travel together, in order', async () => {
-  const [a, b] = [side(), side()];
+  const a = side();
+  const b = side();
   await deliver(a, b);
   const sent = Array.from({ length: 20 }, (_, round): PeerMessage => ({ type: 'confirm', leaderEpoch: 1, round }));
   for (const [partition, message] of sent.entries()) a.stream.send(partition, message);
@@ -94,7 +96,8 @@ test('small messages that are sent together travel together, in order', async ()
 });
 
 test('a long message is sent in parts and arrives whole, between others', async () => {
-  const [a, b] = [side(), side()];
+  const a = side();
+  const b = side();
   const sent = [append(10), append(4_500), append(20), append(2_500), append(30)];
   for (const message of sent) a.stream.send(1, message);
   await turn();
@@ -148,7 +151,8 @@ test('both written and queued bytes are limited when the connection is stuck', a
 });
 
 test('a single message may exceed the buffer limit', async () => {
-  const [a, b] = [side(), side()];
+  const a = side();
+  const b = side();
   a.stream.send(1, append(3 * settings.bufferedBytesMax));
   await deliver(a, b);
   assert.is(b.heard.length, 1);
@@ -156,7 +160,8 @@ test('a single message may exceed the buffer limit', async () => {
 });
 
 test('a stream ends after five missed heartbeats, and any data counts as a heartbeat', async () => {
-  const [a, b] = [side(), side()];
+  const a = side();
+  const b = side();
   for (let round = 0; round < 5; round++) a.beat();
   b.stream.send(1, { type: 'fenced', leaderEpoch: 1 });
   await deliver(b, a);
@@ -170,7 +175,8 @@ test('a stream ends after five missed heartbeats, and any data counts as a heart
 });
 
 test('undecodable bytes end the stream, and nothing more is delivered', async () => {
-  const [a, b] = [side(), side()];
+  const a = side();
+  const b = side();
   a.stream.take(Buffer.from('nonsense'));
   assert.equal(a.ends, ['malformed']);
   b.stream.send(1, { type: 'fenced', leaderEpoch: 1 });
@@ -179,7 +185,8 @@ test('undecodable bytes end the stream, and nothing more is delivered', async ()
 });
 
 test('a message in parts without end is malformed', async () => {
-  const [a, b] = [side(), side()];
+  const a = side();
+  const b = side();
   a.stream.send(1, append(settings.messageBytesMax + 1));
   await deliver(a, b);
   assert.equal(b.ends, ['malformed']);

@@ -16,7 +16,10 @@ function refusing(free: Readonly<Record<string, number | undefined>>, inSync: re
   });
   const about = { address: 'http://127.0.0.1:1', version: '1', startedAt: 0 };
   const described: ClusterDescription = {
-    ...{ coordinator: 'zookeeper', isReachable: true, controller: 'n1', copies: 3 },
+    coordinator: 'zookeeper',
+    isReachable: true,
+    controller: 'n1',
+    copies: 3,
     absent: new Map(),
     nodes: ['n1', 'n2', 'n3'].map((name) => {
       const description = { ...about, freeBytes: free[name], led: name === 'n1' ? led : [] };

@@ -21,11 +21,9 @@ function copyOf(catalog: CatalogFold): CatalogFold {
     for (const record of records.values()) copy.set(record);
     return copy;
   };
-  const [queues, subscriptions, topics] = [
-    copied(catalog.queues),
-    copied(catalog.subscriptions),
-    copied(catalog.topics),
-  ];
+  const queues = copied(catalog.queues);
+  const subscriptions = copied(catalog.subscriptions);
+  const topics = copied(catalog.topics);
   const groupById = (id: number) => [...queues.values(), ...subscriptions.values()].find((group) => group.id === id);
   const topicById = (id: number) => [...topics.values()].find((topic) => topic.id === id);
   const { quotaIndex, settings, deletedTopics } = catalog;

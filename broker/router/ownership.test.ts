@@ -79,7 +79,8 @@ test('on a closed broker a publish creates a private topic, for its creator or f
   withRuntime(async (rig) => {
     const { topics, mqttTopics } = rig.router;
     await close(rig);
-    const [creator, device] = [granted(ann, 'own', 'admin'), granted(ben, 'fleet', 'publish', 'consume')];
+    const creator = granted(ann, 'own', 'admin');
+    const device = granted(ben, 'fleet', 'publish', 'consume');
     assert.equal(await publish(rig, ['own=1', '/a=1']), ['forbidden', 'forbidden']);
     assert.is(await refusalOf(rig.router.explainRoute(ann, { address: '@mqtt//a' })), 'forbidden');
     await mqttTopics.prepare(device, 'fleet/#');
@@ -160,7 +161,8 @@ test('a deleted private topic stays private across a restart, until somebody cre
 
 test('a checkpoint keeps the newest names of deleted private topics, and no public topic takes one by itself', () =>
   withLimits({ deletedTopicsMax: 2 }, async () => {
-    const [fold, restored] = [new CatalogFold(), new CatalogFold()];
+    const fold = new CatalogFold();
+    const restored = new CatalogFold();
     for (const [index, name] of ['a', 'b', 'c'].entries()) {
       fold.apply(2 * index + 1, { topicDefined: { name, options: { private: true } } });
       fold.apply(2 * index + 2, { topicRemoved: { id: 2 * index + 1, keepsPrivate: true } });

@@ -82,7 +82,8 @@ export class NodeMemory {
     this.#overdrawn = {};
     if (used < limit * pressure.full) return;
     this.#weighAt = now + 4 * measureMs;
-    const [sent, leased] = [new Tally(), new Tally()];
+    const sent = new Tally();
+    const leased = new Tally();
     for (const { log, machine } of partitions) {
       const { senders, inboxes } = log.fold;
       senders.addBytesTo(sent);

@@ -16,7 +16,9 @@ class Run {
 
   serve(...addresses: string[]): void {
     this.started.resolve({
-      ...{ addresses, router: this.router, failed: this.failure.promise },
+      addresses,
+      router: this.router,
+      failed: this.failure.promise,
       renewCertificates: () => {
         this.renewals += 1;
       },
@@ -44,14 +46,17 @@ function keep(runs: readonly Run[], listen: string[] = [], signal?: AbortSignal)
 
 /** Keeps a node whose first run serves, and whose second run waits for the test. */
 async function running(listen: string[] = [], addresses: string[] = []) {
-  const [first, second] = [new Run(), new Run()];
+  const first = new Run();
+  const second = new Run();
   first.serve(...addresses);
   const { kept, starts } = keep([first, second], listen);
   return { node: await kept, first, second, starts };
 }
 
 test('a start is repeated after a curable error, and is told of that error', async () => {
-  const [first, second, error] = [new Run(), new Run(), new Curable()];
+  const first = new Run();
+  const second = new Run();
+  const error = new Curable();
   const { kept, starts } = keep([first, second]);
   first.started.reject(error);
   second.serve('http://127.0.0.1:7000');
@@ -61,11 +66,13 @@ test('a start is repeated after a curable error, and is told of that error', asy
 });
 
 test('a start is not repeated after any other error, or when it was aborted', async () => {
-  const [run, error] = [new Run(), new Error('the port is taken')];
+  const run = new Run();
+  const error = new Error('the port is taken');
   const { kept } = keep([run]);
   run.started.reject(error);
   assert.is(await kept.catch((thrown) => thrown), error);
-  const [stop, reason] = [new AbortController(), new Curable()];
+  const stop = new AbortController();
+  const reason = new Curable();
   const aborted = keep([new Run()], [], stop.signal);
   stop.abort(reason);
   assert.is(await aborted.kept.catch((thrown) => thrown), reason);

@@ -7,6 +7,7 @@ import { findBrokenRules, isTest, ships } from './tidy/house-rules.ts';
 import { findImportCycles } from './tidy/import-cycles.ts';
 import { rooms } from './tidy/import-rules.ts';
 import { findLongFunctions } from './tidy/long-functions.ts';
+import { findPackedLines } from './tidy/packed-lines.ts';
 import { reachablePackages } from './tidy/reachable-packages.ts';
 import { readImports } from './tidy/read-imports.ts';
 import { readSources } from './tidy/read-sources.ts';
@@ -179,6 +180,40 @@ test('a long function is found in each form it can be written', () => {
   }
   assert.equal(findLongFunctions({ path: 'x.ts', text: `if (\n  a &&\n  b\n) {\n${body('')}}\n` }, 3), []);
   assert.equal(findLongFunctions({ path: 'x.ts', text: `interface A {\n${body('')}}\n` }, 3), []);
+});
+
+test('no line is packed', () => {
+  expectNone(sources.flatMap(findPackedLines));
+});
+
+test('a literal that is spread in place is found, and so are assignments that share a line', () => {
+  for (const text of [
+    'const all = { ...{ a, b }, c };',
+    'const all = {\n  ...{\n    a: f(1),\n  },\n};',
+    `run(...['--name', ']']);`,
+    'const [a, b] = [f(1, 2), 2];',
+    'let [a = 0, { b }] = [\n  x,\n  y,\n];',
+    'const [a, b]: string[][] = [[], []];',
+    'for (let [at, size] = [0, 0]; at < end; at += size) {}',
+    'if (isNew) [this.#a, b] = [this.#a + 1, other.b];',
+  ]) {
+    assert.is(findPackedLines({ path: 'x.ts', text }).length, 1, text);
+  }
+});
+
+test('a swap, a conditional spread and a computed list are not packed lines', () => {
+  for (const text of [
+    '[a, b] = [b, a];',
+    '[list[i], list[j]] = [list[j]!, list[i]!];',
+    'const all = { ...(a && { a }), ...(b ? [b] : []) };',
+    'const all = [...[1, 2].map(f)];',
+    'const [a, b] = [1, 2].map(f);',
+    'const [program, ...rest] = [...prefix, name];',
+    'const f = (...[a, b]: Parameters<F>) => a;',
+    `const text = '...{ a, b },'; // const [a, b] = [x, y];`,
+  ]) {
+    assert.equal(findPackedLines({ path: 'x.ts', text }), [], text);
+  }
 });
 
 test('the repository has the agreed top-level folders and no others', () => {

@@ -18,11 +18,29 @@ const isUnicast = isAmong(['0.0.0.0/1', '128.0.0.0/2', '192.0.0.0/3', '2000::/3'
 
 /** Whether a unicast address is outside the public internet. */
 const isSpecial = isAmong([
-  ...['0.0.0.0/8', '127.0.0.0/8'], // this machine
-  ...['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', '100.64.0.0/10'], // private networks
-  ...['169.254.0.0/16', '168.63.129.16'], // link-local, and the metadata services of clouds
-  ...['192.0.0.0/24', '192.88.99.0/24', '2001::/23', '2002::/16'], // protocols and tunnels
-  ...['192.0.2.0/24', '198.18.0.0/15', '198.51.100.0/24', '203.0.113.0/24', '2001:db8::/32', '3fff::/20'], // tests
+  // this machine
+  '0.0.0.0/8',
+  '127.0.0.0/8',
+  // private networks
+  '10.0.0.0/8',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  '100.64.0.0/10',
+  // link-local, and the metadata services of clouds
+  '169.254.0.0/16',
+  '168.63.129.16',
+  // protocols and tunnels
+  '192.0.0.0/24',
+  '192.88.99.0/24',
+  '2001::/23',
+  '2002::/16',
+  // tests
+  '192.0.2.0/24',
+  '198.18.0.0/15',
+  '198.51.100.0/24',
+  '203.0.113.0/24',
+  '2001:db8::/32',
+  '3fff::/20',
 ]);
 
 /** Returns the IPv4 address inside a mapped or NAT64 address, or else the address itself. Undefined if it is invalid. */

@@ -43,7 +43,9 @@ const withLimit = (connectionsMax: number, body: (scene: Scene) => Promise<void>
         if (count > 0) await router.send(actor, Array(count).fill(message));
       };
       await body({
-        ...{ target, webhooks, fill },
+        target,
+        webhooks,
+        fill,
         countsOf: async (name) => (await router.getQueue(admin, name)).counts,
         passUntil: (what, check) =>
           waitUntil(what, async () => {

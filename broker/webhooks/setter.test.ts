@@ -145,7 +145,9 @@ const stored = { url: 'http://127.0.0.1:1/hook', secret };
 
 test('a webhook from an older store counts as set by its owner, also after a hand-over', () =>
   withBrokerEdge(async ({ as, runtime }) => {
-    const [admin, bob] = [await as('admin'), await as('bob'), await as('leo')];
+    const admin = await as('admin');
+    const bob = await as('bob');
+    await as('leo');
     await bob('POST', '/v1/queues', { json: { name: 'model' } });
     const options = { ...runtime.catalog.log.fold.queues.get('model')!.options, webhook: stored };
     await runtime.sharedCatalog.append({ groupDefined: { name: 'q', owner: 'leo', options } });

@@ -11,8 +11,10 @@ const unavailableStatuses = [410, 429, 503];
 const outageStatuses = [...unavailableStatuses, 502, 504, 520, 521, 522, 523, 524, 525, 526, 530];
 /** The number of different messages that must fail in a row, with other errors, before the target counts as down. */
 const failedMessagesMax = 5;
-/** The most ready messages that take turns while a target is down, and the most refused ones that are remembered. */
-const [probedMax, refusalsMax] = [100, 1_000];
+/** The most ready messages that take turns while a target is down. */
+const probedMax = 100;
+/** The most refused messages that are remembered. */
+const refusalsMax = 1_000;
 
 /** The pause between two requests to a target that is down. It doubles each time. */
 const probePauseMs = { first: 1_000, max: 10_000 };

@@ -98,7 +98,8 @@ function withAddresses(packages) {
 /** @type {(folder: string, isUnused: (path: string) => boolean, prefix?: string) => void} */
 function removeFiles(folder, isUnused, prefix = '') {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const [file, path] = [join(folder, entry.name), prefix + entry.name];
+    const file = join(folder, entry.name);
+    const path = prefix + entry.name;
     if (isUnused(path)) rmSync(file, { recursive: true });
     else if (entry.isDirectory()) removeFiles(file, isUnused, entry.name === 'node_modules' ? '' : `${path}/`);
   }

@@ -8,8 +8,15 @@ export const HistoryQuery = exact({
 export type HistoryQuery = Static<typeof HistoryQuery>;
 
 const example = {
-  ...{ from: '2030-01-31T12:00:00.000Z', until: '2030-01-31T12:00:03.000Z', stepSeconds: 1, missingPartitions: 0 },
-  ...{ backlog: [null, 0, 4], in: [null, 5, 5], done: [null, 5, 1], failed: [null, 0, 0], errors: [] },
+  from: '2030-01-31T12:00:00.000Z',
+  until: '2030-01-31T12:00:03.000Z',
+  stepSeconds: 1,
+  missingPartitions: 0,
+  backlog: [null, 0, 4],
+  in: [null, 5, 5],
+  done: [null, 5, 1],
+  failed: [null, 0, 0],
+  errors: [],
   marks: [{ at: '2030-01-31T12:00:02.100Z', what: 'paused', kind: 'queue', name: 'orders' }],
 };
 

@@ -138,7 +138,9 @@ const AddressRow = exact({
 export type AddressRow = Static<typeof AddressRow>;
 export const AddressPage = component('AddressPage', {
   rows: Type.Array(AddressRow),
-  ...{ start: Counter, total: Counter, cursor: ListPlace.cursor },
+  start: Counter,
+  total: Counter,
+  cursor: ListPlace.cursor,
   addresses: { ...Counter, description: 'The number of addresses in the whole tree' },
   incomplete: Type.Optional(oneOf(['reading', 'unavailable', 'memory'], 'Why addresses may be missing or out of date')),
 });

@@ -14,7 +14,8 @@ const quietly = { signal: new AbortController().signal, onProgress: () => {} };
 
 test('a backup has no free pages, and neither it nor a store from an earlier version keeps them later', () =>
   withTemporaryFolder(async (folder) => {
-    const [path, backup] = [join(folder, 'store.db'), join(folder, 'backup.db')];
+    const path = join(folder, 'store.db');
+    const backup = join(folder, 'backup.db');
     const earlier = new Database(path);
     earlier.exec('pragma auto_vacuum = NONE; create table knex_migrations (id integer); drop table knex_migrations');
     earlier.close();
@@ -38,7 +39,8 @@ test('a backup has no free pages, and neither it nor a store from an earlier ver
 
 test('a node that starts after a crash tells a backup to end, and waits for that', () =>
   withTemporaryFolder(async (folder) => {
-    const [before, path] = [join(folder, 'before.db'), join(folder, 'crashed.db')];
+    const before = join(folder, 'before.db');
+    const path = join(folder, 'crashed.db');
     const running = openStorage(`sqlite:${before}`);
     await running.open();
     await running.append([sampleBatch({ partition: 1, from: 0 })]);
@@ -60,7 +62,8 @@ test('a node that starts after a crash tells a backup to end, and waits for that
 
 test('a backup that is given up leaves nothing behind', () =>
   withTemporaryFolder(async (folder) => {
-    const [path, backup] = [join(folder, 'store.db'), join(folder, 'backup.db')];
+    const path = join(folder, 'store.db');
+    const backup = join(folder, 'backup.db');
     const adapter = openStorage(`sqlite:${path}`);
     await adapter.open();
     await adapter.close();

@@ -175,7 +175,13 @@ export class MysqlServer extends DatabaseServer {
       );
     }
     return {
-      ...{ host, port, user, password, database, connectTimeout: connectMs, enableKeepAlive: true },
+      host,
+      port,
+      user,
+      password,
+      database,
+      connectTimeout: connectMs,
+      enableKeepAlive: true,
       ...(socket !== undefined && { socketPath: socket }),
       // Without TLS, MySQL 8 still requires an encrypted password, so its public key must be fetched.
       ...(ssl === undefined && { allowPublicKeyRetrieval: true }),

@@ -225,7 +225,11 @@ export class PostgresServer extends DatabaseServer {
   #config(): ClientConfig {
     const { host, port, socket, user, password, database } = this.address;
     return {
-      ...{ host: socket ?? host, port, user, database, ssl: tlsOptions(this.address) ?? false },
+      host: socket ?? host,
+      port,
+      user,
+      database,
+      ssl: tlsOptions(this.address) ?? false,
       ...(password !== '' && { password }),
       application_name: 'chasqui',
       connectionTimeoutMillis: connectMs,

@@ -49,7 +49,12 @@ export function parseServerAddress(scheme: string, rest: string, defaultPort: nu
   const socket = url.searchParams.get('socket') ?? undefined;
   const authority = url.searchParams.get('sslrootcert') ?? undefined;
   return {
-    ...{ host, port, socket, user, database, authority },
+    host,
+    port,
+    socket,
+    user,
+    database,
+    authority,
     password: decode(url.password, example),
     tls: tlsMode(url.searchParams.get('sslmode'), socket !== undefined || isLoopback(host)),
     place: `${scheme}//${socket ?? `${url.hostname}:${port}`}/${database}`,

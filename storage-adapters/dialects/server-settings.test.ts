@@ -22,8 +22,13 @@ const postgres = {
 const mysql = {
   server: new MysqlServer(address),
   sound: {
-    ...{ version: '10.11.0-MariaDB', readOnly: 0, packetBytes: 67_108_864, logBin: 1, sync_binlog: 1 },
-    ...{ innodb_flush_log_at_trx_commit: 1, innodb_doublewrite: 1 },
+    version: '10.11.0-MariaDB',
+    readOnly: 0,
+    packetBytes: 67_108_864,
+    logBin: 1,
+    sync_binlog: 1,
+    innodb_flush_log_at_trx_commit: 1,
+    innodb_doublewrite: 1,
   },
 };
 

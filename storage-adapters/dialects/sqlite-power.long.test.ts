@@ -23,7 +23,8 @@ interface Powered {
 
 function withPoweredStore(body: (store: Powered) => Promise<void>): Promise<void> {
   return withTemporaryFolder(async (root) => {
-    const [folder, copy] = [join(root, 'folder'), join(root, 'copy')];
+    const folder = join(root, 'folder');
+    const copy = join(root, 'copy');
     for (const each of [folder, join(root, 'disk')]) mkdirSync(each);
     const disk = new SyncedDisk(folder, join(root, 'disk'));
     const inside = join('new', 'deeper', 'store.db');

@@ -79,7 +79,8 @@ test('in a steady state with pruning the file stays as it is, and its log is use
       }
       sizes.push(statSync(path).size);
     }
-    const [atHalf, atEnd] = [sizes[sizes.length >> 1]!, sizes.at(-1)!];
+    const atHalf = sizes[sizes.length >> 1]!;
+    const atEnd = sizes.at(-1)!;
     assert.ok(atEnd <= atHalf * 1.1, `${atHalf} at half, ${atEnd} at the end`);
     const wal = statSync(`${path}-wal`).size;
     // 130 MB were written to it; at 64 MiB the writer itself copies at each commit.

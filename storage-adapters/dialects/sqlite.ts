@@ -91,7 +91,8 @@ export class SqliteDialect implements Dialect {
     // Close the writer last: it holds the lock, and the last connection copies the log into the database.
     const closed = await Promise.allSettled(this.#readers.map((reader): unknown => reader.call('close', [])));
     closed.push(...(await Promise.allSettled([this.#writer?.call('close', [])])));
-    const [writer, readers] = [this.#writer, this.#readers];
+    const writer = this.#writer;
+    const readers = this.#readers;
     if (writer === undefined) return;
     this.#readers = [];
     this.#writer = undefined;

@@ -30,7 +30,10 @@ export function* insertSlice(
 ): Query<void> {
   yield* deleteParts(partition, parts, '=', checkpoint);
   const values = (part: CheckpointPart) => [
-    ...[partition, part.group, checkpoint, part.state ?? null],
+    partition,
+    part.group,
+    checkpoint,
+    part.state ?? null,
     partChecksum({ partition, checkpoint }, part),
   ];
   yield* insertAll('checkpoint_parts (partition_id, group_id, checkpoint_offset, state, crc)', parts.map(values));
@@ -131,7 +134,11 @@ function* insertBlocks(partition: number, checkpoint: number, blocks: readonly I
     `index_blocks
       (partition_id, group_id, lane, first_offset, last_offset, from_offset, offsets, checkpoint_offset, crc)`,
     blocks.map((block) => [
-      ...[...blockKeyValues(partition, block), block.lastOffset, block.from, block.offsets, checkpoint],
+      ...blockKeyValues(partition, block),
+      block.lastOffset,
+      block.from,
+      block.offsets,
+      checkpoint,
       blockChecksum(partition, block),
     ]),
   );

@@ -33,7 +33,8 @@ async function withLog(body: (ask: (query: Query<unknown>) => Asked) => void): P
 }
 
 function runCounting(database: Database.Database, query: Query<unknown>): Asked {
-  let [statements, count] = [0, 0];
+  let statements = 0;
+  let count = 0;
   let step = query.next([]);
   while (!step.done) {
     const { sql, values } = step.value as Statement;
@@ -70,7 +71,8 @@ const cases: readonly { readonly what: string; readonly read: ReadOperation; rea
 for (const { what, read, statementsMax } of cases) {
   test(`reading ahead finds the same in few statements, and hardly more than that: ${what}`, () =>
     withLog((ask) => {
-      const [one, ahead] = [ask(performRead(read)), ask(performReadAhead(read))];
+      const one = ask(performRead(read));
+      const ahead = ask(performReadAhead(read));
       assert.equal(ahead.answer, one.answer);
       assert.ok(ahead.statements <= statementsMax, `${ahead.statements} statements`);
       assert.ok(ahead.rows <= one.rows + statementsMax, `${ahead.rows} rows in place of ${one.rows}`);

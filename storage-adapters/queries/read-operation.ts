@@ -173,7 +173,8 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
       this.#until = wanted.until;
       return;
     }
-    const [first = 0, last = 0] = [wanted.offsets[0], wanted.offsets.at(-1)];
+    const first = wanted.offsets[0] ?? 0;
+    const last = wanted.offsets.at(-1) ?? 0;
     this.#until = last + 1;
     if (last - first > 2 * wanted.offsets.length) this.#offsets = wanted.offsets;
   }

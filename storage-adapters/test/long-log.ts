@@ -21,10 +21,8 @@ const groups = Array.from({ length: 100 }, (_, i) => 10 * i + 1);
 
 /** Sample reads for a log that ends at `end`. */
 function readsOf(partition: number, end: number): readonly ReadOperation[] {
-  const [half, scattered] = [
-    Math.floor(end / 2),
-    Array.from({ length: 100 }, (_, i) => Math.floor(end / 4 + (end / 1_000) * i)),
-  ];
+  const half = Math.floor(end / 2);
+  const scattered = Array.from({ length: 100 }, (_, i) => Math.floor(end / 4 + (end / 1_000) * i));
   return [
     { kind: 'range', partition, from: half, until: half + 100, limit },
     { kind: 'range', partition, from: half, until: end, limit },
@@ -82,7 +80,8 @@ export function registerLongLog(
     const short = 2_000;
     const append = [sampleBatch({ partition: 1, from: 0 }), sampleBatch({ partition: 2, from: 0, count: short })];
     await withStore(url, (adapter) => adapter.append(append), { acceptWeakDurability: true });
-    const [scheme, rest] = [url.slice(0, url.indexOf(':') + 1), url.slice(url.indexOf(':') + 1)];
+    const scheme = url.slice(0, url.indexOf(':') + 1);
+    const rest = url.slice(url.indexOf(':') + 1);
     const databaseServer = new Server(parseServerAddress(scheme, rest, 0));
     const connection = await databaseServer.connect();
     try {

@@ -38,7 +38,8 @@ export function registerTls(test: RegisterTest, server: () => Promise<TestServer
 
 async function tryCertificates(rig: TestServer, database: string, folder: string, traits: TlsTraits): Promise<void> {
   const make = (host: string) => makeDevCertificates({ folder, nodes: [host], hosts: [host], now: Date.now() });
-  const [{ ca, nodes }, other] = [make('localhost'), make('db.example')];
+  const { ca, nodes } = make('localhost');
+  const other = make('db.example');
   giveToServer(folder);
   const url = (host: string, query: string) => `${rig.url(database, `${host}:${rig.port}`)}?${query}`;
   const trusted = `sslmode=verify-full&sslrootcert=${ca}`;

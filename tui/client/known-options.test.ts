@@ -14,7 +14,9 @@ test('an option in the wrong place gets one warning that shows the right call, a
   withNodeAndClient(async (client, { url }) => {
     await client.queues.create({ name: 'q' });
     await client.topics.create({ name: 't' });
-    const [queue, topic, message] = [client.queue('q'), client.topic('t'), { payload: 1 }];
+    const queue = client.queue('q');
+    const topic = client.topic('t');
+    const message = { payload: 1 };
     await queue.send([message, message]);
     const [first, second] = await queue.receiveBatch({ max: 2, requestId: 'known' });
     const calls: [() => unknown, string][] = [
@@ -92,7 +94,9 @@ test('a negative delay means now, and a fraction is rounded up', () =>
 test('a refused send has the id of its request, alone and beside accepted ones, on REST and on the socket', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'q' });
-    const [queue, missing, message] = [client.queue('q'), client.queue('missing'), { payload: 1 }];
+    const queue = client.queue('q');
+    const missing = client.queue('missing');
+    const message = { payload: 1 };
     for (let round = 0; round < 20; round++) {
       assert.ok((await rejection(missing.send([message]))).requestId);
       const [, refused] = await Promise.all([queue.send(message), rejection(missing.send(message))]);

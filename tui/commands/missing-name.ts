@@ -23,7 +23,8 @@ export async function missingName(
 
 /** Whether two names differ only in case and in one typo: a letter more, another letter, or two letters swapped. */
 function isSimilar(first: string, second: string): boolean {
-  const [a, b] = [first.toLowerCase(), second.toLowerCase()];
+  const a = first.toLowerCase();
+  const b = second.toLowerCase();
   let at = 0;
   while (at < a.length && a[at] === b[at]) at += 1;
   const isSwapped = a.slice(at) === `${b[at + 1]}${b[at]}${b.slice(at + 2)}`;

@@ -119,7 +119,10 @@ test('the options of every command are also taken before the noun', () => {
 test('an option of its own is not taken for the common one of the same name', () => {
   const own = defineCommand({
     ...rest,
-    ...{ name: 'wait', summary: 'Wait', client: true, arguments: {} },
+    name: 'wait',
+    summary: 'Wait',
+    client: true,
+    arguments: {},
     options: { timeout: duration('') },
   });
   const parsed = parseArguments(['wait', '--timeout', '0'], { ...catalogue, commands: [own] }, 80);

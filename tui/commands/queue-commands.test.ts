@@ -114,7 +114,11 @@ test('a payload arrives as what it was sent: JSON, text, bytes; with key, header
     succeeded(await run('queue send q 17 --raw'));
     const { rows } = succeeded(await run('queue receive q --count 4'));
     const seen = rows.map(({ payload, payloadBase64, contentType, key, headers }) => ({
-      ...{ payload, payloadBase64, contentType, key, headers },
+      payload,
+      payloadBase64,
+      contentType,
+      key,
+      headers,
     }));
     const none = { payload: undefined, payloadBase64: undefined, key: undefined, headers: undefined };
     const plain = 'text/plain; charset=utf-8';

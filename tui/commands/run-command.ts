@@ -111,7 +111,8 @@ async function printRows({ command, args, options, common }: Run, context: Comma
     terminal: terminal.stdout,
     writeOut: stopsWithReader ? writeOut : (text) => writeOut(text).catch(ignoreClosedPipe),
   });
-  let [done, refused] = [0, 0];
+  let done = 0;
+  let refused = 0;
   let firstRefusal: Refused | undefined;
   // Leaving this loop early, also by a write error, closes the command's generator and runs its cleanup.
   for await (const row of rowsOf(command.run({ args, options, context }))) {

@@ -65,7 +65,10 @@ test('a published message reaches the subscriptions whose filters match its addr
     assert.equal(
       { address, key, payload, headers },
       {
-        ...{ address: 'orders/eu/created', key: 'order-42', payload: { n: 1 }, headers: { a: 'b' } },
+        address: 'orders/eu/created',
+        key: 'order-42',
+        payload: { n: 1 },
+        headers: { a: 'b' },
       },
     );
     assert.is((await run('sub receive eu --timeout 0')).exitCode, 8);

@@ -9,14 +9,44 @@ const pixelsPerUnit = 0.7;
 /** The background, the colour of plain text, and the terminal's sixteen colours. */
 const palettes = {
   dark: [
-    ...['#16181d', '#d7dae0'],
-    ...['#3f4451', '#e06c75', '#98c379', '#e5c07b', '#61afef', '#c678dd', '#56b6c2', '#d7dae0'],
-    ...['#5c6370', '#ff7b86', '#b1e18b', '#efcf8a', '#79c0ff', '#d68fe8', '#6fd3df', '#ffffff'],
+    '#16181d',
+    '#d7dae0',
+    '#3f4451',
+    '#e06c75',
+    '#98c379',
+    '#e5c07b',
+    '#61afef',
+    '#c678dd',
+    '#56b6c2',
+    '#d7dae0',
+    '#5c6370',
+    '#ff7b86',
+    '#b1e18b',
+    '#efcf8a',
+    '#79c0ff',
+    '#d68fe8',
+    '#6fd3df',
+    '#ffffff',
   ],
   light: [
-    ...['#ffffff', '#000000'],
-    ...['#000000', '#990000', '#00a600', '#999900', '#0000b2', '#b200b2', '#00a6b2', '#bfbfbf'],
-    ...['#666666', '#e50000', '#00d900', '#e5e500', '#0000ff', '#e500e5', '#00e5e5', '#e5e5e5'],
+    '#ffffff',
+    '#000000',
+    '#000000',
+    '#990000',
+    '#00a600',
+    '#999900',
+    '#0000b2',
+    '#b200b2',
+    '#00a6b2',
+    '#bfbfbf',
+    '#666666',
+    '#e50000',
+    '#00d900',
+    '#e5e500',
+    '#0000ff',
+    '#e500e5',
+    '#00e5e5',
+    '#e5e5e5',
   ],
 } as const;
 
@@ -104,7 +134,8 @@ function dotPath(text: string, column: number, row: number): string {
 
 function drawRun({ text, style }: Run, left: number, top: number, palette: readonly string[]): string[] {
   const css = (colour: Colour) => (typeof colour === 'number' ? palette[colour + 2] : colour);
-  const [front, back] = [css(style.foreground) ?? palette[1], css(style.background)];
+  const front = css(style.foreground) ?? palette[1];
+  const back = css(style.background);
   const [ink, paper] = style.inverse ? [back ?? palette[0], front] : [front, back];
   const faint = style.dim ? ' opacity=".6"' : '';
   const font = `${style.bold ? ' font-weight="bold"' : ''}${style.underline ? ' text-decoration="underline"' : ''}`;

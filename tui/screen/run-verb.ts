@@ -101,7 +101,8 @@ function refuseConflict({ activity }: Screen, verb: string, { name, id }: Values
   const idsIn = (text = '') => new Set(text.match(/\S+/g));
   for (const { runs } of activity.jobs) {
     if (runs === undefined || runs.values.name?.trim() !== name?.trim()) continue;
-    const [ours, theirs] = [idsIn(id), idsIn(runs.values.id)];
+    const ours = idsIn(id);
+    const theirs = idsIn(runs.values.id);
     // A verb without ids concerns all messages.
     if (ours.size > 0 && theirs.size > 0 && ![...ours].some((each) => theirs.has(each))) continue;
     if (deletes(verb) && sends(runs.verb)) throw new Error('A redrive is running. Wait for it, or stop it with Esc.');

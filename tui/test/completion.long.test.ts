@@ -25,8 +25,12 @@ for (const { shell, command, load } of shells)
         writeFileSync(`${folder}/chasqui`, `#!/bin/sh\nexec "${process.execPath}" "${main}" "$@"\n`);
         chmodSync(`${folder}/chasqui`, 0o755);
         const env = {
-          ...{ CHASQUI_URL: address, CHASQUI_TOKEN: token, LANG: 'C.UTF-8', TERM: 'screen' },
-          ...{ HOME: folder, ZDOTDIR: folder },
+          CHASQUI_URL: address,
+          CHASQUI_TOKEN: token,
+          LANG: 'C.UTF-8',
+          TERM: 'screen',
+          HOME: folder,
+          ZDOTDIR: folder,
         };
         const found = `export PATH="${folder}:$PATH"; exec ${command}`;
         await withTmuxTerminal({ size: wide, command: found, env }, async (terminal) => {

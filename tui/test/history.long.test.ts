@@ -14,7 +14,9 @@ const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 const slowly = { everyMs: 200 };
 
 const envOf = ({ folder, token }: TestCluster) => ({
-  ...{ CHASQUI_CONFIG_DIR: join(folder, 'config'), CHASQUI_TOKEN: token, LANG: 'C.UTF-8' },
+  CHASQUI_CONFIG_DIR: join(folder, 'config'),
+  CHASQUI_TOKEN: token,
+  LANG: 'C.UTF-8',
   ...(process.env.TZ && { TZ: process.env.TZ }),
 });
 

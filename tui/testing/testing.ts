@@ -37,8 +37,13 @@ export async function startTestBroker(): Promise<TestBroker> {
   const { token } = await client.tokens.create({ name: 'test', rights: ['publish', 'consume', 'admin'] });
   const stop = () => client.close().finally(keeper.stop);
   return {
-    ...{ client, url, token, env: { CHASQUI_URL: url, CHASQUI_TOKEN: token }, restart: keeper.restart },
-    ...{ stop, [Symbol.asyncDispose]: stop },
+    client,
+    url,
+    token,
+    env: { CHASQUI_URL: url, CHASQUI_TOKEN: token },
+    restart: keeper.restart,
+    stop,
+    [Symbol.asyncDispose]: stop,
     untilEmpty: (queue, { timeoutMs = 30_000 } = {}) =>
       untilEmpty(typeof queue === 'string' ? client.queue(queue) : queue, timeoutMs),
   };

@@ -120,7 +120,8 @@ export function rabbitMq(nodes: number): Rival {
         servers.defer(() => connection.close());
         return connection.createConfirmChannel();
       };
-      const [channel, consuming] = [await open(), await open()];
+      const channel = await open();
+      const consuming = await open();
       await channel.assertQueue(queue, { arguments: { 'x-queue-type': 'quorum' } });
       await channel.prefetch(prefetch);
       const sendWith =

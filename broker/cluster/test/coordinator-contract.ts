@@ -43,7 +43,8 @@ const registration: readonly (readonly [string, Sentence])[] = [
   [
     'a new node registers with its first incarnation, and all nodes see it',
     async ({ start, until }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       assert.is(await a.join(), 'store-of-a-1-1');
       await b.join();
       for (const process of [a, b]) {
@@ -61,7 +62,8 @@ const registration: readonly (readonly [string, Sentence])[] = [
   [
     'a node that closes is gone at once',
     async ({ start, until }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       await a.join();
       await b.join();
       await until('b is seen', () => a.sees('b') !== undefined);
@@ -93,7 +95,8 @@ const registration: readonly (readonly [string, Sentence])[] = [
   [
     'a store that is registered under another name is refused, and nothing was changed',
     async ({ start }) => {
-      const [first, other] = [start('a'), start('b')];
+      const first = start('a');
+      const other = start('b');
       await first.register({ storageId: 's', bootSequence: 3, isNew: false });
       await other.register({ storageId: 't', bootSequence: 1, isNew: false });
       first.coordinator.close();
@@ -138,7 +141,9 @@ const registration: readonly (readonly [string, Sentence])[] = [
   [
     'a node name is taken while a process with another store uses it',
     async ({ start, until }) => {
-      const [first, second, third] = [start('a'), start('a'), start('b')];
+      const first = start('a');
+      const second = start('a');
+      const third = start('b');
       await first.join('s');
       await third.join();
       await until('it is seen', () => third.sees('a') !== undefined);
@@ -154,7 +159,9 @@ const registration: readonly (readonly [string, Sentence])[] = [
   [
     'a restarted node replaces its earlier process at once',
     async ({ start, until }) => {
-      const [first, second, third] = [start('a'), start('a'), start('b')];
+      const first = start('a');
+      const second = start('a');
+      const third = start('b');
       const before = await first.join('s');
       await third.join();
       const outcome = await second.register({ storageId: 's', bootSequence: 2, isNew: false });
@@ -167,7 +174,8 @@ const registration: readonly (readonly [string, Sentence])[] = [
   [
     'a drain lasts until it is cancelled, also across a restart',
     async ({ start, until }) => {
-      const [first, b] = [start('a'), start('b')];
+      const first = start('a');
+      const b = start('b');
       await first.join();
       await b.join();
       assert.is(await b.setDraining('a', true), 'done');
@@ -188,7 +196,8 @@ const changes: readonly (readonly [string, Sentence])[] = [
   [
     'a cluster is made once, with all its records or none of them',
     async ({ start }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       await a.join();
       await b.join();
       assert.is(await a.readCluster(), undefined);
@@ -216,7 +225,8 @@ const changes: readonly (readonly [string, Sentence])[] = [
   [
     'a record changes only if the proposal has its current version',
     async ({ start }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       await a.join();
       await b.join();
       await a.propose(1, 0, {});
@@ -251,7 +261,8 @@ const changes: readonly (readonly [string, Sentence])[] = [
   [
     'a proposal is refused when a process that it requires is dead',
     async ({ start, until }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       const alive = { a: await a.join(), b: await b.join() };
       assert.is(await a.propose(1, 0, {}, { alive }), 'done');
       assert.is(await a.propose(1, 1, {}, { alive: { ...alive, b: 'store-of-b-1-2' } }), 'refused');
@@ -265,7 +276,8 @@ const changes: readonly (readonly [string, Sentence])[] = [
   [
     'a proposal of a replaced controller is refused',
     async ({ start, until }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       await a.join();
       await until('a has the seat', () => a.last('controller')?.seat?.node === 'a');
       const { controllerEpoch } = a.last('controller')!.seat!;
@@ -298,7 +310,8 @@ const news: readonly (readonly [string, Sentence])[] = [
   [
     'a watched record is reported at once and after each change',
     async ({ start, until }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       await a.join();
       await b.join();
       await a.propose(1, 0, {});
@@ -316,7 +329,8 @@ const news: readonly (readonly [string, Sentence])[] = [
   [
     'a watch on a missing record reports its creation',
     async ({ start, until }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       await a.join();
       await b.join();
       b.coordinator.watch(1);
@@ -329,7 +343,8 @@ const news: readonly (readonly [string, Sentence])[] = [
   [
     'a node without a replica gets an event when replicas move, but not for other changes',
     async ({ start, until }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       await a.join();
       await b.join();
       await until('b has begun', () => b.told('placement').length > 0 && b.sees('a') !== undefined);
@@ -368,7 +383,9 @@ const news: readonly (readonly [string, Sentence])[] = [
   [
     'a live controller can be replaced once, and its proposals are then refused',
     async ({ start, until }) => {
-      const [a, b, c] = [start('a'), start('b'), start('c')];
+      const a = start('a');
+      const b = start('b');
+      const c = start('c');
       await a.join();
       const seatOf = (process: ContractProcess) => process.last('controller')?.seat;
       await until('a has the seat', () => seatOf(a)?.node === 'a');
@@ -389,7 +406,8 @@ const news: readonly (readonly [string, Sentence])[] = [
   [
     'no event or answer arrives after close',
     async ({ start, until }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       await a.join();
       await b.join();
       await until('a is seen', () => b.sees('a') !== undefined);
@@ -411,7 +429,8 @@ const sessions: readonly (readonly [string, Sentence])[] = [
   [
     'after an expired session the events are: registered, reachable, then the watched records',
     async ({ start, until, expire }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       const before = await a.join();
       await b.join();
       await a.propose(1, 0, {});
@@ -436,7 +455,8 @@ const sessions: readonly (readonly [string, Sentence])[] = [
   [
     'a controller loses its seat when its session ends',
     async ({ start, until, expire }) => {
-      const [a, b] = [start('a'), start('b')];
+      const a = start('a');
+      const b = start('b');
       await a.join();
       await until('a has it', () => a.last('controller')?.seat?.node === 'a');
       await b.join();
@@ -448,7 +468,8 @@ const sessions: readonly (readonly [string, Sentence])[] = [
   [
     'a process must stop when another one has registered its name and store',
     async ({ start, until, expire }) => {
-      const [first, second] = [start('a'), start('a')];
+      const first = start('a');
+      const second = start('a');
       await first.join('s');
       await expire(first.coordinator, async () => {
         await second.register({ storageId: 's', bootSequence: 2, isNew: false });

@@ -42,7 +42,8 @@ test('a session outlives the server that leads', () =>
     const { ensemble, start, until } = coordinators;
     // The session must outlast ZooKeeper's election on a busy machine.
     coordinators.timeoutMs = 60_000;
-    const [a, b] = [start('a'), start('b')];
+    const a = start('a');
+    const b = start('b');
     const alive = { a: await a.join(), b: await b.join() };
     await a.propose(1, 0, {}, { alive });
     b.coordinator.watch(1);
@@ -58,7 +59,8 @@ test('a session outlives the server that leads', () =>
 
 test('without a quorum outcomes are unknown; afterwards nodes register again and get their watched records', () =>
   withCoordinators({ servers: 3, processes: 2 }, async ({ ensemble, start, until }) => {
-    const [a, b] = [start('a'), start('b')];
+    const a = start('a');
+    const b = start('b');
     await a.join();
     await b.join();
     await a.propose(1, 0, {});
@@ -95,7 +97,8 @@ test('a write with a lost answer has an unknown outcome, and the record is repor
 
 test('a registration with a lost answer is recognised, and not taken for an older copy of the store', () =>
   withCoordinators({}, async ({ start, until, linksOf }) => {
-    const [a, b] = [start('a'), start('b')];
+    const a = start('a');
+    const b = start('b');
     await b.join();
     linksOf(a.coordinator)[0]!.loseAnswerTo((request) => request.includes('/nodes/a/s-7-1'));
     const outcome = await a.register({ storageId: 's', bootSequence: 7, boots: ['x'], isNew: false });
@@ -108,7 +111,8 @@ test('a registration with a lost answer is recognised, and not taken for an olde
 
 test('a registration that is lost with its session is done again', () =>
   withCoordinators({}, async ({ start, until, linksOf, expire }) => {
-    const [a, b] = [start('a'), start('b')];
+    const a = start('a');
+    const b = start('b');
     await b.join();
     await until('a is reachable', () => states(a).at(-1) === 'reachable');
     const link = linksOf(a.coordinator)[0]!;
@@ -193,7 +197,8 @@ test('a znode with invalid content is named in the error', () =>
 
 test('a registration that somebody has removed is made again, as another incarnation', () =>
   withCoordinators({}, async ({ start, until, ensemble }) => {
-    const [a, b] = [start('a'), start('b')];
+    const a = start('a');
+    const b = start('b');
     const before = await a.join();
     await b.join();
     await until('a is seen', () => a.sees('a') !== undefined && b.sees('a') !== undefined);
@@ -205,7 +210,8 @@ test('a registration that somebody has removed is made again, as another incarna
 
 test('a replaced process must stop, even while its session lasts', () =>
   withCoordinators({}, async ({ start, until }) => {
-    const [first, second] = [start('a'), start('a')];
+    const first = start('a');
+    const second = start('a');
     await first.join('s');
     await second.register({ storageId: 's', bootSequence: 2, isNew: false });
     await until('it is told', () => first.told('superseded').length > 0);

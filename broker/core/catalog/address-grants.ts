@@ -54,7 +54,8 @@ export function overlap(pattern: Levels, caller: Caller, filter: Levels): Levels
   if (!levels.every((level) => level !== undefined)) return undefined;
   const common: string[] = [];
   for (let at = 0; at < Math.max(levels.length, filter.length); at++) {
-    const [own, other] = [levels[at], filter[at]];
+    const own = levels[at];
+    const other = filter[at];
     if (own === '#') return [...common, ...filter.slice(at)];
     if (other === '#') return [...common, ...levels.slice(at)];
     if (own === undefined || other === undefined || (own !== other && own !== '+' && other !== '+')) return undefined;

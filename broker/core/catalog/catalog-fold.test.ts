@@ -386,7 +386,8 @@ test('a checkpoint of changed parts and the rest of the log give the fold of the
 test('folds that differ in anything that can be asked have different hashes', () => {
   fc.assert(
     fc.property(fc.array(anyEntry, { maxLength: 20 }), fc.array(anyEntry, { maxLength: 20 }), (left, right) => {
-      const [a, b] = [foldOf(...left), foldOf(...right)];
+      const a = foldOf(...left);
+      const b = foldOf(...right);
       const same = JSON.stringify(everythingOf(a)) === JSON.stringify(everythingOf(b));
       assert.is(a.hash() === b.hash(), same);
     }),

@@ -75,7 +75,9 @@ export class CatalogPartition {
   /** Answers request `id` with `offset` once the entries from `first` to the end of the log are committed. */
   #answerAfterCommit(id: number, first: number, offset: number): void {
     this.#pending.answer({
-      ...{ id, first, last: this.log.logEnd - 1 },
+      id,
+      first,
+      last: this.log.logEnd - 1,
       committed: () => ({ type: 'done', count: offset }),
       refused: (refused) => ({ type: 'refused', refused }),
     });

@@ -9,7 +9,8 @@ import { CatalogFold } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 import { appliedOffset, type DefinitionChanges, definitionChanges } from './definition-changes.ts';
 
-const [partition, partitions] = [1, 2];
+const partition = 1;
+const partitions = 2;
 
 /** A leader's copy of the catalog, and how far the leader has compared it. */
 interface Leader {
@@ -148,7 +149,8 @@ const topic = (name: string, more: IEntry['topicDefined'] = {}): IEntry => ({
 
 /** Creates, alters or removes the record with this name. */
 function change({ entries, newest }: Rig, kind: string, name: string): void {
-  const [queue, reader] = [newest.queues.get(name)?.id ?? 0, newest.subscriptions.get(name)?.id ?? 0];
+  const queue = newest.queues.get(name)?.id ?? 0;
+  const reader = newest.subscriptions.get(name)?.id ?? 0;
   const stream = newest.topics.get(name)?.id ?? 0;
   if (kind === 'queue') entries.push(group(name, { id: queue }));
   else if (kind === 'topic') entries.push(topic(name, { id: stream }));

@@ -136,7 +136,8 @@ export class GrantRecords extends IndexedRecords<GrantRecord> {
   of(user: string): readonly GrantRecord[] {
     let grants = this.#byUser.get(user);
     if (grants === undefined) {
-      const [own, common] = [this.givenTo(user), user === everyUser ? [] : this.of(everyUser)];
+      const own = this.givenTo(user);
+      const common = user === everyUser ? [] : this.of(everyUser);
       grants = own.length === 0 ? common : [...own, ...common];
       this.#byUser.set(user, grants);
     }

@@ -145,7 +145,8 @@ export function refuseBeyondQuota(
     return counts;
   };
   const earlier = uncommitted().map((one) => changeOf(catalog, one.entry));
-  const [before, after] = [countsAfter(earlier), countsAfter([...earlier, change])];
+  const before = countsAfter(earlier);
+  const after = countsAfter([...earlier, change]);
   const full = countedQuotas.find((name) => after[name] > Math.max(before[name], quotas![name] ?? after[name]));
   return full && quotaRefusal(change.user, full, quotas![full]!);
 }

@@ -21,7 +21,8 @@ export const hasTokenEnded = ({ sessions }: CatalogFold, token: string | undefin
 
 /** Whether the actor has a newer token of the same user, with the same name or with at least as long a life. */
 export function replacesToken({ sessions }: CatalogFold, actor: Actor, id: string | undefined): boolean {
-  const [old, own] = [id && sessions.get(id), actor.token && sessions.get(actor.token.id)];
+  const old = id && sessions.get(id);
+  const own = actor.token && sessions.get(actor.token.id);
   if (!old || !own || own.user !== old.user || own.offset <= old.offset) return false;
   return own.token?.name === old.token?.name || own.expiresAt >= old.expiresAt;
 }

@@ -46,7 +46,8 @@ export class DueHeap {
   }
 
   #isBefore(a: number, b: number): boolean {
-    const [first, second] = [this.#dueAt[a]!, this.#dueAt[b]!];
+    const first = this.#dueAt[a]!;
+    const second = this.#dueAt[b]!;
     return first < second || (first === second && this.#offset[a]! < this.#offset[b]!);
   }
 

@@ -37,13 +37,19 @@ const turn = (value: bigint, by: bigint) => bits((value << by) | (value >> (64n 
 
 /** SipHash with 64-bit arithmetic, as in the paper. */
 function plainSipHash(k0: Pair, k1: Pair, message: readonly Pair[]): Pair {
-  let [a, b] = [whole(k0) ^ 0x736f6d6570736575n, whole(k1) ^ 0x646f72616e646f6dn];
-  let [c, d] = [whole(k0) ^ 0x6c7967656e657261n, whole(k1) ^ 0x7465646279746573n];
+  let a = whole(k0) ^ 0x736f6d6570736575n;
+  let b = whole(k1) ^ 0x646f72616e646f6dn;
+  let c = whole(k0) ^ 0x6c7967656e657261n;
+  let d = whole(k1) ^ 0x7465646279746573n;
   const round = () => {
-    [a, c] = [bits(a + b), bits(c + d)];
-    [b, d] = [turn(b, 13n) ^ a, turn(d, 16n) ^ c];
-    [a, c] = [bits(turn(a, 32n) + d), bits(c + b)];
-    [b, d] = [turn(b, 17n) ^ c, turn(d, 21n) ^ a];
+    a = bits(a + b);
+    c = bits(c + d);
+    b = turn(b, 13n) ^ a;
+    d = turn(d, 16n) ^ c;
+    a = bits(turn(a, 32n) + d);
+    c = bits(c + b);
+    b = turn(b, 17n) ^ c;
+    d = turn(d, 21n) ^ a;
     c = turn(c, 32n);
   };
   for (const word of message.map(whole)) {

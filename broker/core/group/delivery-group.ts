@@ -348,7 +348,9 @@ export class DeliveryGroup {
 
   /** Accepts a message that a seek delivers again. It counts as a new message. */
   acceptAgain(message: IFilledMessage): void {
-    const [offset, size, dueAt] = [message.offset ?? 0, message.size ?? 0, message.dueAt ?? 0];
+    const offset = message.offset ?? 0;
+    const size = message.size ?? 0;
+    const dueAt = message.dueAt ?? 0;
     this.accepted += 1;
     this.#sets.forgetEnd(offset);
     if (offset >= this.nextMatchFrom) {

@@ -79,7 +79,8 @@ test('bulk additions and removals equal single ones', () => {
   const offsets = fc.uniqueArray(fc.nat(60), { maxLength: 40 }).map((some) => some.sort((a, b) => a - b));
   fc.assert(
     fc.property(offsets, offsets, offsets, details, (first, more, removed, value) => {
-      const [set, naive] = [new ExceptionSet(), new Naive()];
+      const set = new ExceptionSet();
+      const naive = new Naive();
       for (const offset of first) applyAdd(set, naive, { offset, ...value });
       const added = more.filter((offset) => !first.includes(offset)).map((offset) => ({ offset, ...value }));
       set.addAll(added);

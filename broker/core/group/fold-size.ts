@@ -14,7 +14,12 @@ export interface FoldSize {
 }
 
 export const noFold: Readonly<FoldSize> = {
-  ...{ groups: 0, intervals: 0, exceptions: 0, deadlines: 0, senders: 0, packedBytes: 0 },
+  groups: 0,
+  intervals: 0,
+  exceptions: 0,
+  deadlines: 0,
+  senders: 0,
+  packedBytes: 0,
 };
 
 type MeasuredFold = Record<'senders' | 'dedup', { readonly size: number }> & {

@@ -102,12 +102,10 @@ export class OrderIndex {
    * the offset after the previous message of the group.
    */
   add(message: IFilledMessage, from: number, isSought: boolean): void {
-    const [offset, size, key, priority] = [
-      message.offset ?? 0,
-      message.size ?? 0,
-      message.keyHash ?? 0,
-      message.lane ?? 0,
-    ];
+    const offset = message.offset ?? 0;
+    const size = message.size ?? 0;
+    const key = message.keyHash ?? 0;
+    const priority = message.lane ?? 0;
     const round = isSought ? this.order.firstRound(key) : this.order.lastRound(key, offset);
     const state = message.dueAt ? 'delayed' : 'ready';
     this.#write(undefined, { offset, from, size, key, priority, state, round, retry: message.retry ?? undefined });

@@ -161,7 +161,9 @@ export class EndedIntervals extends Intervals {
   remove(offset: number): void {
     const index = this.indexOf(offset);
     if (index < 0) return;
-    const [from, to, outcome] = [this.from(index), this.to(index), this.outcome(index)];
+    const from = this.from(index);
+    const to = this.to(index);
+    const outcome = this.outcome(index);
     this.removeRange(index, index + 1);
     if (from < offset) this.add(from, offset, outcome);
     if (offset + 1 < to) this.add(offset + 1, to, outcome);

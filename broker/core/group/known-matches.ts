@@ -86,7 +86,8 @@ export class KnownMatches {
       if (needed === undefined) continue;
       for (let start = firstAtLeast(run.offsets, needed); start < run.offsets.length; start += blockMatchesMax) {
         const { from, offsets } = slice(run, run.offsets[start]!, blockMatchesMax)!;
-        const [firstOffset, lastOffset] = [offsets[0]!, offsets.at(-1)!];
+        const firstOffset = offsets[0]!;
+        const lastOffset = offsets.at(-1)!;
         blocks.push({ group, lane: 0, from, firstOffset, lastOffset, offsets: packOffsets(offsets) });
       }
     }

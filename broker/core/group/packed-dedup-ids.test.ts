@@ -160,7 +160,9 @@ for (const idsMax of [1_500, 100_000]) {
     const windows = [0, 60_000, 60_000, 60_000];
     const model = new Map<string, { offset: number; until: number }>();
     for (let step = 1; step <= 12_000; step++) {
-      const [stream, dedupId, passedMs] = [random.between(1, 3), `${random.between(0, 3_000)}`, random.between(-5, 25)];
+      const stream = random.between(1, 3);
+      const dedupId = `${random.between(0, 3_000)}`;
+      const passedMs = random.between(-5, 25);
       for (const copy of copies) copy.now += passedMs;
       const { now } = copies[0];
       const known = model.get(`${stream} ${dedupId}`);

@@ -106,7 +106,9 @@ export class PackedDedupIds {
   attach(): void {
     if (this.parts.size === 0) return;
     this.#rows.restore([...this.parts.values()]);
-    const [offsets, streams, hashes] = [this.#rows.column(0), this.#rows.column(1), this.#rows.column(3)];
+    const offsets = this.#rows.column(0);
+    const streams = this.#rows.column(1);
+    const hashes = this.#rows.column(3);
     const positions = new Uint32Array(this.size).map((_, index) => index);
     const highBits = streams.map((stream) => stream / 2 ** 32);
     this.#byHash.load(sortPositions(positions, hashes), hashes, offsets);

@@ -48,7 +48,10 @@ function nextEntry(random: Random, offset: number, model: Model): IEntry {
 
 test('the index agrees with a map, and a replica that restarts has the same state as one that does not', () => {
   const agrees = (seed: number) => {
-    const [random, steady, restarted, model] = [new Random(seed), new GroupFold(), new Restarted(), new Map() as Model];
+    const random = new Random(seed);
+    const steady = new GroupFold();
+    const restarted = new Restarted();
+    const model = new Map() as Model;
     for (let offset = 0; offset < 3_000; offset++) {
       const entry = offset === 0 ? defined : nextEntry(random, offset, model);
       for (const fold of [steady, restarted.fold]) fold.apply(offset, entry);

@@ -138,7 +138,8 @@ export class TableBlock {
     const reader = new VarintReader(bytes);
     block.count = reader.read();
     for (const column of block.count === 0 ? [] : block.columns) {
-      const [base, span] = [reader.read(), reader.read()];
+      const base = reader.read();
+      const span = reader.read();
       const values = span === 0 ? [base] : [];
       while (span > 0 && values.length < block.count) values.push(base + reader.read());
       column.load(values);

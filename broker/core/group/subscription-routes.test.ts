@@ -3,7 +3,9 @@ import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { GroupFold } from './group-fold.ts';
 
-const [shop, lab, group] = [1, 2, 3];
+const shop = 1;
+const lab = 2;
+const group = 3;
 const routed = (catalogOffset: number, ...routes: string[]): IEntry => ({
   groupDefined: { id: group, name: 'g', filter: '#', routes: ['#', ...routes], catalogOffset },
 });

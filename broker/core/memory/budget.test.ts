@@ -58,7 +58,8 @@ test('filters and wills count as memory until they are gone', () => {
     return apply({ clientSubscribed: { ...change, added: [{ filter, routes: [filter] }] } }).bytes;
   };
   subscribe('#');
-  const [flat, deep] = [subscribe(`t/${'a'.repeat(199)}`), subscribe(`t${'/a'.repeat(100)}`)];
+  const flat = subscribe(`t/${'a'.repeat(199)}`);
+  const deep = subscribe(`t${'/a'.repeat(100)}`);
   assert.ok(deep > flat + 100 * 60, 'each level is a node of a trie');
   assert.ok(subscribe(`*${'/a'.repeat(100)}`) > 7 * deep, 'a leading wildcard is in every partition');
   apply({ clientDetached: { session: id, epoch: id, dropsWill: true } });

@@ -61,7 +61,8 @@ class Run {
   }
 
   step(): void {
-    const [leader, random] = [this.#leader, this.#random];
+    const leader = this.#leader;
+    const random = this.#random;
     const steps = {
       send: () => leader.send(...Array.from({ length: random.between(1, 4) }, () => this.#message())),
       receive: () => this.#receive(random.between(1, 4), random.pick([0, 2_000])),

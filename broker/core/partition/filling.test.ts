@@ -6,11 +6,23 @@ import { defaultGroupOptions } from '../group/group-options.ts';
 import { applyOne, TestLeader } from './test/test-leader.ts';
 
 const topic = {
-  ...{ id: 1, name: 't', owner: 'o', partitions: 1, createdAt: 1, catalogOffset: 1 },
-  ...{ retentionMs: 1_000, ttlMs: 0, retentionBytes: 1_000_000 },
+  id: 1,
+  name: 't',
+  owner: 'o',
+  partitions: 1,
+  createdAt: 1,
+  catalogOffset: 1,
+  retentionMs: 1_000,
+  ttlMs: 0,
+  retentionBytes: 1_000_000,
 };
 const subscription: GroupDefinition = {
-  ...{ id: 2, name: 's', owner: 'o', createdAt: 1, catalogOffset: 2, ...defaultGroupOptions },
+  id: 2,
+  name: 's',
+  owner: 'o',
+  createdAt: 1,
+  catalogOffset: 2,
+  ...defaultGroupOptions,
   filter: 't/#',
   fill: { from: 0, time: 0 },
 };

@@ -128,7 +128,8 @@ export class OldestFirst {
   /** Whether enough of the oldest messages are cached to drop this amount, or nothing is left to read. */
   knows({ count, bytes }: Amount, isFree: (offset: number) => boolean): boolean {
     if (this.unreadFrom === undefined) return true;
-    let [countLeft, bytesLeft] = [count, bytes];
+    let countLeft = count;
+    let bytesLeft = bytes;
     for (const { offset, size } of this.#known) {
       if (countLeft <= 0 && bytesLeft <= 0) return true;
       if (!this.#mayDrop(offset, isFree)) continue;

@@ -80,7 +80,10 @@ export class PendingOperations {
 function undecidedEffect({ id, first, last, committed, refused }: PlainAnswer, leaderEpoch: number) {
   return {
     type: 'undecided',
-    ...{ id, leaderEpoch, first, last },
+    id,
+    leaderEpoch,
+    first,
+    last,
     committed: committed(),
     lost: refused('partition_unavailable'),
     unknown: refused('outcome_unknown'),

@@ -279,7 +279,9 @@ export class Publishing extends PartitionPart {
     const isOpen = (outcome: PublishOutcome) =>
       unconfirmed.has(outcome) || ('offset' in outcome && outcome.offset >= log.highWatermark);
     this.leader.pending.answer({
-      ...{ id, first, last },
+      id,
+      first,
+      last,
       committed: () => published(outcomes),
       refused: (code) => published(outcomes.map((outcome) => (isOpen(outcome) ? { refused: code } : outcome))),
     });

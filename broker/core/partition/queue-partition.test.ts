@@ -31,7 +31,7 @@ test('after a step-down, replies reflect whether the entries were committed, los
     const grants = leader.receive(1);
     leader.slowDown();
     leader.send({}, {});
-    const [sent] = [leader.answers.length - 1];
+    const sent = leader.answers.length - 1;
     leader.settle(grants, ack);
     leader.failOver(kept);
     assert.equal(saidBy(leader.answers[sent]), sends);

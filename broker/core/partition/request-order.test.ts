@@ -23,7 +23,8 @@ const stored = (leader: OneQueueLeader) => leader.log.flatMap(({ message }) => (
 
 test('requests that overtake each other are stored in the order of their numbers', () => {
   const leader = new OneQueueLeader();
-  const [third, second] = [send(leader, [4]), send(leader, [2, 3])];
+  const third = send(leader, [4]);
+  const second = send(leader, [2, 3]);
   assert.equal([second(), third()], ['open', 'open']);
   assert.equal([send(leader, [0, 1])(), second(), third()], ['new,new', 'new,new', 'new']);
   assert.equal(stored(leader), [0, 1, 2, 3, 4]);
@@ -94,7 +95,8 @@ test('a request that waits for a read holds up the later ones', () => {
   leader.checkpoint();
   leader.slowReads();
   leader.restart();
-  const [first, second] = [send(leader, [0]), send(leader, [1])];
+  const first = send(leader, [0]);
+  const second = send(leader, [1]);
   assert.equal([first(), second()], ['open', 'open']);
   leader.read();
   assert.equal([first(), second()], ['new', 'new']);

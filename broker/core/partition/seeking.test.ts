@@ -9,8 +9,15 @@ import type { ReplyValue, SettleAction } from './partition-input.ts';
 import { applyOne, TestLeader } from './test/test-leader.ts';
 
 const topic = {
-  ...{ id: 1, name: 't', owner: 'o', partitions: 1, createdAt: 1, catalogOffset: 1 },
-  ...{ retentionMs: 1_000_000, ttlMs: 0, retentionBytes: 1_000_000 },
+  id: 1,
+  name: 't',
+  owner: 'o',
+  partitions: 1,
+  createdAt: 1,
+  catalogOffset: 1,
+  retentionMs: 1_000_000,
+  ttlMs: 0,
+  retentionBytes: 1_000_000,
 };
 const latest = Number.MAX_SAFE_INTEGER;
 const group = 2;
@@ -238,7 +245,8 @@ test('rows read for a purged seek are not used for the next seek', () => {
 
 test('a seek does not count messages that the fill had left out', () => {
   const leader = new SeekingLeader();
-  const [other, filled] = [3, 4];
+  const other = 3;
+  const filled = 4;
   leader.request(applyOne({ type: 'defineTopic', definition: { ...topic, id: other, name: 'u', catalogOffset: 3 } }));
   leader.publish();
   const message = { stream: other, address: 'u/x', payload: new Uint8Array(3) };

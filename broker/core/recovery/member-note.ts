@@ -34,8 +34,18 @@ export interface MemberNote {
 
 /** The note of a store that has none. */
 export const blankNote: MemberNote = {
-  ...{ place: undefined, cluster: undefined, history: firstHistory, node: '', storageId: '', bootSequence: 0 },
-  ...{ stamp: 0, records: {}, boots: {}, doubtful: [], isBackup: false, token: undefined },
+  place: undefined,
+  cluster: undefined,
+  history: firstHistory,
+  node: '',
+  storageId: '',
+  bootSequence: 0,
+  stamp: 0,
+  records: {},
+  boots: {},
+  doubtful: [],
+  isBackup: false,
+  token: undefined,
 };
 
 /**

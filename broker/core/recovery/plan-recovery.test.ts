@@ -51,8 +51,15 @@ test('the newest log of each partition wins, and only the winner starts in sync'
   assert.equal(made.change.records.get(1), {
     version: 0,
     record: {
-      ...{ leader: undefined, leaderIncarnation: undefined, leaderEpoch: 1_000_000, inSync: [member('a')] },
-      ...{ replicas: nodes, target: undefined, minInSync: 2, minInSyncWanted: 2, nonce: 'recovery r' },
+      leader: undefined,
+      leaderIncarnation: undefined,
+      leaderEpoch: 1_000_000,
+      inSync: [member('a')],
+      replicas: nodes,
+      target: undefined,
+      minInSync: 2,
+      minInSyncWanted: 2,
+      nonce: 'recovery r',
     },
   });
 });

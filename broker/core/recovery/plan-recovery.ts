@@ -165,9 +165,15 @@ function recordOf({ partition, replicas }: Choice, { cluster, records }: Survey,
   const { minInSync } = records.get(partition)?.record ?? cluster;
   const { node, storageId } = replicas[0]!;
   const record: PartitionRecord = {
-    ...{ leader: undefined, leaderIncarnation: undefined, leaderEpoch, inSync: [{ node, storageId }] },
-    ...{ replicas: replicas.map(({ node }) => node), target: undefined },
-    ...{ minInSync, minInSyncWanted: cluster.minInSync, nonce: `recovery ${id}` },
+    leader: undefined,
+    leaderIncarnation: undefined,
+    leaderEpoch,
+    inSync: [{ node, storageId }],
+    replicas: replicas.map(({ node }) => node),
+    target: undefined,
+    minInSync,
+    minInSyncWanted: cluster.minInSync,
+    nonce: `recovery ${id}`,
   };
   return record;
 }

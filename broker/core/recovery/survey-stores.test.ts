@@ -27,7 +27,9 @@ test('the notes of the stores give the settings and the nodes of the cluster', (
 });
 
 test('the record with the highest epoch wins, then the one with the highest version', () => {
-  const [old, later, elected] = [recordOn(['a'], {}, 5), recordOn(['b'], {}, 6), recordOn(['d'], { leaderEpoch: 2 })];
+  const old = recordOn(['a'], {}, 5);
+  const later = recordOn(['b'], {}, 6);
+  const elected = recordOn(['d'], { leaderEpoch: 2 });
   const reports = [
     reportOf('a', [], { records: { 0: old, 1: later, 2: old } }),
     reportOf('b', [], { records: { 0: later, 1: old, 2: later } }),
@@ -67,7 +69,8 @@ test('the history with the most recoveries wins, even against more stores and th
 });
 
 test("among histories with as many recoveries, the coordinator's wins, then the one with most stores", () => {
-  const [h1, h2] = [{ history: historyOf('h1') }, { history: historyOf('h2') }];
+  const h1 = { history: historyOf('h1') };
+  const h2 = { history: historyOf('h2') };
   const reports = [reportOf('a', [], h1), reportOf('b', [], h2), reportOf('c', [], h2)];
   assert.is(surveyStores(viewOf({ cluster, ...h1 }), reports, noFacts).history.id, 'h1');
   assert.is(survey(...reports).history.id, 'h2');

@@ -108,7 +108,10 @@ test('the window of a follower starts small, grows with fast acknowledgements an
   let inFlight = 0;
   /** The most entries in flight when acknowledgements take `ackMs`. */
   const inFlightMax = (ackMs: number): number => {
-    while (sent(rig.tell({ type: 'append', batch: large(end) })).length > 0) [end, inFlight] = [end + 1, inFlight + 1];
+    while (sent(rig.tell({ type: 'append', batch: large(end) })).length > 0) {
+      end = end + 1;
+      inFlight = inFlight + 1;
+    }
     rig.disk();
     rig.now += ackMs;
     assert.is(of(rig.hear('b', ackFrom('b', end)), 'read').length, 1);

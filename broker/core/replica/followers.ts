@@ -79,9 +79,18 @@ export class Followers {
       return;
     }
     const peer: Peer = {
-      ...{ node: from, storageId, incarnation, acked: known?.acked, caughtUpAt: known?.caughtUpAt ?? this.#startedAt },
-      ...{ unansweredSince: now, told: { at: now, highWatermark: 0 }, next: end, isGone: false },
-      ...{ inFlight: [], inFlightBytes: 0, windowBytes: Math.min(settings.firstWindowBytes, settings.windowBytes) },
+      node: from,
+      storageId,
+      incarnation,
+      acked: known?.acked,
+      caughtUpAt: known?.caughtUpAt ?? this.#startedAt,
+      unansweredSince: now,
+      told: { at: now, highWatermark: 0 },
+      next: end,
+      isGone: false,
+      inFlight: [],
+      inFlightBytes: 0,
+      windowBytes: Math.min(settings.firstWindowBytes, settings.windowBytes),
     };
     this.#peers.set(from, peer);
     this.sentEnd = Math.max(this.sentEnd, end);

@@ -7,7 +7,8 @@ import { planRun } from './plan-run.ts';
 import { type ScheduleRecord, scheduleOf } from './schedule-record.ts';
 import { lastSent } from './schedule-table.ts';
 
-const [queue, id] = [1, 2];
+const queue = 1;
+const id = 2;
 const minute = 60_000;
 const message = Message.encode({ payload: Buffer.from('tick') }).finish();
 

@@ -75,7 +75,9 @@ export class ScheduleTable {
     const known = this.byId.get(run.schedule ?? 0);
     // A user may start a run while the schedule is being created or deleted.
     if (known === undefined) return;
-    const [dueAt, nextAt, reason] = [run.dueAt ?? 0, run.nextAt ?? 0, run.reason ?? ''];
+    const dueAt = run.dueAt ?? 0;
+    const nextAt = run.nextAt ?? 0;
+    const reason = run.reason ?? '';
     const advanced = dueAt > 0 && { nextAt, lastDueAt: dueAt };
     const count = reason ? { skipped: known.skipped + 1 } : { sent: known.sent + 1 };
     const sentBefore = reason && known.definition.skipOverlap ? lastSent(known) : 0;

@@ -63,7 +63,8 @@ class MessageList extends PackedRows<Columns> {
   }
 
   static decode(encoded: Uint8Array | null | undefined): MessageList {
-    const [list, reader] = [new MessageList(EMPTY), new VarintReader(encoded ?? new Uint8Array())];
+    const list = new MessageList(EMPTY);
+    const reader = new VarintReader(encoded ?? new Uint8Array());
     for (let offset = 0; !reader.done; ) {
       offset += reader.read();
       list.push(offset, reader.read());

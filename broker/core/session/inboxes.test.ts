@@ -203,7 +203,8 @@ test('the inbox of a connected client holds more, and stops growing when the cli
 });
 
 /** The log stores the QoS plus 1. */
-const [qos0, qos1] = [{ qos: 1 }, { qos: 2 }];
+const qos0 = { qos: 1 };
+const qos1 = { qos: 2 };
 
 test('a full inbox drops QoS 0 first, also after a restart, but only once the log has said so', () => {
   const firstLeft = [qos0Rules.keep, qos0Rules.dropFirst].map((qos0Rule) => {

@@ -28,8 +28,12 @@ const user: users.User = { username: 'ann', admin: false, disabled: false, creat
 const grant: access.Grant = { username: 'ann', pattern: 'orders.*', rights: ['consume'], createdAt: at('08:00:30') };
 const messageEnd: results.MessageEnd = { id: '7-1234', state: 'acked', contentType: 'application/json', result: 42 };
 const serviceToken: access.ServiceToken = {
-  ...{ id: 'mS2dQ0s6R1yqgIhJtQm9aQ', name: 'shop', pattern: 'orders.*', rights: ['publish'] },
-  ...{ createdAt: at('08:01:00'), expiresAt: '2026-06-12T08:01:00.000Z' },
+  id: 'mS2dQ0s6R1yqgIhJtQm9aQ',
+  name: 'shop',
+  pattern: 'orders.*',
+  rights: ['publish'],
+  createdAt: at('08:01:00'),
+  expiresAt: '2026-06-12T08:01:00.000Z',
 };
 const options = withDefaults(groupOptions);
 const group = {
@@ -70,14 +74,31 @@ const topic: topics.Topic = {
 };
 const nightly = { name: 'nightly', queue: 'orders', cron: '0 3 * * *', timezone: 'America/Lima' };
 const schedule: schedules.Schedule = {
-  ...{ ...nightly, id: 14, owner: 'ann', createdAt: at('07:00:00'), missed: 'once', paused: false },
+  ...nightly,
+  id: 14,
+  owner: 'ann',
+  createdAt: at('07:00:00'),
+  missed: 'once',
+  paused: false,
   message: { contentType: 'application/json', payload: { kind: 'daily' } },
   lastRun: { at: at('08:00:00'), dueAt: at('08:00:00'), messageId: '7-1234' },
-  ...{ nextAt: '2026-03-15T08:00:00.000Z', sent: 1, skipped: 0, pending: false },
+  nextAt: '2026-03-15T08:00:00.000Z',
+  sent: 1,
+  skipped: 0,
+  pending: false,
 };
 const client: clients.MqttClient = {
-  ...{ name: 'ann/lamp', user: 'ann', client: 'lamp', node: 'node1', from: '192.0.2.7:50312' },
-  ...{ connected: false, disconnectedAt: at('08:40:00'), persistent: true, inFlight: 0, waiting: 3, dropped: 0 },
+  name: 'ann/lamp',
+  user: 'ann',
+  client: 'lamp',
+  node: 'node1',
+  from: '192.0.2.7:50312',
+  connected: false,
+  disconnectedAt: at('08:40:00'),
+  persistent: true,
+  inFlight: 0,
+  waiting: 3,
+  dropped: 0,
   filters: [{ filter: 'home/lamp/set', qos: 1 }],
   problems: [],
   why: ['It is not connected.'],

@@ -4,7 +4,9 @@ import { withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
 
 test('the log says who changed what, refused or not, and leaves out messages, passwords and strangers', () =>
   withBrokerEdge(async ({ as, call, audited }) => {
-    const [alice, bob, admin] = [await as('alice'), await as('bob'), await as('admin')];
+    const alice = await as('alice');
+    const bob = await as('bob');
+    const admin = await as('admin');
     await alice('POST', '/v1/queues', { json: { name: 'orders' } });
     await alice('POST', '/v1/queues/orders/messages', { json: { messages: [{ payload: 'geheim' }] } });
     await alice('POST', '/v1/queues/orders/receive', { json: {} });
@@ -13,7 +15,11 @@ test('the log says who changed what, refused or not, and leaves out messages, pa
     await admin('PATCH', '/v1/users/bob', { json: { password: 'geheimes Wort' } });
     await admin('GET', '/v1/users');
     const entry = (audit: string, by: string | undefined, on: string, status: number, change?: object) => ({
-      ...{ audit, by, on, status, ...(change && { change }) },
+      audit,
+      by,
+      on,
+      status,
+      ...(change && { change }),
     });
     const password = 'changed';
     assert.equal(withoutLogIns(audited), [
@@ -28,7 +34,8 @@ test('the log says who changed what, refused or not, and leaves out messages, pa
 
 test('the log says what was changed, and names the token that did it', () =>
   withBrokerEdge(async ({ as, audited }) => {
-    const [alice, admin] = [await as('alice'), await as('admin')];
+    const alice = await as('alice');
+    const admin = await as('admin');
     const wish = { name: 'ci', pattern: '*', rights: ['admin'] };
     const { id, token } = (await alice('POST', '/v1/tokens', { json: wish })).body;
     await alice('POST', '/v1/queues', { token, json: { name: 'orders', leaseMs: 2_000 } });

@@ -8,7 +8,10 @@ const consume = { json: { rights: ['consume'] } };
 /** Alice owns the private queue `bills`. Bob, Eve and an admin have no grant for it. */
 const withBills = (body: (people: Record<'alice' | 'bob' | 'eve' | 'admin', Call>) => Promise<void>) =>
   withBrokerEdge(async ({ as }) => {
-    const [alice, bob, eve, admin] = [await as('alice'), await as('bob'), await as('eve'), await as('admin')];
+    const alice = await as('alice');
+    const bob = await as('bob');
+    const eve = await as('eve');
+    const admin = await as('admin');
     await alice('POST', '/v1/queues', { json: { name: 'bills', private: true } });
     await body({ alice, bob, eve, admin });
   });

@@ -68,8 +68,16 @@ async function readToEnd(socket: Socket): Promise<string> {
 }
 
 const delivery: Delivery = {
-  ...{ id: '1-1', publishedAt: 0, publishedBy: 'bob', contentType: 'application/octet-stream', headers: [], key: '' },
-  ...{ payload: Buffer.alloc(0), lease: 'lease-1', attempt: 1, leaseUntil: 30_000 },
+  id: '1-1',
+  publishedAt: 0,
+  publishedBy: 'bob',
+  contentType: 'application/octet-stream',
+  headers: [],
+  key: '',
+  payload: Buffer.alloc(0),
+  lease: 'lease-1',
+  attempt: 1,
+  leaseUntil: 30_000,
 };
 
 test('the address has the port that was taken', () =>

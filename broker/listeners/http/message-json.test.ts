@@ -80,7 +80,11 @@ test('a page of browsed messages matches JSON.stringify, with and without option
     fc.property(fc.array(browsed, { maxLength: 4 }), optional(text), (items, cursor) => {
       const messages = items.map(({ state, attempts, dueAt, leaseUntil, consumer, reason, error, ...one }) => ({
         ...plainFields(one),
-        ...{ state, attempts, consumer, reason, error },
+        state,
+        attempts,
+        consumer,
+        reason,
+        error,
         dueAt: dueAt === undefined ? undefined : iso(dueAt),
         leaseUntil: leaseUntil === undefined ? undefined : iso(leaseUntil),
       }));
@@ -114,7 +118,11 @@ test('a message status matches JSON.stringify', () => {
 test('a stored JSON payload goes out byte for byte', () => {
   const payload = Buffer.from('{ "n": 12345678901234567890.50 }');
   const delivery = {
-    ...{ id: '1-1', publishedAt: 0, publishedBy: 'a', key: '', headers: [] },
+    id: '1-1',
+    publishedAt: 0,
+    publishedBy: 'a',
+    key: '',
+    headers: [],
     contentType: 'application/json',
     payload,
   };

@@ -15,7 +15,9 @@ const receive = (call: Call, place: string) => call('POST', `/v1/${place}/receiv
 /** Gives alice a private queue and a private topic with one message each, and a subscription to the topic. */
 const withSecrets = (body: (people: Record<'alice' | 'eve' | 'admin', Call>, ids: string[]) => Promise<void>) =>
   withBrokerEdge(async ({ as }) => {
-    const [alice, eve, admin] = [await as('alice'), await as('eve'), await as('admin')];
+    const alice = await as('alice');
+    const eve = await as('eve');
+    const admin = await as('admin');
     await alice('POST', '/v1/queues', { json: { name: 'hidden', private: true } });
     await alice('POST', '/v1/topics', { json: { name: 'quiet', private: true } });
     assert.is((await subscribe(alice, 'mine', 'quiet/#')).body.options.private, true);
@@ -206,7 +208,8 @@ test('a demoted admin gets no more private messages from open calls', () =>
 
 test('an event stream ends with the right to its queue, without another message', () =>
   withBrokerEdge(async ({ app, as, call }) => {
-    const [alice, admin] = [await as('alice'), await as('admin')];
+    const alice = await as('alice');
+    const admin = await as('admin');
     await as('boss');
     await admin('PATCH', '/v1/users/boss', { json: { admin: true } });
     await alice('POST', '/v1/queues', { json: { name: 'hidden', private: true } });
@@ -224,7 +227,9 @@ test('an event stream ends with the right to its queue, without another message'
 
 test('leases end when their holder may not settle them any more, and no attempt is counted', () =>
   withBrokerEdge(async ({ as, clock }) => {
-    const [alice, bob, admin] = [await as('alice'), await as('bob'), await as('admin')];
+    const alice = await as('alice');
+    const bob = await as('bob');
+    const admin = await as('admin');
     await alice('POST', '/v1/queues', { json: { name: 'work' } });
     await send(alice, 'work');
     const wish = { name: 'worker', pattern: 'work', rights: ['consume'] };

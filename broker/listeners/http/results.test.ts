@@ -80,7 +80,8 @@ const shortHistory = {
 
 test('a waiting call gets the result when the message is acked, and a later call gets it again', () =>
   withJobs(async (queue) => {
-    const [first, second] = [await queue.send(), await queue.send()];
+    const first = await queue.send();
+    const second = await queue.send();
     assert.is((await queue.ann('GET', `/v1/messages/${first}/end`)).status, 204);
     const { answer } = await queue.waitFor([first, second]);
     await queue.ack({ result: { sum: 3 } });
@@ -189,7 +190,8 @@ test('results are found far behind their messages, and large ones come in severa
 
 test('a later call of the same waiter ends the earlier one', () =>
   withJobs(async (queue) => {
-    const [first, second] = [await queue.send(), await queue.send()];
+    const first = await queue.send();
+    const second = await queue.send();
     const earlier = await queue.waitFor([first], { waiter: 'w' });
     const later = await queue.waitFor([first, second], { waiter: 'w' });
     const { ends, refused } = await earlier.answer;
@@ -211,9 +213,13 @@ test('a result is shown to readers of the queue and to its sender, and a token i
       return callerOf(edge.app, body.token);
     };
     const callers = {
-      ...{ ann, reader: await user('reader', 'consume'), eve: await user('eve') },
-      ...{ bob: await user('bob', 'publish'), cy: await user('cy', 'publish') },
-      ...{ shop: await token('shop'), till: await token('till') },
+      ann,
+      reader: await user('reader', 'consume'),
+      eve: await user('eve'),
+      bob: await user('bob', 'publish'),
+      cy: await user('cy', 'publish'),
+      shop: await token('shop'),
+      till: await token('till'),
     };
     const readersOf = async (sender: Call) => {
       const id = await queue.send({}, sender);

@@ -59,7 +59,8 @@ async function requestsForTraffic(url: string, token: string, name: string): Pro
   const count = () => requests++;
   subscribe('undici:request:create', count);
   for (let sent = 0; sent < 200; sent++) await client.queue(name).send({ payload: sent });
-  const [done, stop] = [[] as unknown[], new AbortController()];
+  const done: unknown[] = [];
+  const stop = new AbortController();
   await client.queue(name).work((job) => done.push(job.json()) === 200 && stop.abort(), { signal: stop.signal });
   unsubscribe('undici:request:create', count);
   assert.equal(done, [...Array(200).keys()]);

@@ -7,21 +7,26 @@ import { alice, type RouterScript, withHttpEdge } from '../../test/rig/with-http
 
 const counts = { accepted: 3, ready: 1, leased: 0, scheduled: 0, acked: 2, dead: 0, expired: 0, dropped: 0 };
 const queue: QueueView = {
-  ...{
-    name: 'orders',
-    id: 5,
-    owner: 'alice',
-    createdAt: 1000,
-    partition: 3,
-    counts,
-    bytes: 10,
-    consumers: 1,
-    paused: false,
-    pending: false,
-  },
+  name: 'orders',
+  id: 5,
+  owner: 'alice',
+  createdAt: 1000,
+  partition: 3,
+  counts,
+  bytes: 10,
+  consumers: 1,
+  paused: false,
+  pending: false,
   options: {
-    ...{ leaseMs: 30_000, maxAttempts: 5, ttlMs: 60_000, expiredTo: 'dead' as const, dedupWindowMs: 300_000 },
-    ...{ maxLength: 10, maxBytes: 0, overflow: 'drop-oldest' as const, private: false },
+    leaseMs: 30_000,
+    maxAttempts: 5,
+    ttlMs: 60_000,
+    expiredTo: 'dead' as const,
+    dedupWindowMs: 300_000,
+    maxLength: 10,
+    maxBytes: 0,
+    overflow: 'drop-oldest' as const,
+    private: false,
   },
   rates: { inPerSecond: 1.5, outPerSecond: 0 },
 };
@@ -176,38 +181,36 @@ test('a reason is limited in bytes and must have UTF-8', () =>
 
 test('messages are browsed by state, a page at a time', () => {
   const browsed: BrowsedMessage = {
-    ...{
-      id: '3-7',
-      publishedAt: 0,
-      publishedBy: 'bob',
-      contentType: 'text/plain',
-      headers: [],
-      key: 'k',
-      payload: Buffer.from('hi'),
-    },
-    ...{
-      state: 'dead',
-      attempts: 5,
-      dueAt: undefined,
-      leaseUntil: undefined,
-      consumer: undefined,
-      reason: 'attempts',
-      error: 'x',
-    },
+    id: '3-7',
+    publishedAt: 0,
+    publishedBy: 'bob',
+    contentType: 'text/plain',
+    headers: [],
+    key: 'k',
+    payload: Buffer.from('hi'),
+    state: 'dead',
+    attempts: 5,
+    dueAt: undefined,
+    leaseUntil: undefined,
+    consumer: undefined,
+    reason: 'attempts',
+    error: 'x',
   };
   const { router, asked } = noting('browse', { items: [browsed], cursor: undefined });
   return withHttpEdge({ router }, async ({ call }) => {
     const { body } = await call('GET', '/v1/queues/orders/messages?state=dead&limit=500&cursor=c');
     assert.equal(body.messages, [
       {
-        ...{
-          id: '3-7',
-          publishedAt: '1970-01-01T00:00:00.000Z',
-          publishedBy: 'bob',
-          contentType: 'text/plain',
-          key: 'k',
-        },
-        ...{ payloadBase64: 'aGk=', state: 'dead', attempts: 5, reason: 'attempts', error: 'x' },
+        id: '3-7',
+        publishedAt: '1970-01-01T00:00:00.000Z',
+        publishedBy: 'bob',
+        contentType: 'text/plain',
+        key: 'k',
+        payloadBase64: 'aGk=',
+        state: 'dead',
+        attempts: 5,
+        reason: 'attempts',
+        error: 'x',
       },
     ]);
     await call('GET', '/v1/queues/orders/messages');
@@ -258,7 +261,11 @@ test('the map of a cluster says how many partitions hold data, and which lack a 
   const young = { ...place, leader: 'n1', replicas: ['n1'], inSync: ['n1'], lag: [0] };
   const node = { address: 'http://127.0.0.1:1', version: '1', draining: false, leads: 2, replicas: 3 };
   const view: ClusterView = {
-    ...{ id: 'c', coordinator: 'zookeeper', coordinatorReachable: false, controller: 'n1', copies: 2 },
+    id: 'c',
+    coordinator: 'zookeeper',
+    coordinatorReachable: false,
+    controller: 'n1',
+    copies: 2,
     partitions: [sound, short, headless, young].map((one, partition) => ({
       partition,
       refusesSends: partition === 2,

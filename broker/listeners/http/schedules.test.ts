@@ -74,7 +74,8 @@ test('a paused schedule sends only when it is run by hand, and resumes from the 
 
 test('a run that cannot send shows why, is reported once, and the schedule goes on', () =>
   withQueue(async (alice, edge) => {
-    const [bob, admin] = [await edge.as('bob'), await edge.as('admin')];
+    const bob = await edge.as('bob');
+    const admin = await edge.as('admin');
     await bob('POST', '/v1/schedules', { json: poll });
     const { id } = (await alice('GET', '/v1/queues/jobs')).body;
     const outcomes: unknown[] = [];

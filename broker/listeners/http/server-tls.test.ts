@@ -61,7 +61,9 @@ test('HTTPS serves clients that trust its authority, and refuses old TLS version
       assert.is(await statusOf(`${listener.address}/healthz`, ca), 200);
       assert.not.type(await statusOf(`${listener.address}/healthz`, undefined), 'number');
       const old = connect({
-        ...{ host: '127.0.0.1', port: Number(new URL(listener.address).port), ca },
+        host: '127.0.0.1',
+        port: Number(new URL(listener.address).port),
+        ca,
         maxVersion: 'TLSv1.1',
         minVersion: 'TLSv1',
       });

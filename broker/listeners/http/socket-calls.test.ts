@@ -200,7 +200,8 @@ test('sends and a worker on the socket go on across a restart, with each message
       await client.queues.create({ name: 'warm' });
       await client.queues.create({ name: 'q', ordered: 'key', maxLeased: 2 });
       await untilOnSocket(client, 'warm');
-      const [seen, stop] = [[[], [], []] as unknown[][], new AbortController()];
+      const seen: unknown[][] = [[], [], []];
+      const stop = new AbortController();
       let restarted: Promise<void> | undefined;
       const handle = (job: { json(): unknown; key: string | undefined }) => {
         if (seen[Number(job.key)]!.push(job.json()) === 20) restarted ??= node.restart();

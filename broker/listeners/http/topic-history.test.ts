@@ -69,7 +69,9 @@ test('a subscription seeks back to retained messages and forward over waiting on
     assert.equal(payloads(held), [2, 3]);
     const last = body.results[2];
     assert.equal((await seek(alice, { offsets: { [last.partition]: last.offset } })).body, {
-      ...{ dropped: 3, again: 0, seeking: false },
+      dropped: 3,
+      again: 0,
+      seeking: false,
     });
     assert.equal((await ack(alice, 'all', held))[0].error.code, 'stale_lease');
     const { groups } = (await alice('GET', `/v1/messages/${body.results[0].id}`)).body;

@@ -431,7 +431,9 @@ test('a topic is purged in all its partitions: nothing of it can be read, and su
     );
     await ack(alice, 's', got);
     assert.equal((await alice('POST', '/v1/subscriptions/s/seek', { json: { to: 'earliest' } })).body, {
-      ...{ dropped: 0, again: 2, seeking: false },
+      dropped: 0,
+      again: 2,
+      seeking: false,
     });
     assert.is((await alice('POST', '/v1/topics/nowhere/purge')).body.code, 'topic_not_found');
     assert.equal((await purge(alice)).body, { dropped: 2 });

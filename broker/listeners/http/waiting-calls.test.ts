@@ -7,8 +7,16 @@ import { accessToken, alice, type Edge, type RouterScript, withHttpEdge } from '
 
 const path = '/v1/queues/orders/receive';
 const delivery: Delivery = {
-  ...{ id: '1-1', publishedAt: 0, publishedBy: 'bob', contentType: 'application/json', headers: [], key: '' },
-  ...{ payload: Buffer.from('{"n":1}'), lease: 'lease-1', attempt: 1, leaseUntil: 30_000 },
+  id: '1-1',
+  publishedAt: 0,
+  publishedBy: 'bob',
+  contentType: 'application/json',
+  headers: [],
+  key: '',
+  payload: Buffer.from('{"n":1}'),
+  lease: 'lease-1',
+  attempt: 1,
+  leaseUntil: 30_000,
 };
 
 /** A router whose receive waits for its abort signal. It signals when the call begins. */
@@ -42,8 +50,14 @@ test('a receive call gets its defaults and returns the deliveries', () => {
     const { body } = await call('POST', path);
     assert.equal(body.messages, [
       {
-        ...{ id: '1-1', publishedAt: '1970-01-01T00:00:00.000Z', publishedBy: 'bob', contentType: 'application/json' },
-        ...{ payload: { n: 1 }, lease: 'lease-1', attempt: 1, leaseUntil: '1970-01-01T00:00:30.000Z' },
+        id: '1-1',
+        publishedAt: '1970-01-01T00:00:00.000Z',
+        publishedBy: 'bob',
+        contentType: 'application/json',
+        payload: { n: 1 },
+        lease: 'lease-1',
+        attempt: 1,
+        leaseUntil: '1970-01-01T00:00:30.000Z',
       },
     ]);
     await call('POST', path, { json: { max: 5, waitMs: 60_000, leaseMs: 1000, consumer: 'worker-1' } });

@@ -307,7 +307,8 @@ export class Connection {
   }
 
   #nextPacket(): PacketReader | undefined {
-    const [deferred, work] = [this.#deferred, this.#deferring];
+    const deferred = this.#deferred;
+    const work = this.#deferring;
     if (deferred !== undefined) {
       if (work === undefined) {
         if (deferred.packets.length === 1) this.#deferred = undefined;
@@ -360,7 +361,8 @@ export class Connection {
   }
 
   #flush(): void {
-    const [batch, bytes] = [this.#batch, this.#batchBytes];
+    const batch = this.#batch;
+    const bytes = this.#batchBytes;
     this.#batch = [];
     this.#batchBytes = 0;
     if (bytes === 0 || !this.#socket.writable) return;

@@ -156,7 +156,8 @@ export class Incoming {
     // Awaiting also lets the other packets of this read join the batch. The wait ends with the connection, so the
     // last batch is stored before the will and before the messages of the client's next connection.
     await login.waitForTurn('publish');
-    const [batch, bytes] = [this.#batch, this.#batchBytes];
+    const batch = this.#batch;
+    const bytes = this.#batchBytes;
     this.#batch = [];
     this.#batchBytes = 0;
     const messages = batch.map(({ message }) => message).filter((message) => message !== undefined);

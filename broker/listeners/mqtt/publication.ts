@@ -75,11 +75,9 @@ function propertiesOf({ headers, contentType, payload }: Content): Properties {
   if (headers.length === 0 && contentType === untyped) return noProperties;
   const texts = headers.map(({ name, value }) => ({ name: toMqttText(name), value: toMqttText(value) }));
   const header = (key: keyof typeof headerNames) => texts.find(({ name }) => name === headerNames[key])?.value;
-  const [responseTopic = '', correlation, format] = [
-    header('responseTopic'),
-    header('correlationData'),
-    header('payloadFormat'),
-  ];
+  const responseTopic = header('responseTopic') ?? '';
+  const correlation = header('correlationData');
+  const format = header('payloadFormat');
   return {
     payloadFormat: format === '0' || (format === '1' && isUtf8(payload)) ? Number(format) : undefined,
     contentType: header('contentType') ?? (contentType === untyped ? undefined : toMqttText(contentType)),

@@ -205,12 +205,14 @@ export const changingOperations: Readonly<Record<string, Operation>> = {
   CreateQueue: createQueue,
   SetQueueAttributes: setQueueAttributes,
   async TagQueue(call) {
-    const [queue, tags] = [await queueOf(call, true), call.fields.textMap('Tags')];
+    const queue = await queueOf(call, true);
+    const tags = call.fields.textMap('Tags');
     if (tags.length === 0) missing('Tags');
     return update(call, queue, { labels: toTagLabels(tags, queue.options.labels) });
   },
   async UntagQueue(call) {
-    const [queue, keys] = [await queueOf(call, true), call.fields.texts('TagKeys')];
+    const queue = await queueOf(call, true);
+    const keys = call.fields.texts('TagKeys');
     if (keys.length === 0) missing('TagKeys');
     return update(call, queue, { labels: Object.fromEntries(keys.filter(isTag).map((key) => [key, ''])) });
   },

@@ -95,7 +95,8 @@ export function batch(handle: Entries): Operation {
       throw new SqsError('InvalidBatchEntryId', 'The Id of an entry has 1 to 80 letters, digits, - and _.');
     }
     if (new Set(ids).size < ids.length) throw new SqsError('BatchEntryIdsNotDistinct', 'Two entries have one Id.');
-    const [Successful, Failed]: [object[], object[]] = [[], []];
+    const Successful: object[] = [];
+    const Failed: object[] = [];
     for (const [index, outcome] of (await handle(call, queue, entries)).entries()) {
       const Id = ids[index];
       if (!(outcome instanceof SqsError)) Successful.push({ Id, ...outcome });

@@ -84,7 +84,8 @@ export async function withPeers(
 ): Promise<void> {
   const started: TestPeer[] = [];
   try {
-    const [a, b] = [await startPeer('a', optionsOf('a')), await startPeer('b', optionsOf('b'))];
+    const a = await startPeer('a', optionsOf('a'));
+    const b = await startPeer('b', optionsOf('b'));
     started.push(a, b);
     introduceAll({ a, b });
     await body({ a, b });

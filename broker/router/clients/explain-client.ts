@@ -86,7 +86,8 @@ async function explainFilter(
   const name = topicOfMqttFilter(filter);
   if (filter.startsWith('$SYS/')) return undefined;
   if (filter.includes('*')) return 'In MQTT, * is no wildcard. Use + or #.';
-  const [topic, queue] = [topics.get(name ?? ''), queues.get(name ?? '')];
+  const topic = topics.get(name ?? '');
+  const queue = queues.get(name ?? '');
   const parts = readableParts(actor, 'browse', topic, filter);
   const granted = parts.flatMap((part) => (part.isGranted ? part.filter : [])).slice(0, examined.filters);
   if (name === undefined) return hasNothing || granted.length > 0 ? wildcardAdvice(actor.user, granted) : undefined;

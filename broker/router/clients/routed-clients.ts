@@ -144,7 +144,8 @@ export class RoutedClients implements ClientCalls {
     const { local } = this;
     if (local === undefined) return [];
     if (question.what === 'deliveries') {
-      const [{ user, span }, { now }] = [question, this.#directory.runtime];
+      const { user, span } = question;
+      const { now } = this.#directory.runtime;
       const busy = [...this.#meters].filter(([name, { lastAt }]) => name === (user ?? name) && now - lastAt < 300_000);
       return [
         ...busy.map(([, meter]) => ({ perSecond: meter.rate(now), counts: meter.history(span.from, span.until) })),
@@ -222,8 +223,17 @@ export class RoutedClients implements ClientCalls {
 function factsOf(record: ClientRecord): Omit<ClientView, 'name' | 'why'> {
   const { client, user, node, from, isConnected, changedAt, expiryMs } = record;
   return {
-    ...{ client, user, node, from, connected: false, persistent: expiryMs > 0, will: record.will?.name },
-    ...{ inFlight: 0, waiting: 0, dropped: 0, problems: [] },
+    client,
+    user,
+    node,
+    from,
+    connected: false,
+    persistent: expiryMs > 0,
+    will: record.will?.name,
+    inFlight: 0,
+    waiting: 0,
+    dropped: 0,
+    problems: [],
     filters: record.filters.map(({ filter, qos }) => ({ filter, qos })),
     ...(!isConnected && { disconnectedAt: changedAt }),
     ...(!isConnected && expiryMs < neverMs && { expiresAt: changedAt + expiryMs }),

@@ -51,7 +51,8 @@ onNode('exactly the subscriptions that explain names get a published message, wi
   const actors: Actor[] = [admin, admin, { ...ana, grants: [{ pattern: 'closed', rights: ['consume'] }] }];
   const addresses = joined(['open', 'closed', 'missing'], levels('a', 'b', '*')).map(String);
   const property = fc.asyncProperty(addresses, fc.constantFrom(...actors), async (address, actor) => {
-    const [before, explanation] = [await accepted(), await node.router.explainRoute(actor, { address })];
+    const before = await accepted();
+    const explanation = await node.router.explainRoute(actor, { address });
     assert.is(await publish(node, actor, address), explanation.refusal?.code);
     const reached = [...(await accepted())].filter(([name, count]) => count > before.get(name)!).map(([name]) => name);
     assert.equal(reached, explanation.refusal ? [] : getting(explanation, 'subscription'));
@@ -96,8 +97,14 @@ onNode('a subscription is explained by the level that differs, or as paused, ful
   const { topics, subscriptions } = node.router;
   await topics.create(ana, 'shop', { private: true });
   const filters = {
-    ...{ all: 'shop/#', paused: 'shop/#', full: 'shop/*/created', wild: '#', us: 'shop/us/*' },
-    ...{ short: 'shop/eu', long: 'shop/eu/created/*', paid: 'shop/#/paid' },
+    all: 'shop/#',
+    paused: 'shop/#',
+    full: 'shop/*/created',
+    wild: '#',
+    us: 'shop/us/*',
+    short: 'shop/eu',
+    long: 'shop/eu/created/*',
+    paid: 'shop/#/paid',
   };
   for (const [name, filter] of Object.entries(filters))
     await subscriptions.put(ana, name, { filter }, { maxLength: name === 'full' ? 1 : 0 });

@@ -38,7 +38,8 @@ export async function explainRoute(
   const spreadBy = key || address.slice(name.length + 1);
   const partition = partitionOfTopicMessage(name, topic?.partitions ?? 1, spreadBy, directory.ports.all.length);
   const ids = subscriptions.flatMap(({ record, explanation }) => (explanation.gets ? [record.id] : []));
-  const [survey, port] = [new Survey(directory), directory.ports.of(partition)!];
+  const survey = new Survey(directory);
+  const port = directory.ports.of(partition)!;
   const [parts, topicParts, clients] = await Promise.all([
     survey.ask(port, { type: 'groups', ids, symptoms: true }),
     survey.ask(port, { type: 'topics', ids: topic ? [topic.id] : [], symptoms: true }),
@@ -65,7 +66,8 @@ export async function explainRoute(
 
 /** Matches the visible subscriptions of a topic against an address, as its partition does with a published message. */
 function matchSubscriptions({ catalog }: Directory, actor: Actor, address: string, isPrivate: boolean) {
-  const [isShown, topic] = [isShownTo(catalog, actor), firstLevel(address)];
+  const isShown = isShownTo(catalog, actor);
+  const topic = firstLevel(address);
   const records = [...catalog.subscriptions.values()].filter((one) => isMeantFor(one.filter, topic) && isShown(one));
   const trie = new FilterTrie<SubscriptionRecord>();
   for (const record of records)

@@ -17,7 +17,8 @@ export const closeness = ({ gets, level }: Explanation): number => level ?? limi
 
 /** Names the first level at which a filter differs from an address. `oneLevel` is the wildcard `*`, or `+` in MQTT. */
 export function filterDiffers(filter: string, address: string, oneLevel: string): Explanation {
-  const [wanted, actual] = [filter.split('/'), address.split('/')];
+  const wanted = filter.split('/');
+  const actual = address.split('/');
   let at = 0;
   while (at < actual.length && (wanted[at] === oneLevel || wanted[at] === actual[at])) at += 1;
   const level = at + 1;

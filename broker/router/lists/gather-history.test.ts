@@ -7,10 +7,8 @@ import type { OutgoingMessage } from '../messages/message-types.ts';
 import { NodeRouter } from '../node-router.ts';
 import { override } from '../test/override.ts';
 
-const [ann, bob] = [
-  { user: 'ann', admin: false },
-  { user: 'bob', admin: false },
-];
+const ann = { user: 'ann', admin: false };
+const bob = { user: 'bob', admin: false };
 const admin = { user: 'root', admin: true };
 const { signal } = new AbortController();
 const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };

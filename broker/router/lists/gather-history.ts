@@ -61,8 +61,14 @@ export function historyCall(directory: Directory, readEvents: ReadEvents): Overv
       const known = parts.filter((part) => part !== undefined);
       const mayRead = record !== undefined && isAllowed(directory.catalog, actor, 'browse', record);
       return {
-        ...{ from: instant(from * 1000), until: instant(until * 1000), stepSeconds, missingPartitions },
-        ...{ backlog: sum('backlog'), in: sum('in'), done: sum('done'), failed: sum('failed') },
+        from: instant(from * 1000),
+        until: instant(until * 1000),
+        stepSeconds,
+        missingPartitions,
+        backlog: sum('backlog'),
+        in: sum('in'),
+        done: sum('done'),
+        failed: sum('failed'),
         marks: mergeMarks(
           directory,
           known,

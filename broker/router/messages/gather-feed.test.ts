@@ -162,7 +162,9 @@ test('the cursor of a cluster whose nodes have been replaced again and again is 
 test('a standalone node gets the query unchanged, whatever cluster the cursor came from', async () => {
   const { nodes, poll } = cluster();
   const alone: FeedNodes = {
-    ...{ own: 'n1', others: undefined, after },
+    own: 'n1',
+    others: undefined,
+    after,
     ask: (_, query, signal) => nodes.n1.ask(query, signal),
   };
   const query = { queue: 'orders', waitMs: 0 };

@@ -86,7 +86,8 @@ test('a purge appears in the history of dropped messages, not of messages acked 
     const { clock, router } = rig;
     await router.createQueue(ann, 'orders', {});
     const since = clock.now();
-    const [acked, waiting] = [await send(rig), await send(rig)];
+    const acked = await send(rig);
+    const waiting = await send(rig);
     await router.queues.settle(bob, 'orders', { ...nothing, ack: [(await receive(rig)).lease] });
     await router.queues.purge(ann, 'orders', 'all');
     assert.equal((await told(rig, waiting, since)).events, [['dropped', 0, { by: 'ann', reason: 'purged' }]]);

@@ -104,7 +104,10 @@ test('a topic is searched as a queue is, from the first message that it keeps', 
   withRuntime(async ({ router }) => {
     await router.topics.create(ann, 'news', { partitions: 2 });
     const messages = Array.from({ length: 300 }, (_, index) => ({
-      ...{ ...more, queue: '', payload: Buffer.from(`n ${index}`), key: `k-${index % 10}` },
+      ...more,
+      queue: '',
+      payload: Buffer.from(`n ${index}`),
+      key: `k-${index % 10}`,
       topic: { name: 'news', path: index % 2 ? 'eu' : 'us' },
     }));
     await router.send(ann, messages, {});

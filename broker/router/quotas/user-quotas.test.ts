@@ -16,7 +16,10 @@ class Teams {
   readonly ben: Call;
 
   constructor(edge: BrokerEdge, admin: Call, ana: Call, ben: Call) {
-    [this.edge, this.admin, this.ana, this.ben] = [edge, admin, ana, ben];
+    this.edge = edge;
+    this.admin = admin;
+    this.ana = ana;
+    this.ben = ben;
   }
 
   async limit(json: object, user = 'ana'): Promise<void> {

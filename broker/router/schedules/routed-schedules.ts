@@ -214,7 +214,11 @@ function viewOf(record: ScheduleRecord, part: SchedulePart | undefined, partitio
   const pending = part === undefined || part.catalogOffset < record.catalogOffset;
   const doubt = ambiguityOf(record)?.message;
   return {
-    ...{ name, id, owner, createdAt, queue },
+    name,
+    id,
+    owner,
+    createdAt,
+    queue,
     ...(everyMs > 0 ? { everyMs } : { cron, timezone }),
     missed: record.skipMissed ? 'skip' : 'once',
     ...(record.skipOverlap && { overlap: 'skip' }),

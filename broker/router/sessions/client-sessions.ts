@@ -172,7 +172,8 @@ export class ClientSessions implements SessionHost {
   #yields(name: string, claimant: Actor | undefined): boolean {
     if (claimant === undefined) return true;
     const { catalog } = this.log;
-    const [session, record] = [this.#byName.get(name), catalog.clients.get(name)];
+    const session = this.#byName.get(name);
+    const record = catalog.clients.get(name);
     const stored = record && { ...record, will: record.will?.name };
     const live = session && this.#holdings.get(session)?.();
     return [stored, live].every((held) => held === undefined || mayTakeOver(catalog, this.#topics, claimant, held));

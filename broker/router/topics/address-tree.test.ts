@@ -127,7 +127,8 @@ onNode('clients are listed as receivers by their filters and rights', async (nod
 });
 
 onNode('the totals count each delivery to an MQTT client once, for its user and for admins', async (node) => {
-  const [eve, fay] = [await signUp(node, 'eve'), await signUp(node, 'fay')];
+  const eve = await signUp(node, 'eve');
+  const fay = await signUp(node, 'fay');
   const readers = [
     await eve.connect(),
     await eve.connect({ clean: false, clientId: 'kept', protocolVersion: 4 }),

@@ -45,7 +45,8 @@ export class AddressTree {
     directory.mustServe();
     await directory.catchUp();
     await directory.runtime.featureLevel.ensure(addressTreeFeatureLevel);
-    const [topics, survey] = [this.#topicsOf(actor, under), new Survey(directory)];
+    const topics = this.#topicsOf(actor, under);
+    const survey = new Survey(directory);
     const indexes = await this.#refresh(topics, survey);
     const all = topics.map((topic, at) => select(indexes[at]!.sorted, actor, topic, query));
     const addresses = ([] as IndexedAddress[]).concat(...all.filter(({ length }) => length > 0));
@@ -58,7 +59,11 @@ export class AddressTree {
     const isFull = indexes.some(({ isFull }) => isFull);
     const incomplete = survey.missing.size > 0 ? 'unavailable' : isRead ? isFull && 'memory' : 'reading';
     return {
-      ...{ rows: page, start, total: rows.length, addresses: addresses.length, ...(incomplete && { incomplete }) },
+      rows: page,
+      start,
+      total: rows.length,
+      addresses: addresses.length,
+      ...(incomplete && { incomplete }),
       ...(start + limit < rows.length && { cursor: page.at(-1)!.address }),
     };
   }
@@ -138,9 +143,12 @@ export class AddressTree {
       const found = port && (await survey.ask(port, { type: 'addressValues', offsets }));
       return (found ?? []).map((row) => [formatMessageId(port!.partition, row.offset), row] as const);
     });
-    const [byId, { now }] = [new Map((await Promise.all(asking)).flat()), this.#directory.runtime];
+    const byId = new Map((await Promise.all(asking)).flat());
+    const { now } = this.#directory.runtime;
     return rows.map(({ key, from, to, start, depth, open }, at): AddressRow => {
-      let [inPerSecond, lastAt, retained] = [0, 0, false];
+      let inPerSecond = 0;
+      let lastAt = 0;
+      let retained = false;
       for (let index = from; index < to; index++) {
         inPerSecond += rateOf(all[index]!, now);
         lastAt = Math.max(lastAt, all[index]!.lastAt);
@@ -149,14 +157,21 @@ export class AddressTree {
         const id = formatMessageId(own[at]!.part.port.partition, offset);
         if (byId.get(id)?.topic !== own[at]!.part.topic) return [];
         const { publishedAt, publishedBy, client, size, payload, isRetained } = byId.get(id)!;
-        [lastAt, retained] = [Math.max(lastAt, publishedAt), isRetained];
+        lastAt = Math.max(lastAt, publishedAt);
+        retained = isRetained;
         const content = { size, payloadBase64: Buffer.from(payload).toString('base64') };
         return [{ id, publishedAt: instant(publishedAt), publishedBy, ...(client && { client }), ...content }];
       });
       return {
-        ...{ address: addressOf(key), name: addressOf(key.slice(start)), depth, addresses: to - from },
-        ...{ ...(open !== undefined && { open }), ...(lastAt > 0 && { lastAt: instant(lastAt) }) },
-        ...{ inPerSecond: Number(inPerSecond.toFixed(4)), retained, values },
+        address: addressOf(key),
+        name: addressOf(key.slice(start)),
+        depth,
+        addresses: to - from,
+        ...(open !== undefined && { open }),
+        ...(lastAt > 0 && { lastAt: instant(lastAt) }),
+        inPerSecond: Number(inPerSecond.toFixed(4)),
+        retained,
+        values,
       };
     });
   }
@@ -168,7 +183,8 @@ const isAtOrBelow = (key: string, branch: string): boolean =>
 
 /** The place of the first sorted address that is not before `key`. */
 function placeOf(all: readonly IndexedAddress[], key: string): number {
-  let [low, high] = [0, all.length];
+  let low = 0;
+  let high = all.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (all[middle]!.key < key) low = middle + 1;

@@ -159,7 +159,8 @@ export class TopicPart {
 
   /** Notes what the leader keeps now. The answers of two calls may overtake each other. */
   update(span: TopicSpan): void {
-    const [before, { trimmed, end, retained }] = [this.#span, span];
+    const before = this.#span;
+    const { trimmed, end, retained } = span;
     if (end < before.end || trimmed < before.trimmed) return;
     if (end > before.end) this.#gaps.push({ from: before.end, below: end });
     if (this.#gaps.length > gapsMax) this.#gaps.splice(1, 1);
@@ -170,7 +171,9 @@ export class TopicPart {
 
   /** Reads one slice of the log, and one of the retained addresses. */
   async read(): Promise<void> {
-    const [{ port, topic }, gap, pass] = [this, this.#gaps.at(-1), this.#pass];
+    const { port, topic } = this;
+    const gap = this.#gaps.at(-1);
+    const pass = this.#pass;
     if (gap !== undefined) {
       const { sightings, below } = await port.query({ type: 'addressSlice', topic, ...gap });
       for (const sighting of sightings) this.#index.add(this, sighting);

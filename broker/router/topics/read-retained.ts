@@ -109,7 +109,8 @@ export async function readRetained(
   const scan = new RetainedScan(directory, [...topics.values()], filter, parsePosition(query.cursor));
   for (;;) {
     const items = (await readPage(scan, query.limit)).filter((message) => isAllowed || isReadable(message));
-    const [last, next] = [items.at(-1), scan.position];
+    const last = items.at(-1);
+    const next = scan.position;
     // A cursor contains an address, which must not be one that the actor may not read.
     if (!next?.address || may(actor, 'browse', topics.get(firstLevel(next.address)) ?? publicTopics, next.address))
       return { items, cursor: next && cursorOf(next) };

@@ -58,7 +58,12 @@ test('a queue whose removal has not come for ten seconds is defined once more, a
   assert.is(rig.after(9_000), 0);
   assert.is(rig.after(10_000), 1);
   assert.equal(rig.appended[0]!.groupDefined, {
-    ...{ id: queue, name: 'orders', owner: 'ann', createdAt: 5, filter: '', options },
+    id: queue,
+    name: 'orders',
+    owner: 'ann',
+    createdAt: 5,
+    filter: '',
+    options,
     ifDefinedAt: 1,
   });
   rig.inCatalog(rig.appended[0]!);

@@ -55,15 +55,19 @@ test('partitions report messages only while a feed wants them', () => {
 
 test('each feed gets what it looks at, and nothing else', () => {
   const { hub, accept } = rig();
-  const [one, two] = [hub.open('ann', queue(1)), hub.open('ann', queue(2))];
-  const [orders, all] = [hub.open('ann', filter('orders/*')), hub.open('ann', filter('#'))];
+  const one = hub.open('ann', queue(1));
+  const two = hub.open('ann', queue(2));
+  const orders = hub.open('ann', filter('orders/*'));
+  const all = hub.open('ann', filter('#'));
   for (const to of [1, 1, 2, 3, 'orders/new', 'orders/new/eu', 'other']) accept(to);
   assert.equal([one, two, orders, all].map(count), [2, 1, 1, 3]);
 });
 
 test('a feed without polls is closed, and one with a waiting or recent poll stays', () => {
   const { clock, hub } = rig();
-  const [left, waiting, used] = [hub.open('ann', queue(1)), hub.open('ann', queue(2)), hub.open('ann', queue(3))];
+  const left = hub.open('ann', queue(1));
+  const waiting = hub.open('ann', queue(2));
+  const used = hub.open('ann', queue(3));
   waiting.onMore(() => {});
   clock.tick(limits.feedKeepMs - 1);
   hub.touch(used);
@@ -104,7 +108,9 @@ test('a thousand feeds that nobody reads cost a bounded memory, and the one that
     refusal(() => hub.open('late', queue(0))),
     /^limit_reached: .*\(feedsMax\)/,
   );
-  let [position, seen, dropped] = [0, 0, 0];
+  let position = 0;
+  let seen = 0;
+  let dropped = 0;
   for (let n = 0; n < 400; n++) {
     accept(`a/1/2/3/4/${n % 200}/5`, 256 * 1024);
     hub.touch(used);

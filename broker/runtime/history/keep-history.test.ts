@@ -45,7 +45,8 @@ test('the history outlives restarts, and the time without a broker is a gap', ()
 
 test('a node starts with a damaged file, or with the file of another store', () =>
   withTemporaryFolder(async (folder) => {
-    const [node, file] = [newNode(), join(folder, 'history.bin')];
+    const node = newNode();
+    const file = join(folder, 'history.bin');
     await run(folder, node, 1);
     const bytes = readFileSync(file);
     for (const damaged of [bytes.subarray(0, 40), 'text', '']) {
@@ -56,7 +57,8 @@ test('a node starts with a damaged file, or with the file of another store', () 
   }));
 
 test('the replicas of a lane ask their leaders for the history one at a time, once a leader is known', async () => {
-  const [asked, open] = [[] as number[], { now: 0, most: 0 }];
+  const asked: number[] = [];
+  const open = { now: 0, most: 0 };
   const fold = { adopt: (_end: number, fetch: () => Promise<unknown>) => fetch() };
   const askLeader = async (partition: number) => {
     const isFirst = asked.push(partition) === 1;

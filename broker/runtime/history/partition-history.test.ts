@@ -35,7 +35,8 @@ const read = (fold: RecordingFold, seconds: number) =>
   historyPart(fold, { id: 1, from: start + 1, until: start + 1 + seconds, stepSeconds: 1 }, Number.POSITIVE_INFINITY)!;
 
 test('after two days of random traffic, every step of every period has the exact counts, in a few kilobytes', () => {
-  const [log, random] = [new Log(), new Random(1)];
+  const log = new Log();
+  const random = new Random(1);
   const events: { second: number; isSend: boolean }[] = [];
   const until = start + 2 * 86_400 + 77;
   for (let second = start; second < until; second += random.pick(until - second < 600 ? [0, 0, 1] : [0, 1, 60])) {

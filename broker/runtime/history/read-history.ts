@@ -71,7 +71,10 @@ export function historyPart(fold: GroupFold, read: HistoryRead, knownUntil: numb
     for (const mark of history.byId.get(one)?.marks ?? [])
       if (mark.at >= from * 1000 && !skipped.has(one)) marks.push({ id: one, ...mark });
   return {
-    ...{ backlog: known(backlog), in: known(sums.in), done: known(sums.done), failed: known(sums.failed) },
+    backlog: known(backlog),
+    in: known(sums.in),
+    done: known(sums.done),
+    failed: known(sums.failed),
     marks: marks.sort((a, b) => a.at - b.at).slice(-marksMax),
     causes: history.byId.get(id ?? -1)?.causes ?? [],
   };

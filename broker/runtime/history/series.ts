@@ -146,7 +146,10 @@ function repack(series: Series, now: number, rows: (visit: (row: Row) => void) =
     const second = row.second - (row.second % step);
     if (merged.second === 0) merged.second = second;
     else if (second > merged.second) pack(merged, second);
-    if (step > 1) [merged.oldLength, merged.oldUntil] = [merged.length, merged.packedUntil];
+    if (step > 1) {
+      merged.oldLength = merged.length;
+      merged.oldUntil = merged.packedUntil;
+    }
     merged.in += row.in;
     merged.done += row.done;
     merged.failed += row.failed;

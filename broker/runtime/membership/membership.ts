@@ -172,7 +172,8 @@ export class Membership {
       store,
       calls: coordinator.recovery!,
     });
-    [this.#store, this.admission] = [store, admission];
+    this.#store = store;
+    this.admission = admission;
     await admission.enter();
     await this.#register(identity, store.storageId, () => store.renew());
     const entry = { ...this.#options, store, admission, coordinator, liveNodes: () => this.#nodes.size };

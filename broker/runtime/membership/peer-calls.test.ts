@@ -16,7 +16,10 @@ function callsOfOneNode() {
     return node.isServing;
   };
   const calls = new PeerCalls({
-    ...{ name: 'a', leaders, network: undefined, isServing },
+    name: 'a',
+    leaders,
+    network: undefined,
+    isServing,
     answer: () => Promise.resolve(7),
     after: (_delayMs, callback) => {
       node.giveUp = callback;

@@ -151,7 +151,8 @@ export class HostedPartitions {
 
   #newDataRunner(partition: number): QueueRunner {
     const dedupRule = (ids: number) => {
-      const [{ featureLevel, cluster }, { from, max }] = [this.catalog.log.fold, limits.packedDedupIds];
+      const { featureLevel, cluster } = this.catalog.log.fold;
+      const { from, max } = limits.packedDedupIds;
       if (ids < from || featureLevel < packedDedupFeatureLevel || cluster === undefined) return undefined;
       return { key: createHmac('sha256', cluster.leaseSecret).update('chasqui dedup ids').digest(), idsMax: max };
     };

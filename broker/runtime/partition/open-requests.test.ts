@@ -5,7 +5,9 @@ import type { ReplyValue } from '../../core/partition/partition-input.ts';
 import { OpenRequests } from './open-requests.ts';
 
 const said = (count: number): ReplyValue => ({ type: 'done', count });
-const [committed, lost, unknown] = [said(1), said(2), said(3)];
+const committed = said(1);
+const lost = said(2);
+const unknown = said(3);
 
 /** The answer to a request with entries 10 and 11 of epoch 3, given the commit position and the start of each epoch. */
 function decide(highWatermark: number, starts: Record<number, number>, now = 0): ReplyValue | undefined {

@@ -58,7 +58,8 @@ export async function loadFailures(source: QuerySource, groups: readonly Deliver
 
 function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: number): Symptoms {
   const { errors = [], keys } = failuresCache.get(group) ?? {};
-  const [failed = 0, acked = 0] = [meters?.failed?.rate(now), meters?.out.rate(now)];
+  const failed = meters?.failed?.rate(now) ?? 0;
+  const acked = meters?.out.rate(now) ?? 0;
   // A message without a retry delay is ready again at once.
   const isReturned = !group.returned.isEmpty && group.returned.at(0).attempts > 0;
   const latest = errors.length === 0 ? [firstLine(meters?.lastError ?? '')] : errors;
@@ -118,7 +119,8 @@ function awaitedSymptom({ leader, partition }: QuerySource, { id, scheduled }: D
 }
 
 function lastUses(meters: Meters | undefined): Symptoms {
-  const [sent, acked] = [meters?.in.lastAt, meters?.out.lastAt];
+  const sent = meters?.in.lastAt;
+  const acked = meters?.out.lastAt;
   return { ...(sent && { lastSend: { since: sent } }), ...(acked && { lastAck: { since: acked } }) };
 }
 

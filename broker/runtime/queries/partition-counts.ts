@@ -99,7 +99,8 @@ export function topicParts(source: QuerySource, { ids, symptoms, span }: QueryOf
 export function partitionTotals(source: QuerySource, query: QueryOf<'totals'>): Answers['totals'] {
   const { hidden = [], span, history, copy } = query;
   const { log, leader, now, redelivered } = source;
-  let [messages, dead] = [log.fold.liveTotal, 0];
+  let messages = log.fold.liveTotal;
+  let dead = 0;
   for (const group of activeGroups(source)) dead += group.dead.count;
   const rates = { in: leader?.totals.in.rate(now) ?? 0, out: leader?.totals.out.rate(now) ?? 0 };
   const leaveOut = (id: number, side: 'in' | 'out') => {

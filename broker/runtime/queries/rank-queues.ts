@@ -42,7 +42,8 @@ function rankWithIdle(
 ): RankedPart {
   if (measured.length === byName.length) return rankAround(measured, window);
   const { from, order } = window;
-  let [place, end] = [from === 'last' ? byName.length : 0, byName.length];
+  let place = from === 'last' ? byName.length : 0;
+  let end = byName.length;
   while (typeof from === 'object' && place < end) {
     const middle = (place + end) >> 1;
     if (isBefore(byName[middle]!, from, order)) place = middle + 1;

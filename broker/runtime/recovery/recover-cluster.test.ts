@@ -10,7 +10,8 @@ const running = (...nodes: string[]) =>
 
 /** The only in-sync copy of partition 1 is on node b. */
 const records = (leaderEpoch: number) => ({
-  ...{ 0: recordOn(['a']), 2: recordOn(['a']) },
+  0: recordOn(['a']),
+  2: recordOn(['a']),
   1: recordOn(['b'], { leaderEpoch }),
 });
 
@@ -26,7 +27,12 @@ function prepare(meanwhile: Partial<CoordinatorView>, partitions: number[] = [])
     readReports: (_request, answer) => answer([reportOf('a', [], { records: records(1) })]),
   };
   return prepareRecovery({
-    ...{ ...noFacts, id: 'r', place: noteOf('a').place!, calls: calls as RecoveryCalls, partitions, waitMs: 1_000 },
+    ...noFacts,
+    id: 'r',
+    place: noteOf('a').place!,
+    calls: calls as RecoveryCalls,
+    partitions,
+    waitMs: 1_000,
     after(_delayMs, callback) {
       queueMicrotask(callback);
       return () => {};

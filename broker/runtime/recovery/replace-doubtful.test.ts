@@ -26,7 +26,10 @@ async function afterOneLook(recordFor: (storageId: string) => VersionedRecord | 
   await store.save({ doubtful: [1] });
   let looks = 0;
   await replaceDoubtful(1, {
-    ...{ name: 'a', store, events: { note() {} }, isClosed: () => looks > 1 },
+    name: 'a',
+    store,
+    events: { note() {} },
+    isClosed: () => looks > 1,
     calls: { describe: async () => led && { led } } as Tools['calls'],
     async read() {
       looks += 1;

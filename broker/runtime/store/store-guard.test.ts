@@ -45,7 +45,8 @@ const broken = new StorageError('doubtful', 'the disk is broken');
 
 test('a single node refuses an empty or missing store, and keeps the leftover files', () =>
   withTemporaryFolder(async (data) => {
-    const [file, log] = [join(data, 'chasqui.db'), join(data, 'chasqui.db-wal')];
+    const file = join(data, 'chasqui.db');
+    const log = join(data, 'chasqui.db-wal');
     writeFileSync(file, ''); // As a power cut at the very first start leaves it.
     await start(data);
     await start(data);
@@ -65,7 +66,8 @@ test('a single node refuses an empty or missing store, and keeps the leftover fi
 
 test('a single node refuses foreign data in its store, but accepts a new store URL', () =>
   withTemporaryFolder(async (data) => {
-    const [first, second] = ['postgres://ann:secret@db/first', 'postgres://ann:secret@db/second'];
+    const first = 'postgres://ann:secret@db/first';
+    const second = 'postgres://ann:secret@db/second';
     await start(data, { store: first });
     await start(data, { store: second, cluster: 'another' });
     const accepted = await refusal(start(data, { store: second }), /emptied, or belongs to another node/);

@@ -59,7 +59,9 @@ export class StoreNote<T> {
       this.#ends[log] = partitions.find(({ partition }) => partition === this.#first + log)?.end ?? 0;
       const found = await this.#readLast(log);
       if (found === undefined || found.version <= this.#version) continue;
-      [this.#version, this.#current, newest] = [found.version, log, found.value];
+      this.#version = found.version;
+      this.#current = log;
+      newest = found.value;
     }
     return newest;
   }

@@ -7,7 +7,8 @@ import { storedMatches } from './stored-matches.ts';
 const group = 7;
 
 function blockOf(from: number, offsets: readonly number[]): IndexBlock {
-  const [firstOffset, lastOffset] = [offsets[0]!, offsets.at(-1)!];
+  const firstOffset = offsets[0]!;
+  const lastOffset = offsets.at(-1)!;
   return { group, lane: 0, from, firstOffset, lastOffset, offsets: packOffsets(offsets) };
 }
 

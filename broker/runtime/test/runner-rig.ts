@@ -171,7 +171,9 @@ export class RunnerRig {
     const clock = this.#clock;
     const onFailure = (error: Error) => this.failures.push(error);
     return {
-      ...{ storage, clock, onFailure },
+      storage,
+      clock,
+      onFailure,
       journal: new Journal(storage, onFailure),
       cache: new RowCache(0),
       readAhead: new ReadAhead(storage, 0),

@@ -71,7 +71,8 @@ for (const end of ['an answer', 'an immediate answer', 'a timeout', 'an abort', 
 test('a pause ends when its time is up or its signal aborts', async () => {
   const { after, fire, delays } = manualTimers();
   const abort = new AbortController();
-  const [whole, aborted] = [pause(after, 10), pause(after, 20, abort.signal)];
+  const whole = pause(after, 10);
+  const aborted = pause(after, 20, abort.signal);
   assert.equal(delays(), [10, 20]);
   abort.abort();
   await aborted;

@@ -15,10 +15,8 @@ test('a clock is off when more than half of all nodes have another time', () => 
 
 test('a node leads on while the others follow a new time a little later than it', () => {
   const doubt = new ClockDoubt();
-  const [off, fine] = [
-    [60_000, 60_000],
-    [0, 60_000],
-  ];
+  const off = [60_000, 60_000];
+  const fine = [0, 60_000];
   assert.is(doubt.isOff(off, 1_000), false);
   assert.is(doubt.isOff(off, 5_900), false);
   assert.is(doubt.isOff(fine, 5_950), false);

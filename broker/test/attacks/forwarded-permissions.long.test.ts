@@ -81,7 +81,8 @@ async function rightsEndEverywhere(
   await owner('POST', '/v1/queues', { json: { name: 'thing-work', private: true } });
   await owner('POST', '/v1/queues/thing-work/messages', { json: { messages: [{ payload: 1 }] } });
   const take = { json: { leaseMs: 43_200_000, waitMs: 10_000 } };
-  const [worker, elsewhere] = [asking(second, token), asking(third, ownerToken)];
+  const worker = asking(second, token);
+  const elsewhere = asking(third, ownerToken);
   assert.is((await worker('POST', '/v1/queues/thing-work/receive', take)).body.messages.length, 1);
   const waits = asking(third, token)('POST', '/v1/queues/thing-work/receive', { json: { waitMs: 60_000 } });
   const queue = async () => (await elsewhere('GET', '/v1/queues/thing-work')).body;

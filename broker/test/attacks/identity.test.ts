@@ -36,11 +36,9 @@ test('no token that the cluster has not signed makes somebody an admin', () =>
 test('every protected route refuses a missing, logged-out or expired token and a disabled user', () =>
   withBrokerEdge(async (edge) => {
     const admin = await edge.as('admin');
-    const [loggedOut, disabled, expired] = [
-      await logIn(edge, 'ann'),
-      await logIn(edge, 'bob'),
-      await logIn(edge, 'cid'),
-    ];
+    const loggedOut = await logIn(edge, 'ann');
+    const disabled = await logIn(edge, 'bob');
+    const expired = await logIn(edge, 'cid');
     await edge.call('DELETE', '/v1/sessions', { token: loggedOut });
     await admin('PATCH', '/v1/users/bob', { json: { disabled: true } });
     const tokens = { nobody: null, nonsense: 'x', 'logged out': loggedOut, disabled, expired };

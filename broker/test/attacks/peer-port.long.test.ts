@@ -95,7 +95,8 @@ test('strangers who only connect are cut off, and disturb neither the nodes that
       settings: { ...patient, connectionsMax: 100, introductionMs: 1_000 },
     });
     const start = (node: string) => startPeer(node, { tls: tlsOf(node), settings: patient });
-    const [a, c] = [await start('a'), await start('c')];
+    const a = await start('a');
+    const c = await start('c');
     try {
       introduceAll({ a, b });
       await waitUntil('a is connected', () => b.heard.includes('connected a'));

@@ -107,7 +107,9 @@ const scheduleRows: Record<string, Row> = {
 
 /** One row for each operation id of the OpenAPI document. */
 const table: Readonly<Record<string, Row>> = {
-  ...{ healthz: { needs: 'nothing' }, readyz: { needs: 'nothing' }, metrics: { needs: 'nothing' } },
+  healthz: { needs: 'nothing' },
+  readyz: { needs: 'nothing' },
+  metrics: { needs: 'nothing' },
   openapi: { needs: 'nothing' },
   register: { needs: 'nothing', json: () => ({ ...credentials, username: 'admin' }), answer: 'user_exists' },
   importUser: {
@@ -117,7 +119,9 @@ const table: Readonly<Record<string, Row>> = {
   },
   logIn: { needs: 'nothing', json: () => credentials, answer: 'invalid_credentials' },
   refresh: { needs: 'nothing', json: () => ({ refreshToken: 'x' }), answer: 'invalid_refresh_token' },
-  ...{ me: { needs: 'an account' }, stats: { needs: 'an account' }, cluster: { needs: 'an account' } },
+  me: { needs: 'an account' },
+  stats: { needs: 'an account' },
+  cluster: { needs: 'an account' },
   changePassword: {
     needs: 'a session',
     json: () => ({ currentPassword: 'guessed wrong', newPassword: 'guessed wrong' }),
@@ -153,7 +157,8 @@ const table: Readonly<Record<string, Row>> = {
   listServiceTokens: { needs: 'a session' },
   createServiceToken: { needs: 'a session', json: () => ({ name: 'mine', pattern: '*', rights: ['admin'] }) },
   deleteServiceToken: { needs: 'a session', answer: 'token_not_found' },
-  ...{ listQueues: { needs: 'an account' }, listTopics: { needs: 'an account' } },
+  listQueues: { needs: 'an account' },
+  listTopics: { needs: 'an account' },
   listSubscriptions: { needs: 'an account' },
   createQueue: { needs: 'to create', json: ({ queue }) => ({ name: queue }), answer: 'queue_exists' },
   createTopic: { needs: 'to create', json: ({ topic }) => ({ name: topic }), answer: 'topic_exists' },
@@ -288,14 +293,20 @@ function placeOf(path: string, things: Things, name: string | undefined): string
   const values: Readonly<Record<string, string>> = {
     name: name ?? (kind === undefined ? 'nowhere' : things[kind]),
     id: kind === 'subscription' ? things.published : things.queued,
-    ...{ username: 'nowhere', pattern: 'thing', partition: '1', token: 'none', client: 'none' },
+    username: 'nowhere',
+    pattern: 'thing',
+    partition: '1',
+    token: 'none',
+    client: 'none',
   };
   return path.replaceAll(/\{(\w+)\}/g, (_, key: string) => values[key]!);
 }
 
 /** Creates the queue, topic and subscription. Tokens and grants cover all names that begin with `thing`. */
 export async function makeThings(owner: Ask, name: string, isPrivate: boolean): Promise<Things> {
-  const [queue, topic, subscription] = [`thing-${name}`, `thing-${name}`, `thing-${name}`];
+  const queue = `thing-${name}`;
+  const topic = `thing-${name}`;
+  const subscription = `thing-${name}`;
   const made = async (method: string, path: string, json: unknown): Promise<Answer['body']> => {
     const { status, body } = await owner(method, path, { json });
     if (status !== 201) throw new Error(`${method} ${path}: ${JSON.stringify(body)}`);
@@ -307,7 +318,9 @@ export async function makeThings(owner: Ask, name: string, isPrivate: boolean): 
   await made('POST', '/v1/schedules', scheduleOf({ queue }));
   const idOf = async (path: string) => (await made('POST', path, messages)).results[0].id;
   return {
-    ...{ queue, topic, subscription },
+    queue,
+    topic,
+    subscription,
     queued: await idOf(`/v1/queues/${queue}/messages`),
     published: await idOf(`/v1/topics/${topic}/messages`),
   };
@@ -318,7 +331,8 @@ export async function makeCallers(
   as: (username: string) => Promise<Ask>,
   withToken: (token: string | null) => Ask,
 ): Promise<Caller[]> {
-  const [admin, owner] = [await as('admin'), await as('owner')];
+  const admin = await as('admin');
+  const owner = await as('owner');
   const callers: Caller[] = [
     { name: 'nobody', ask: withToken(null) },
     { name: 'admin', ask: admin, is: 'admin' },

@@ -35,7 +35,13 @@ export async function operateUnderLoad(
     return true;
   };
   const report = await runClusterFaults({
-    ...{ seed: 1, nodes: 3, more: 0, isRoot: false, sharesMachine: true, release, mqtt },
+    seed: 1,
+    nodes: 3,
+    more: 0,
+    isRoot: false,
+    sharesMachine: true,
+    release,
+    mqtt,
     plan: { faults: [fault] },
     tell: (text) => told.push(text),
   });

@@ -71,9 +71,16 @@ test('the nodes are three of one cluster, each with a name, a certificate and a 
     for (const [name, service] of nodes) {
       const { cluster, ...settings } = await settingsOf(service, folder);
       assert.equal(settings, {
-        ...{ node: name, data: '/var/lib/chasqui', store: 'sqlite:/var/lib/chasqui/chasqui.db', partitions: undefined },
-        ...{ listen: [`http://${name}:7470`], localAdmin: true, registration: 'closed', logLevel: 'info' },
-        ...{ insecure: true, acceptWeakDurability: false },
+        node: name,
+        data: '/var/lib/chasqui',
+        store: 'sqlite:/var/lib/chasqui/chasqui.db',
+        partitions: undefined,
+        listen: [`http://${name}:7470`],
+        localAdmin: true,
+        registration: 'closed',
+        logLevel: 'info',
+        insecure: true,
+        acceptWeakDurability: false,
       });
       const { tls, coordinator, ...shared } = cluster!;
       const own = { peerListen: `${name}:7471`, peerAdvertise: undefined };
@@ -134,8 +141,22 @@ test('ZooKeeper is an ensemble of three that keeps what it confirms, old snapsho
 
 test('it says nothing that compose would not understand', () => {
   const known = new Set([
-    ...['image', 'build', 'environment', 'volumes', 'ports', 'secrets', 'depends_on', 'healthcheck', 'restart'],
-    ...['stop_grace_period', 'ulimits', 'read_only', 'tmpfs', 'cap_drop', 'security_opt', 'pull_policy'],
+    'image',
+    'build',
+    'environment',
+    'volumes',
+    'ports',
+    'secrets',
+    'depends_on',
+    'healthcheck',
+    'restart',
+    'stop_grace_period',
+    'ulimits',
+    'read_only',
+    'tmpfs',
+    'cap_drop',
+    'security_opt',
+    'pull_policy',
   ]);
   for (const [name, service] of Object.entries(services)) {
     assert.equal(

@@ -109,7 +109,9 @@ test('a form that a shell would take apart is refused', () => {
   assert.throws(() => execForm(entry));
   assert.throws(() => readDockerfile('FROM x\n  run it'), /not understood/);
   assert.equal(readDockerfile('FROM x AS y\nRUN a \\\n  # b\n  && c\n')[0]![1], {
-    ...{ name: 'RUN', options: {}, rest: 'a && c' },
+    name: 'RUN',
+    options: {},
+    rest: 'a && c',
   });
 });
 

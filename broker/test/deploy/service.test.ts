@@ -32,14 +32,25 @@ test('the unit runs one of three nodes, over TLS, with the settings of the examp
     assert.is(command[0], '/opt/chasqui/chasqui');
     const file = (name: string) => env.CHASQUI_NODE_PEER_CA!.replace('ca.pem', name);
     assert.equal(settings, {
-      ...{ node: 'n1', data: '/var/lib/chasqui', store: 'sqlite:/var/lib/chasqui/chasqui.db', partitions: undefined },
-      ...{ listen: ['https://10.0.0.1:7470'], localAdmin: true, registration: 'closed', logLevel: 'info' },
-      ...{ insecure: false, acceptWeakDurability: false },
+      node: 'n1',
+      data: '/var/lib/chasqui',
+      store: 'sqlite:/var/lib/chasqui/chasqui.db',
+      partitions: undefined,
+      listen: ['https://10.0.0.1:7470'],
+      localAdmin: true,
+      registration: 'closed',
+      logLevel: 'info',
+      insecure: false,
+      acceptWeakDurability: false,
       tls: { ca: file('ca.pem'), cert: file('node.pem'), key: file('node.key.pem') },
       cluster: {
         coordinator: 'zookeeper://10.0.0.1,10.0.0.2,10.0.0.3/chasqui',
-        ...{ peerListen: '10.0.0.1:7471', peerAdvertise: undefined, secret: 'content of cluster.secret' },
-        ...{ expectNodes: 3, copies: 3, minInSync: 2 },
+        peerListen: '10.0.0.1:7471',
+        peerAdvertise: undefined,
+        secret: 'content of cluster.secret',
+        expectNodes: 3,
+        copies: 3,
+        minInSync: 2,
         tls: { ca: file('ca.pem'), cert: file('node.pem'), key: file('node.key.pem') },
       },
     });

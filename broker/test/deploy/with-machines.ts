@@ -58,7 +58,8 @@ function showLogs(folder: string, servers: readonly ZooKeeperServer[]): void {
 }
 
 function desk(folder: string, program: string): Parameters<typeof withShell>[0] {
-  const [bin, home] = [join(folder, 'bin'), join(folder, 'home')];
+  const bin = join(folder, 'bin');
+  const home = join(folder, 'home');
   mkdirSync(home);
   installProgram(bin, program);
   installStandIns(bin);

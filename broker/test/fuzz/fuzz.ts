@@ -27,11 +27,12 @@ async function memoryOf(address: string): Promise<number> {
 const typical = (figures: readonly number[]): number => figures.slice(-9).sort((a, b) => a - b)[4] ?? 0;
 
 await withNodeProcess({}, async (node) => {
-  const [http, peers] = [new FuzzCounts(), new FuzzCounts()];
+  const http = new FuzzCounts();
+  const peers = new FuzzCounts();
   const memory: number[] = [];
   /** The memory use once the caches are full. */
   let settled = 0;
-  for (let [done, seed] = [0, firstSeed]; done < runs; seed++) {
+  for (let done = 0, seed = firstSeed; done < runs; seed++) {
     await fuzzHttp(node.address, slice.requests, seed, http);
     await fuzzPeerCalls(slice.calls, seed, peers);
     done += slice.requests + slice.calls;

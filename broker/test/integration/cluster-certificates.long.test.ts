@@ -43,10 +43,8 @@ test('nodes with certificates of one authority are a cluster; one of another is 
       assert.equal(
         map.nodes.map(({ name, live }) => [name, live]),
         [
-          ...[
-            ['n1', true],
-            ['n2', true],
-          ],
+          ['n1', true],
+          ['n2', true],
           ['n3', false],
         ],
       );

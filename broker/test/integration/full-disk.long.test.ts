@@ -51,7 +51,8 @@ test('a full disk refuses sends but allows receiving and settling, and sends wor
   withSmallDisk(`${diskBytes}`, (disk) =>
     withNodeProcess({ data: disk, store: `sqlite:${join(disk, 'chasqui.db')}` }, async (node) => {
       const asker = new QueueAsker(node, 'orders');
-      const [confirmed, acked] = [new Set<string>(), new Set<string>()];
+      const confirmed = new Set<string>();
+      const acked = new Set<string>();
       const trySend = async () => {
         const answer = await asker.send();
         if (answer.status === 201) confirmed.add(answer.body.results[0].id);

@@ -26,7 +26,8 @@ test('a node whose disk turns read-only confirms nothing, logs why and stops wit
         await queue.create(limits.leaseMsMax);
         const confirmed: string[] = [];
         for (let i = 0; i < 30; i++) confirmed.push((await queue.send()).body.results[0].id);
-        const [settled, held] = [await queue.receive(5), await queue.receive(5)];
+        const settled = await queue.receive(5);
+        const held = await queue.receive(5);
         assert.is((await queue.settle(settled)).status, 200);
 
         meetError();

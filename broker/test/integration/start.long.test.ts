@@ -23,7 +23,10 @@ async function start(folder: string, home: string): Promise<Started> {
   const path = `${dirname(process.execPath)}:${process.env.PATH}`;
   const env = {
     ...runnerVariables,
-    ...{ PATH: path, HOME: home, LANG: 'C.UTF-8', CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' },
+    PATH: path,
+    HOME: home,
+    LANG: 'C.UTF-8',
+    CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0',
     npm_config_registry: 'http://127.0.0.1:9', // Whoever installs something here fails.
   };
   const npm = spawn('npm', ['start'], { cwd: folder, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });

@@ -77,7 +77,8 @@ scenario('a token neither resumes nor discards a stored session that it does not
 scenario('a device resumes its session after its right was revoked, also with a new token', async (node) => {
   await node.router.topics.create(admin, 'lent', { private: true });
   await node.call('PUT', '/grants/ana/lent', { rights: ['consume'] });
-  const [token, next] = [await tokenFor(node, 'lent', 'consume'), await tokenFor(node, 'lent', 'consume')];
+  const token = await tokenFor(node, 'lent', 'consume');
+  const next = await tokenFor(node, 'lent', 'consume');
   const device = { clientId: 'borrower', ...persistent };
   assert.is(await (await node.connect({ ...device, ...token })).subscribe('lent'), 1);
   await node.call('DELETE', '/grants/ana/lent');
@@ -104,7 +105,8 @@ test('below feature level 5 a token resumes its session, and its id is not store
   withMqttNode({ maxFeatureLevel: 4 }, async (node) => assert.is(await storedTokenOfResumed(node), null)));
 
 scenario("a bridge's state and will appear under $SYS, and no other user changes them", async (node) => {
-  const [clientId, name] = ['pi.home', bridgeStateName('pi.home')];
+  const clientId = 'pi.home';
+  const name = bridgeStateName('pi.home');
   const watcher = await node.connect();
   await watcher.subscribe('$SYS/broker/connection/#');
   const bridge = await node.connect({ clientId, will: willOn(name), ...(await tokenFor(node, 'home', 'publish')) });

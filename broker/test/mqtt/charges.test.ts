@@ -152,7 +152,8 @@ testUsers(
 test('one user gets three quarters of the sessions, wildcard sessions and automatic topics that others leave', () =>
   withLimits({ clientSessionsMax: 8, wildcardSessionsMax: 4, automaticTopicsMax: 4 }, () =>
     withMqttNode({}, async (node) => {
-      const [eve, fay] = [await signUp(node, 'eve'), await signUp(node, 'fay')];
+      const eve = await signUp(node, 'eve');
+      const fay = await signUp(node, 'fay');
       const codes = { connect: [] as unknown[], subscribe: [] as number[], publish: [] as number[] };
       for (const n of numbers(7)) {
         const client = await eve.connect(stays(n));

@@ -77,7 +77,8 @@ scenario('at a takeover the will comes before the new "online", and a DISCONNECT
   const watcher = await node.connect();
   await watcher.subscribe('lamp');
   const lamp = { clientId: 'lamp', will: willOn('lamp') };
-  const [first, second] = [await node.connect(lamp), await node.connect(lamp)];
+  const first = await node.connect(lamp);
+  const second = await node.connect(lamp);
   await second.publish('lamp', 'online');
   await second.disconnect();
   await (await node.connect(lamp)).publish('lamp', 'again');

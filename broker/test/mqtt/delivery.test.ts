@@ -43,7 +43,8 @@ scenario('filters match by the rules of MQTT, also for unusual names', async (no
 });
 
 scenario('packets that are sent together take effect in order, even if the client leaves at once', async (node) => {
-  const [reader, hasty] = [await node.connect(), node.open(4)];
+  const reader = await node.connect();
+  const hasty = node.open(4);
   reader.send(
     { cmd: 'subscribe', messageId: 9, subscriptions: [{ topic: 'hasty', qos: 0 }] },
     reader.message('hasty', 'own'),
@@ -161,7 +162,8 @@ scenario(
 );
 
 scenario('No Local, retain handling, Retain As Published and UNSUBSCRIBE apply to their filter', async (node) => {
-  const [client, other] = [await node.connect(), await node.connect()];
+  const client = await node.connect();
+  const other = await node.connect();
   const next = () => client.take('publish').then(({ payload, retain }) => `${payload} ${retain}`);
   await other.publish('options/a', 'old', { retain: true });
   await client.subscribe('options/a', { rh: 1 });
@@ -188,10 +190,8 @@ scenario('a wildcard gets all of 2,500 retained messages', async (node) => {
 });
 
 scenario("the client's receive maximum and maximum packet size are respected, and a drop is shown", async (node) => {
-  const [small, writer] = [
-    await node.connect({ clientId: 'small', properties: { receiveMaximum: 2, maximumPacketSize: 100 } }),
-    await node.connect(),
-  ];
+  const small = await node.connect({ clientId: 'small', properties: { receiveMaximum: 2, maximumPacketSize: 100 } });
+  const writer = await node.connect();
   for (const client of [small, writer]) await client.subscribe('small');
   for (const payload of ['x'.repeat(100), ...numbers(5)]) await writer.publish('small', payload);
   await writer.payloads(6);
@@ -204,7 +204,8 @@ scenario("the client's receive maximum and maximum packet size are respected, an
 scenario(
   'a client that does not read delays nobody, takes bounded memory, and later gets everything in order',
   async (node) => {
-    const [slow, fast] = [await node.connect({ clientId: 'slow' }), await node.connect()];
+    const slow = await node.connect({ clientId: 'slow' });
+    const fast = await node.connect();
     for (const client of [slow, fast]) await client.subscribe('flood', { qos: 0 });
     slow.socket.pause();
     for (const n of numbers(120)) await fast.publish('flood', n.padEnd(250_000));
@@ -224,7 +225,8 @@ scenario(
   'a persistent session gets its unacknowledged and missed messages, and keeps its QoS 0 filters',
   async (node) => {
     const session = { protocolVersion: 4, clientId: 'away', clean: false } as const;
-    const [first, writer] = [await node.connect(session), await node.connect()];
+    const first = await node.connect(session);
+    const writer = await node.connect();
     await first.subscribe('away/kept');
     await first.subscribe('away/live', { qos: 0 });
     await writer.publish('away/kept', 'open');
@@ -243,7 +245,8 @@ scenario(
 );
 
 scenario('members of a shared subscription take turns, and inherit the messages of one that leaves', async (node) => {
-  const [a, b] = [await node.connect(), await node.connect()];
+  const a = await node.connect();
+  const b = await node.connect();
   for (const member of [a, b]) assert.is(await member.subscribe('$share/team/+/job', { qos: 2 }), 1);
   for (const n of numbers(10)) await b.publish('/job', n);
   await a.take('publish');

@@ -16,7 +16,9 @@ function randomPackets(random: Random) {
   const topic = random.pick(['a', 'a/b', '/', 'é/\ufffd/𝄞', '$SYS/x']);
   const filter = random.pick([topic, '#', '+/b', '$share/g/a/#']);
   const payload = Buffer.alloc(random.pick([0, 1, 120, 300]), 'z');
-  const [qos, messageId, retain] = [random.pick([0, 1, 2] as const), random.between(1, 4), random.chance(0.3)];
+  const qos = random.pick([0, 1, 2] as const);
+  const messageId = random.between(1, 4);
+  const retain = random.chance(0.3);
   const all = {
     messageExpiryInterval: 9,
     contentType: 't',
@@ -62,7 +64,7 @@ function damage(random: Random, packet: Buffer): Buffer {
 function decode(random: Random, bytes: Buffer, version: 4 | 5) {
   const splitter = new PacketSplitter();
   try {
-    for (let [at, size] = [0, 0]; at < bytes.length; at += size) {
+    for (let at = 0, size = 0; at < bytes.length; at += size) {
       size = random.pick([1, 2, 30, 1000]);
       splitter.push(bytes.subarray(at, at + size));
       const reader = splitter.next(1000);

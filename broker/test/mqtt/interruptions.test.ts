@@ -14,7 +14,8 @@ const scenario = testsOnOneNode({}, storage);
 const persistent = (clientId: string) => ({ clientId, clean: false, properties: { sessionExpiryInterval: 3_600 } });
 
 scenario('a session that changes the QoS of a filter gets each message once and in order', async (node) => {
-  const [client, sender] = [await node.connect(persistent('switch')), await node.connect()];
+  const client = await node.connect(persistent('switch'));
+  const sender = await node.connect();
   await client.subscribe('switch', { qos: 0 });
   const { subscribe } = ClientSession.prototype;
   using _ = replace(
@@ -81,7 +82,8 @@ scenario('a session whose QoS 0 filter cannot be read is refused in time', async
 });
 
 scenario('pings are answered while a SUBSCRIBE waits, and a publish behind it outlives its client', async (node) => {
-  const [client, watcher] = [await node.connect(), await node.connect()];
+  const client = await node.connect();
+  const watcher = await node.connect();
   await watcher.subscribe('behind');
   const election = Promise.withResolvers<void>();
   using _ = replace(node.router.mqttTopics, 'prepare', () => election.promise);
@@ -101,7 +103,8 @@ scenario('a takeover first handles the packets that wait behind a SUBSCRIBE, DIS
   await watcher.subscribe('hasty');
   const options = { ...persistent('hasty'), will: { topic: 'hasty', payload: Buffer.from('will') } };
   const first = await node.connect(options);
-  const [asked, commit] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const asked = Promise.withResolvers<void>();
+  const commit = Promise.withResolvers<void>();
   using _ = replace(node.router.mqttTopics, 'prepare', () => {
     asked.resolve();
     return commit.promise;
@@ -126,7 +129,8 @@ scenario('a DISCONNECT with an invalid reason code cannot end the session', asyn
 
 for (const [kind, options] of Object.entries({ clean: {}, persistent: persistent('once') })) {
   scenario(`a ${kind} session gets a message once that is retained right after SUBACK`, async (node) => {
-    const [client, sender] = [await node.connect(options), await node.connect()];
+    const client = await node.connect(options);
+    const sender = await node.connect();
     await sender.publish(`${kind}/a`, 'old', { retain: true });
     const { retained } = LiveReader.prototype;
     using _ = replace(

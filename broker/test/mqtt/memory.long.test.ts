@@ -137,7 +137,8 @@ test('on 256 MB of heap, leases end neither the node nor its restart, and their 
     await node.kill('SIGTERM');
     node.environment = { NODE_OPTIONS: '--max-old-space-size=256' };
     await node.restart({ listen: [node.address, listen[1]!] });
-    const [ana, neighbour] = [new User(node, node.token), new User(node, node.adminToken)];
+    const ana = new User(node, node.token);
+    const neighbour = new User(node, node.adminToken);
     for (const name of [...numbers(10).map((n) => `leased${n}`), 'other']) await ana.call('POST', '/queues', { name });
     await fillLeases(ana);
     assert.match(await ana.call('POST', '/queues/other/messages', { messages: [{ payload: 'hello' }] }), /^201/);
@@ -153,7 +154,8 @@ test('on 512 MB of heap, one user fills every budget, and the node and a neighbo
     await node.kill('SIGTERM');
     node.environment = { NODE_OPTIONS: '--max-old-space-size=512' };
     await node.restart({ listen: [node.address, listen[1]!] });
-    const [ana, neighbour] = [new User(node, node.token), new User(node, node.adminToken)];
+    const ana = new User(node, node.token);
+    const neighbour = new User(node, node.adminToken);
     const neighbourWorks = async (name: string) => {
       assert.match(await neighbour.call('POST', '/queues', { name }), /^201/);
       assert.match(

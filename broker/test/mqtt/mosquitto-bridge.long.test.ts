@@ -50,7 +50,8 @@ test('a default bridge with a narrow token carries messages both ways and report
       rights: ['publish', 'consume'],
     });
     for (const version of ['mqttv31', 'mqttv311', 'mqttv50']) {
-      const [states, remote] = [await node.connect(), await node.connect()];
+      const states = await node.connect();
+      const remote = await node.connect();
       await states.subscribe('$SYS/broker/connection/+/state', { rh: 2 });
       await remote.subscribe(`home/${version}/up`);
       await remote.publish(`home/${version}/down`, 'to Mosquitto', { retain: true });

@@ -117,7 +117,8 @@ test('a device comes back at a full quota: its will is stored, and its waiting m
   withFullQuota({}, async (node) => {
     const will = { topic: 'full/status', payload: Buffer.from('offline'), qos: 1, retain: true } as const;
     const options = { protocolVersion: 4, clientId: 'lamp', will } as const;
-    const [reader, lamp] = [await node.connect(), await node.connect(options)];
+    const reader = await node.connect();
+    const lamp = await node.connect(options);
     await reader.subscribe('full/#');
     lamp.send(lamp.message('full/status', 'late'));
     await waitsWith(node, 'lamp', 1);
@@ -155,7 +156,8 @@ test('an MQTT 3 message whose topic the quota of queues does not allow waits in 
   withMqttNode({}, async (node) => {
     await node.router.topics.create({ user: 'ana', admin: false }, 'first', {});
     await node.call('PATCH', '/users/ana', { maxQueues: 1 });
-    const [waiting, refused] = [await node.connect({ protocolVersion: 4 }), await node.connect()];
+    const waiting = await node.connect({ protocolVersion: 4 });
+    const refused = await node.connect();
     await refused.subscribe('#');
     for (const payload of numbers(3)) waiting.send(waiting.message('second/a', payload));
     assert.is(await waiting.publish('first/a', 'overtakes'), 0);

@@ -34,7 +34,8 @@ test('the clients of a killed leader go on elsewhere with each QoS 2 message onc
     const { leader } = partitions.find(({ partition }) => partition === topic.partitions[0])!;
     ports.unshift(...ports.splice(names.indexOf(leader), 1));
     await waitUntil('MQTT is enabled', async () => (await rig.map(leader)).featureLevel! >= 3);
-    const [sender, receiver] = [await connectTo(ports, 'sender'), await connectTo(ports, 'receiver')];
+    const sender = await connectTo(ports, 'sender');
+    const receiver = await connectTo(ports, 'receiver');
     try {
       const received: Record<string, string[]> = { 'meter/value': [], 'meter/status': [] };
       receiver.on('message', (name, payload) => {

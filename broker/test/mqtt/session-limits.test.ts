@@ -26,7 +26,8 @@ function leaveOnly(budget: Budget, bytes: number, user = 'ana') {
 
 /** Publishes a backlog to a client that never acks, and checks how many messages it gets. */
 async function mustGet(node: MqttNode, count: number, filter: string, options: Partial<IConnectPacket>) {
-  const [client, sender] = [await node.connect(options), await node.connect()];
+  const client = await node.connect(options);
+  const sender = await node.connect();
   await client.subscribe(filter);
   const topic = filter.split('/').at(-1)!;
   sender.send(...numbers(count + 40).map((text) => sender.message(topic, text)));

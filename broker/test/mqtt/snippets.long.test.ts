@@ -18,7 +18,8 @@ import { testNodeSettings } from '../rig/with-node.ts';
 import { PacketClient } from './packet-client.ts';
 
 const test = testUnless(missingPackage('mosquitto-clients', 'python3-paho-mqtt', 'chromium', 'node-red@5.0.7'));
-const [username, password] = ['ana', 'correct-horse'];
+const username = 'ana';
+const password = 'correct-horse';
 
 interface SnippetRig {
   readonly folder: string;

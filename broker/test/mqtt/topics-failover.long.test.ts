@@ -30,7 +30,8 @@ test('clean clients of the other nodes miss nothing when a leader is killed, and
     const { body: topic } = await rig.call('n2', 'GET', '/v1/topics/home');
     const { leader } = partitions.find(({ partition }) => partition === topic.partitions[0])!;
     const [near, far] = names.filter((node) => node !== leader) as [string, string];
-    const [sender, receiver] = [await connect(near, 'sender'), await connect(far, 'receiver')];
+    const sender = await connect(near, 'sender');
+    const receiver = await connect(far, 'receiver');
 
     await receiver.subscribe('#');
     const receiving = receiver.payloads(texts.length);

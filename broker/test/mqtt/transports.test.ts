@@ -48,7 +48,8 @@ for (const [index, scheme] of schemes.entries()) {
       clientId: scheme,
       clean: index < 2,
     });
-    const [sent, got] = [[...numbers(300), 'x'.repeat(2 ** 20)], [] as string[]];
+    const sent = [...numbers(300), 'x'.repeat(2 ** 20)];
+    const got: string[] = [];
     client.on('message', (_, payload) => got.push(payload.toString()));
     await client.subscribeAsync(`over/${scheme}`, { qos: 2 });
     await Promise.all(sent.map((payload) => client.publishAsync(`over/${scheme}`, payload, { qos: 2 })));

@@ -13,7 +13,8 @@ import { type Door, grantPath, Person, signUp } from '../rights/people.ts';
 import { numbers, withMqttNode } from './mqtt-node.ts';
 import { PacketClient } from './packet-client.ts';
 
-const [notAuthorized, quotaExceeded] = [0x87, 0x97];
+const notAuthorized = 0x87;
+const quotaExceeded = 0x97;
 const stays = (clientId: string) => ({ clientId, clean: false, properties: { sessionExpiryInterval: 600 } });
 const picture = Buffer.alloc(200_000);
 const allRights = { rights: ['publish', 'consume', 'admin'] };
@@ -67,7 +68,8 @@ const mistakes: Record<string, (teams: Teams) => Promise<void>> = {
       ...stays('gate'),
       will: { topic: 'shop.cam/gate', payload: Buffer.from('offline'), qos: 1 },
     } as const;
-    const [first, watcher] = [await eva.connect(device), await subscribed(eva, 'shop.cam/gate')];
+    const first = await eva.connect(device);
+    const watcher = await subscribed(eva, 'shop.cam/gate');
     await broker.call('PATCH', '/users/eva', { maxBytes: 1_000_000 });
     await waitUntil('the quota is full', async () => (await first.publish('shop.cam/x', '')) === quotaExceeded);
     first.socket.destroy();
@@ -79,7 +81,8 @@ const mistakes: Record<string, (teams: Teams) => Promise<void>> = {
     const user = await signUp(broker, 'bridge');
     for (const prefix of ['shop.*', 'lab.*']) await broker.call('PUT', grantPath('bridge', prefix), allRights);
     await ben.call('POST', '/topics', { name: 'lab.bridged' });
-    const [bridge, reader] = [await user.connect({ protocolVersion: 4 }), await subscribed(ben, 'lab.bridged/t')];
+    const bridge = await user.connect({ protocolVersion: 4 });
+    const reader = await subscribed(ben, 'lab.bridged/t');
     bridge.send(bridge.message('shop.cam/t', 'waits'));
     for (const n of numbers(30)) await bridge.publish('lab.bridged/t', n);
     assert.equal(await reader.payloads(30), numbers(30));
@@ -117,7 +120,8 @@ const mistakes: Record<string, (teams: Teams) => Promise<void>> = {
     const temp = await signUp(broker, 'temp');
     await ben.call('PUT', grantPath('temp', 'lab.bridged'), { rights: ['consume'] });
     const share = '$share/common/lab.bridged/#';
-    const [maker, member] = [await subscribed(temp, share, stays('temp')), await subscribed(ben, share)];
+    const maker = await subscribed(temp, share, stays('temp'));
+    const member = await subscribed(ben, share);
     await broker.call('DELETE', '/users/temp');
     await maker.closed();
     await ben.publish('lab.bridged/t', 'after');

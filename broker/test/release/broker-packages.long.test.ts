@@ -89,7 +89,8 @@ test('the archive can load each of its modules, and the libraries that load on d
 
 test("the launcher prefers the system's libraries, and names the package of one that is nowhere", async () => {
   const root = await rootWithArchive();
-  const [copy, ofSystem] = [join(root, 'opt/chasqui/lib/libatomic'), join(root, 'usr/lib/libatomic.so.1')];
+  const copy = join(root, 'opt/chasqui/lib/libatomic');
+  const ofSystem = join(root, 'usr/lib/libatomic.so.1');
   const version = () => run(['chroot', root, 'chasqui', '--version'], { env }).catch(String);
   const library = join(copy, 'libatomic.so.1');
   const bytes = readFileSync(library);
@@ -154,7 +155,8 @@ async function withService(root: string, body: () => Promise<void>): Promise<voi
 }
 
 test('the .deb starts a service that delivers a message; removing it keeps the settings and the data', async () => {
-  const [root, deb] = [createDebianRoot(), await releasedFile(`${ownPackage}.deb`)];
+  const root = createDebianRoot();
+  const deb = await releasedFile(`${ownPackage}.deb`);
   // The libraries are in the root folder, but not in its package database.
   const options = [`--root=${root}`, `--log=${root}/dpkg.log`, '--force-depends', '--force-unsafe-io'];
   const systemctlCalls = () => readFileSync(join(root, 'systemctl.log'), 'utf8');

@@ -21,7 +21,8 @@ const mebibytesMax = 235;
 
 /** Runs `npm start` in a fresh clone and sends a message. Returns the clone. */
 async function startClone(name: string, PATH: string): Promise<string> {
-  const [cwd, home] = [await newClone(name), newFolder(`${name}-home`)];
+  const cwd = await newClone(name);
+  const home = newFolder(`${name}-home`);
   const folders = { XDG_DATA_HOME: home, XDG_CONFIG_HOME: join(home, 'config'), XDG_CACHE_HOME: join(home, 'cache') };
   const env = { ...userEnv, ...folders, PATH, CHASQUI_NODE_LISTEN: 'http://127.0.0.1:0' };
   assert.match(await run(['./chasqui', '--version'], { cwd }).catch(String), 'Run npm start in');

@@ -20,7 +20,8 @@ const run = (program: string, ...args: string[]): string => execFileSync(program
 
 export function withGuardedDisk(body: (disk: GuardedDisk) => Promise<void>): Promise<void> {
   return withTemporaryFolder(async (parent) => {
-    const [image, folder] = [join(parent, 'image'), join(parent, 'disk')];
+    const image = join(parent, 'image');
+    const folder = join(parent, 'disk');
     mkdirSync(folder);
     makeFileSystem(image, 512);
     mountImage(image, folder);

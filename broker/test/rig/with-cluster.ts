@@ -72,7 +72,9 @@ export class ClusterRig {
       peerListen: '127.0.0.1:0',
       peerAdvertise: undefined,
       secret: 'a secret of tests',
-      ...{ expectNodes: 3, copies: 3, minInSync: 2 },
+      expectNodes: 3,
+      copies: 3,
+      minInSync: 2,
       tls: undefined,
       ...changes,
     };

@@ -78,7 +78,8 @@ export class MysqlRig {
     { table, name }: { table: string; name: string },
     bytes: Uint8Array,
   ): Promise<number> {
-    const [at, text] = [bytes.length >> 1, `x'${Buffer.from(bytes).toString('hex')}'`];
+    const at = bytes.length >> 1;
+    const text = `x'${Buffer.from(bytes).toString('hex')}'`;
     const flipped = Buffer.of(bytes[at]! ^ 4).toString('hex');
     const set = `${name} = insert(${name}, locate(${text}, ${name}) + ${at}, 1, x'${flipped}')`;
     const [answer] = await this.ask(database, `update ${table} set ${set} where locate(${text}, ${name}) > 0`);

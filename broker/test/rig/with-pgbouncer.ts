@@ -27,9 +27,15 @@ export function withPgbouncer(
     const start = (port: number): Pooler => {
       const settings = join(folder, `${port}.ini`);
       const lines = [
-        ...['[databases]', `* = host=127.0.0.1 port=${server.port}`, '[pgbouncer]'],
-        ...['listen_addr = 127.0.0.1', `listen_port = ${port}`, 'unix_socket_dir =', `pool_mode = ${mode}`],
-        ...['auth_type = plain', `auth_file = ${join(folder, 'users')}`],
+        '[databases]',
+        `* = host=127.0.0.1 port=${server.port}`,
+        '[pgbouncer]',
+        'listen_addr = 127.0.0.1',
+        `listen_port = ${port}`,
+        'unix_socket_dir =',
+        `pool_mode = ${mode}`,
+        'auth_type = plain',
+        `auth_file = ${join(folder, 'users')}`,
       ];
       writeFileSync(settings, `${lines.join('\n')}\n`);
       const host = `127.0.0.1:${port}`;

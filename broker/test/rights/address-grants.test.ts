@@ -6,7 +6,8 @@ import { waitUntil } from '../rig/wait-until.ts';
 import { grantPath, type Person, signUp } from './people.ts';
 
 const testOnNode = testsOnOneNode();
-const [accepted, notAuthorized] = [0, 0x87];
+const accepted = 0;
+const notAuthorized = 0x87;
 let count = 0;
 
 /** Defines a test with a new private topic of `owner`, and two more users. */

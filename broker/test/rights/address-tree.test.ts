@@ -36,7 +36,9 @@ class TreeHistory {
   }
 
   async create(): Promise<void> {
-    const [name, owner, isPrivate] = [this.#name(), this.#random.pick(this.#users), this.#random.chance(0.8)];
+    const name = this.#name();
+    const owner = this.#random.pick(this.#users);
+    const isPrivate = this.#random.chance(0.8);
     const json = { name, private: isPrivate, partitions: this.#random.pick([1, 3]) };
     if ((await this.#call(owner, 'POST', '/topics', json)).ok)
       this.#model.things.add({ kind: 'topic', name, owner: owner.name, isPrivate });
@@ -57,7 +59,8 @@ class TreeHistory {
   }
 
   async grant(): Promise<void> {
-    const [user, rule] = [this.#random.pick(['*', ...this.#users.map(({ name }) => name)]), this.#rule()];
+    const user = this.#random.pick(['*', ...this.#users.map(({ name }) => name)]);
+    const rule = this.#rule();
     if ((await this.#call(this.#boss, 'PUT', grantPath(user, rule.pattern), { rights: rule.rights })).ok)
       this.#model.grant('boss', user, rule);
   }
@@ -69,16 +72,15 @@ class TreeHistory {
   }
 
   async createToken(): Promise<void> {
-    const [person, scope] = [this.#random.pick(this.#users), this.#rule()];
+    const person = this.#random.pick(this.#users);
+    const scope = this.#rule();
     const { ok, body } = await this.#call(person, 'POST', '/tokens', { name: 'program', ...scope });
     if (ok) this.#readers.push({ user: person.name, scope, person: new Person(this.#node, person.name, body.token) });
   }
 
   async publish(): Promise<void> {
-    const [address, payload] = [
-      `${this.#name()}/${this.#level()}/${this.#random.pick(['p', 'q'])}`,
-      `${this.steps.length}`,
-    ];
+    const address = `${this.#name()}/${this.#level()}/${this.#random.pick(['p', 'q'])}`;
+    const payload = `${this.steps.length}`;
     this.steps.push(`publish ${payload} to ${address}`);
     if (!(await this.#boss.publish(address, payload, { retain: this.#random.chance(0.3) })))
       this.#latest.set(address, payload);

@@ -21,7 +21,9 @@ test("at feature level 5 an older grant keeps what it was given for, and loses a
   withTemporaryFolder(async (data) => {
     const rights = { rights: ['admin'] };
     await withNodeOn(data, { maxFeatureLevel: 4 }, async (node) => {
-      const [ana, ben] = [await signUp(node, 'ana'), await signUp(node, 'ben'), await signUp(node, 'leo')];
+      const ana = await signUp(node, 'ana');
+      const ben = await signUp(node, 'ben');
+      await signUp(node, 'leo');
       await ben.call('POST', '/topics', { name: 'orders' });
       await ben.call('PUT', grantPath('leo', 'orders'), rights);
       await node.call('PUT', grantPath('leo', 'later'), rights);

@@ -22,8 +22,23 @@ interface Device {
 type JsonMessage = { payloadBase64?: string; payload?: string };
 
 const weights = {
-  ...{ create: 5, delete: 1.5, makePrivate: 1, grant: 6, revoke: 3, disable: 0.4, handOver: 0.6, createToken: 1 },
-  ...{ publish: 14, send: 4, read: 10, receive: 10, watch: 2, poll: 8, connect: 6, chart: 6, purge: 1 },
+  create: 5,
+  delete: 1.5,
+  makePrivate: 1,
+  grant: 6,
+  revoke: 3,
+  disable: 0.4,
+  handOver: 0.6,
+  createToken: 1,
+  publish: 14,
+  send: 4,
+  read: 10,
+  receive: 10,
+  watch: 2,
+  poll: 8,
+  connect: 6,
+  chart: 6,
+  purge: 1,
   latest: 4,
 };
 const paths = { queue: '/queues', topic: '/topics', subscription: '/subscriptions' };
@@ -85,7 +100,8 @@ export class RandomHistory {
   }
 
   async create(kind = this.#random.weighted({ topic: 3, queue: 1, subscription: 2 })): Promise<void> {
-    const [random, model] = [this.#random, this.#model];
+    const random = this.#random;
+    const model = this.#model;
     const name = random.pick(this.#names);
     const player = this.#user(kind === 'subscription' ? model.find('topic', name) : undefined);
     const filter = kind === 'subscription' ? this.#filter(player, name) : undefined;
@@ -126,7 +142,8 @@ export class RandomHistory {
   async grant(): Promise<void> {
     const thing = this.#thing();
     const isByName = thing && thing.kind !== 'topic' && this.#random.chance(0.8);
-    const [by, pattern] = [this.#user(thing), isByName ? thing.name : this.#pattern(thing?.name)];
+    const by = this.#user(thing);
+    const pattern = isByName ? thing.name : this.#pattern(thing?.name);
     const user = this.#random.pick(['*', '*', ...this.#users.map(({ name }) => name)]);
     const rights = this.#rights();
     if (!(await this.#call(by, 'PUT', grantPath(user, pattern), { rights })).ok) return;
@@ -147,25 +164,29 @@ export class RandomHistory {
   }
 
   async handOver(): Promise<void> {
-    const [from, to] = [this.#random.pick(this.#users).name, this.#random.pick(this.#users).name];
+    const from = this.#random.pick(this.#users).name;
+    const to = this.#random.pick(this.#users).name;
     const admin = { user: this.#admin.name, person: this.#admin };
     if ((await this.#call(admin, 'POST', `/users/${from}/handover`, { to })).ok) this.#model.handOver(from, to);
   }
 
   async createToken(): Promise<void> {
-    const [player, scope] = [this.#user(), { pattern: this.#pattern(), rights: this.#rights() }];
+    const player = this.#user();
+    const scope = { pattern: this.#pattern(), rights: this.#rights() };
     const { ok, body } = await this.#call(player, 'POST', '/tokens', { name: 'program', ...scope });
     if (ok) this.#tokens.push({ user: player.user, scope, person: new Person(this.#node, player.user, body.token) });
   }
 
   async publish(): Promise<void> {
-    const [random, model] = [this.#random, this.#model];
+    const random = this.#random;
+    const model = this.#model;
     const name = random.pick(this.#names);
     const player = {
       ...this.#player(model.find('topic', name)),
       client: random.pick([undefined, undefined, 'c2', '+']),
     };
-    const [address, id] = [`${name}/${this.#level()}/${random.pick(['p', 'q'])}`, `${name}-${this.#messages.size}`];
+    const address = `${name}/${this.#level()}/${random.pick(['p', 'q'])}`;
+    const id = `${name}-${this.#messages.size}`;
     this.steps.push(`${describe(player)} publishes ${id} to ${address}`);
     const isAccepted = player.client
       ? await this.#publishOverMqtt(player, address, id)
@@ -179,7 +200,8 @@ export class RandomHistory {
 
   async send(): Promise<void> {
     const source = this.#thing('queue');
-    const [player, id] = [this.#player(source), `${source?.name}-${this.#messages.size}`];
+    const player = this.#player(source);
+    const id = `${source?.name}-${this.#messages.size}`;
     if (
       !source ||
       !(await this.#call(player, 'POST', `/queues/${source.name}/messages`, { messages: [{ payload: id }] })).ok
@@ -201,7 +223,8 @@ export class RandomHistory {
   }
 
   async receive(): Promise<void> {
-    const [player, group] = [this.#player(), this.#thing(this.#random.pick(['queue', 'subscription']))];
+    const player = this.#player();
+    const group = this.#thing(this.#random.pick(['queue', 'subscription']));
     if (group === undefined) return;
     const path = `${paths[group.kind]}/${group.name}`;
     const { body } = await (this.#random.chance(0.2)
@@ -288,10 +311,12 @@ export class RandomHistory {
 
   /** Checks that a granted wildcard delivers a new message if its reader gets that message by name. */
   async readByWildcard(): Promise<void> {
-    const [random, source] = [this.#random, this.#thing('topic')];
+    const random = this.#random;
+    const source = this.#thing('topic');
     if (source === undefined) return;
     const player = { ...this.#player(), client: 'wide' };
-    const [address, id] = [`${source.name}/${this.#level()}/p`, `${source.name}-${this.#messages.size}`];
+    const address = `${source.name}/${this.#level()}/p`;
+    const id = `${source.name}-${this.#messages.size}`;
     const path = random.pick(['clean', 'persistent', 'shared']);
     const filter = (path === 'shared' ? `$share/${id}/` : '') + random.pick(['#', '+/+/p']);
     this.steps.push(`${describe(player)} reads ${address} through ${filter}, ${path}`);

@@ -26,7 +26,9 @@ function testTeams(title: string, body: (teams: Teams) => Promise<void>) {
     await node.call('PATCH', '/cluster/settings', { closed: true });
     const join = (name: string) => signUp(node, `${name}${id}`, { admin: name === 'admin' });
     const [ana, leo, ben, admin] = await Promise.all([join('ana'), join('leo'), join('ben'), join('admin')]);
-    const [shop, lab, level] = [`shop${id}.`, `lab${id}.`, `SENSOR${id}`];
+    const shop = `shop${id}.`;
+    const lab = `lab${id}.`;
+    const level = `SENSOR${id}`;
     const rights = ['publish', 'consume', 'admin'];
     for (const { name } of [ana, leo]) await node.call('PUT', grantPath(name, `${shop}*`), { rights });
     await node.call('PUT', grantPath(ben.name, `${lab}*`), { rights });
@@ -112,7 +114,8 @@ for (const filter of ['#', '+/LEVEL']) {
     const { ana, leo, ben, shop, lab, level, report } = teams;
     const share = `$share/${level}/${filter.replace('LEVEL', level)}`;
     await report(`${shop}old`);
-    const [first, second] = [await ana.connect(), await leo.connect()];
+    const first = await ana.connect();
+    const second = await leo.connect();
     assert.equal([await first.subscribe(share), await second.subscribe(share)], [1, 1]);
     assert.is(await (await ben.connect()).subscribe(share), notAuthorized);
     await first.disconnect();
@@ -139,7 +142,8 @@ testTeams("an admin's group takes every topic, and no grant for its name opens i
 testTeams('a member that loses its right gets nothing, and the others get every message', async (teams) => {
   const { node, ana, leo, shop, level, report } = teams;
   const share = `$share/${level}/#`;
-  const [leaver, stayer] = [await leo.connect({ clientId: 'leaver' }), await ana.connect(stays('stayer'))];
+  const leaver = await leo.connect({ clientId: 'leaver' });
+  const stayer = await ana.connect(stays('stayer'));
   for (const member of [leaver, stayer]) await member.subscribe(share);
   await stayer.disconnect();
   await node.call('DELETE', grantPath(leo.name, `${shop}*`));

@@ -45,7 +45,8 @@ testPeerNetwork({
         if (!time.isEmpty) time.step();
       }
     };
-    const [a, b] = [join('a'), join('b')];
+    const a = join('a');
+    const b = join('b');
     const kill = async () => {
       b.process.die();
       model.leave('b', true);

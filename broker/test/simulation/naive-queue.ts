@@ -387,7 +387,16 @@ function acceptedFrom(
   from: number | undefined,
 ): NaiveMessage {
   return {
-    ...{ offset, size, payload, publishedAt, dedupId, dueAt, expiresAt, from, priority, maxAttempts },
+    offset,
+    size,
+    payload,
+    publishedAt,
+    dedupId,
+    dueAt,
+    expiresAt,
+    from,
+    priority,
+    maxAttempts,
     moves: queue.moves,
     key: key && `${topic?.id}/${key}`,
     joined: dueAt > 0 ? Number.POSITIVE_INFINITY : ++queue.joins,

@@ -65,7 +65,8 @@ export class NaiveSchedules {
   }
 
   #skip(run: IRun, now: number): void {
-    const [dueAt, what] = [run.dueAt ?? 0, `schedule ${run.schedule} skips ${run.dueAt} as ${run.reason}`];
+    const dueAt = run.dueAt ?? 0;
+    const what = `schedule ${run.schedule} skips ${run.dueAt} as ${run.reason}`;
     if (run.reason === 'already_run') {
       const schedule = this.#dueSchedule(run, now);
       const last = schedule.dueTimes.at(-1) ?? 0;
@@ -94,7 +95,9 @@ export class NaiveSchedules {
 
   #advance(run: IRun, now: number): NaiveSchedule {
     const schedule = this.#dueSchedule(run, now);
-    const [dueAt, nextAt, period] = [run.dueAt ?? 0, run.nextAt ?? 0, periodOf(schedule.definition)];
+    const dueAt = run.dueAt ?? 0;
+    const nextAt = run.nextAt ?? 0;
+    const period = periodOf(schedule.definition);
     must(dueAt > (schedule.dueTimes.at(-1) ?? 0), `schedule ${run.schedule} runs for ${dueAt} again`, 'doubled');
     const latest = (now - dueAt > limits.scheduleLateMsMax ? now : dueAt) + period;
     const fits = nextAt > dueAt && nextAt <= latest && (nextAt - dueAt) % period === 0;

@@ -71,7 +71,8 @@ sqsTest('a request that is unsigned, changed, old or from a web page is refused'
 });
 
 sqsTest("a key has its token's pattern and rights, and ends with it, also during a wait", async (node) => {
-  const [own, hidden] = [await node.queue(), await node.queue()];
+  const own = await node.queue();
+  const hidden = await node.queue();
   const key = await createKey(node.node.address, node.node.token, { pattern: own.name, rights: ['consume'] });
   const sqs = sqsClient(node.endpoint, key);
   assert.equal((await sqs.listQueues()).QueueUrls, [own.at.QueueUrl]);

@@ -192,7 +192,9 @@ sqsTest('a FIFO queue gives one message of each group, and drops duplicates', as
   const { name, at } = await node.queue({ FifoQueue: 'true' });
   const send = (MessageBody: string, MessageDeduplicationId?: string) =>
     node.sqs.sendMessage({ ...at, MessageBody, MessageGroupId: MessageBody[0], MessageDeduplicationId });
-  const [a1, a2] = [await send('a1', '1'), await send('a2', '2'), await send('b1', '3')];
+  const a1 = await send('a1', '1');
+  const a2 = await send('a2', '2');
+  await send('b1', '3');
   assert.ok(/^\d{20}$/.test(a1.SequenceNumber!) && a1.SequenceNumber! < a2.SequenceNumber!);
   assert.is((await send('b2', '1')).MessageId, a1.MessageId);
   assert.is(await errorOf(send('a3')), 'InvalidParameterValue');
@@ -228,7 +230,8 @@ sqsTest('a change of visibility wakes a waiting receive, whether to 0 or to a sh
 });
 
 sqsTest('each entry of a batch of handles gets its own outcome', async (node) => {
-  const [{ name, at }, other] = [await node.queue(), await node.queue()];
+  const { name, at } = await node.queue();
+  const other = await node.queue();
   await node.sqs.sendMessageBatch({ ...at, Entries: [...'abc'].map((Id) => ({ Id, MessageBody: Id })) });
   const [a, b, c] = (await node.receive(at)).map(({ ReceiptHandle }) => ReceiptHandle);
   assert.is(await errorOf(node.sqs.deleteMessage({ ...other.at, ReceiptHandle: a })), 'ReceiptHandleIsInvalid');

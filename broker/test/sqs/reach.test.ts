@@ -73,7 +73,8 @@ sqsTest('the default of five attempts still ends the deliveries of other consume
 sqsTest(
   'a policy whose key is removed is gone, its messages stay receivable, and a new key repairs it',
   async (node) => {
-    const [dead, key] = [await node.queue(), await newKey(node)];
+    const dead = await node.queue();
+    const key = await newKey(node);
     const creation = { QueueName: 'rotated', Attributes: policyFor(dead.arn) };
     const at = { QueueUrl: (await key.sqs.createQueue(creation)).QueueUrl! };
     await node.sqs.sendMessage({ ...at, MessageBody: 'x' });

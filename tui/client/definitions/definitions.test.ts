@@ -23,8 +23,14 @@ const shop = {
 test('applied definitions are exported as they were, and applying them again changes nothing', () =>
   withNodeAndClient(async ({ definitions }) => {
     assert.equal(lines(await definitions.apply(shop)), [
-      ...['create user ana', 'create user leo', 'create topic shop', 'create queue shop'],
-      ...['create subscription eu', 'create schedule shop', 'create grant ana/shop*', 'update user leo'],
+      'create user ana',
+      'create user leo',
+      'create topic shop',
+      'create queue shop',
+      'create subscription eu',
+      'create schedule shop',
+      'create grant ana/shop*',
+      'update user leo',
     ]);
     assert.equal(await definitions.export(), shop);
     const spelledOtherwise: DefinitionSet = {
@@ -90,10 +96,8 @@ test('a schedule keeps the exact payload through an export, and one apply change
       const copy = { schedules: [JSON.parse(JSON.stringify({ ...exported, name: 'copy' }))] };
       await definitions.apply(copy);
       assert.equal(await definitions.apply(copy), []);
-      const [{ cron, timezone, everyMs, message: original }, made] = [
-        await schedules.get(`s${index}`),
-        await schedules.get('copy'),
-      ];
+      const { cron, timezone, everyMs, message: original } = await schedules.get(`s${index}`);
+      const made = await schedules.get('copy');
       assert.equal([made.cron, made.timezone, made.everyMs, made.message], [cron, timezone, everyMs, original]);
       assert.equal(await bytesOf('copy'), await bytesOf(`s${index}`));
     }

@@ -128,7 +128,8 @@ function differencesOf(kind: Kind, before: Item, after: Item): FieldChange[] {
     const isIgnored = spec.inName || spec.onlyAtCreation || (spec.keptIfAbsent && after[field] === undefined);
     if (isIgnored || !isInEffect(spec, after)) return [];
     if (spec.secret) return isSecretSent(field, before, after) ? [{ field, to: new Secret(after[field]) }] : [];
-    const [from, to] = [before[field] ?? unsetValue(spec), after[field] ?? unsetValue(spec)];
+    const from = before[field] ?? unsetValue(spec);
+    const to = after[field] ?? unsetValue(spec);
     return isSame(field, from, to) ? [] : [{ field, from, to }];
   });
 }

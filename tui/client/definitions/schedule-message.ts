@@ -6,7 +6,8 @@ import { scheduleMessageOptions } from '../../../proto/schedule-options.ts';
 import { payloadBytes } from '../receive/payload-bytes.ts';
 import type { Item } from './sections.ts';
 
-const [json, binary] = ['application/json', 'application/octet-stream'];
+const json = 'application/json';
+const binary = 'application/octet-stream';
 
 /** Removes a message's defaults, and makes its payload readable if that loses nothing. */
 export function canonicalMessage(message: Item): Item {

@@ -81,7 +81,8 @@ const text = (pattern: string, rule: string): Field => ({
 });
 const flag: Field = { type: 'boolean', default: false, summary: '' };
 const inName = { required: true, inName: true } as const;
-const [userRule, nameRule] = ['1 to 64 of A-Z a-z 0-9 . _ @ : -', '1 to 128 of A-Z a-z 0-9 . _ -'];
+const userRule = '1 to 64 of A-Z a-z 0-9 . _ @ : -';
+const nameRule = '1 to 128 of A-Z a-z 0-9 . _ -';
 const userName = text(limits.usernamePattern, userRule);
 const resourceName = text(limits.namePattern, nameRule);
 const owned = {

@@ -7,8 +7,12 @@ import { withClient } from '../test/with-client.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 
 const message = (n: number) => ({
-  ...{ id: `1-${n}`, publishedAt: '2030-01-01T00:00:00.000Z', publishedBy: 'ada' },
-  ...{ contentType: 'application/json', payload: n, queue: 'jobs' },
+  id: `1-${n}`,
+  publishedAt: '2030-01-01T00:00:00.000Z',
+  publishedBy: 'ada',
+  contentType: 'application/json',
+  payload: n,
+  queue: 'jobs',
 });
 
 /** Scripts successive feed pages. Other responses are passed on unchanged. */

@@ -36,7 +36,8 @@ class AnswerPayloads {
  * payload.
  */
 function withSpaceAround(json: Uint8Array, { start, end }: Span): Uint8Array {
-  let [from, to] = [start, end];
+  let from = start;
+  let to = end;
   while (json[from - 1]! <= 0x20) from -= 1;
   while (json[to]! <= 0x20) to += 1;
   return json.subarray(from, to);

@@ -95,7 +95,8 @@ test('a program that is slow holds one message, however many it may fetch', asyn
   const queue = new ScriptedQueue('jobs');
   queue.push(...numbers(10));
   await withClient(queue.script, async ({ client }) => {
-    const [one, other] = [client.queue('jobs').receive({ max: 10 }), client.queue('jobs').receive({ max: 10 })];
+    const one = client.queue('jobs').receive({ max: 10 });
+    const other = client.queue('jobs').receive({ max: 10 });
     const first = (await one.next()).value as ReceivedMessage;
     const second = (await other.next()).value as ReceivedMessage;
     assert.equal([first.json(), second.json(), queue.waiting], [1, 2, 8]);

@@ -92,7 +92,8 @@ test('a node that refuses a batch because of one settlement still gets the other
 
 test('Reject and ChasquiError of another copy of the package are recognised, and subclasses stay apart', async () => {
   const copyOf = (path: string) => import(`${new URL(path, import.meta.url)}?copy`);
-  const [worker, errors] = [await copyOf('./worker.js'), await copyOf('../chasqui-error.js')];
+  const worker = await copyOf('./worker.js');
+  const errors = await copyOf('../chasqui-error.js');
   class Declined extends Reject {}
   assert.is.not(worker.Reject, Reject);
   assert.ok(new errors.ChasquiError('timed_out') instanceof ChasquiError);

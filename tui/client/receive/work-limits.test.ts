@@ -120,7 +120,8 @@ test('a stop lets jobs end as usual for the grace time, and then gives the other
 test('a timeout during the grace time of a stop costs an attempt', () =>
   withWorker(async ({ queue, jobs, options, pass, stop }) => {
     queue.push(1);
-    const [started, end] = [gate(), gate()];
+    const started = gate();
+    const end = gate();
     const handler = () => Promise.resolve(started.open()).then(() => end.opened);
     const work = jobs.work(handler, { ...options, timeoutMs: 50, stopGraceMs: 100 });
     await started.opened;

@@ -54,7 +54,8 @@ test('the next job starts before an ack is answered, 16 acks at most stay open, 
   };
   await withClient(script, async ({ client, node }) => {
     const aborter = new AbortController();
-    let [started, isOver] = [0, false];
+    let started = 0;
+    let isOver = false;
     const work = client.queue('jobs').work(() => started++, { signal: aborter.signal });
     void work.then(() => (isOver = true));
     await waitUntil(

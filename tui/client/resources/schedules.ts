@@ -30,7 +30,8 @@ export class Schedules extends RestCalls {
     const call = { ...options, path: schedulePaths.all, body: await encodeSchedule({ ...schedule, name }) };
     const create = () => this.calls.ask<Schedule>({ ...call, method: 'POST', repeatable: Boolean(ifNotExists) });
     if (!ifNotExists) return create();
-    const [find, update] = [() => this.get(name, options), (patch: object) => this.update(name, patch, options)];
+    const find = () => this.get(name, options);
+    const update = (patch: object) => this.update(name, patch, options);
     const { paused: _, timezone, message, ...fields } = JSON.parse(call.body);
     const wanted = { ...fields, timezone: timezone || undefined, message: message && canonicalMessage(message) };
     const optionsOf = (found: Schedule) => ({ ...found, message: canonicalMessage(found.message) });

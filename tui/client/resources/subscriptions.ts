@@ -31,7 +31,8 @@ export class Subscriptions extends Groups<Subscription> {
     const { ifNotExists, ...options } = createOptions(given, 'subscription', 'subscriptions.put(name, { filter, … })');
     const call = { ...options, path: this.paths.one(name), body: encodeJson(request), repeatable: true };
     if (!ifNotExists) return this.calls.ask({ ...call, method: 'PUT' });
-    const [find, update] = [() => this.info(name, options), (patch: object) => this.update(name, patch, options)];
+    const find = () => this.info(name, options);
+    const update = (patch: object) => this.update(name, patch, options);
     const create = async () => {
       if (await find().catch(ignoring('subscription_not_found'))) throw new ChasquiError('subscription_exists');
       return this.put(name, request, options);

@@ -96,7 +96,9 @@ test('a settle shares its write with the receive that follows it, and leaves alo
 
 test('payloads and refusals outlive the read buffer, and calls use REST while a large answer arrives', () => {
   const { socket, call, arrive, answer } = open();
-  const [small, refused, large] = [call(receive), call(), call(receive)];
+  const small = call(receive);
+  const refused = call();
+  const large = call(receive);
   answer(2, '{"messages":[{"payload":2}]}\nhi');
   answer(3, '{"code":"forbidden"}', 403);
   const parts = ['{"messages":[{"payload":12}]}\n', ...'123456789'];
@@ -113,7 +115,8 @@ test('payloads and refusals outlive the read buffer, and calls use REST while a 
 test('an aborted send ends at once, and an aborted receive is cancelled and still gets its answer', () => {
   const { socket, call, written, answer } = open();
   const stop = new AbortController();
-  const [sent, polled] = [call({ signal: stop.signal }), call({ ...receive, signal: stop.signal })];
+  const sent = call({ signal: stop.signal });
+  const polled = call({ ...receive, signal: stop.signal });
   stop.abort();
   assert.equal([sent.outcomes, polled.outcomes, written.at(-1)], [['aborted'], [], 'cancel 3']);
   answer(2, '{}');
@@ -125,7 +128,8 @@ test('an aborted send ends at once, and an aborted receive is cancelled and stil
 test('a call times out at its own time, however short, and that fails the socket', () =>
   withClock(async (pass) => {
     const { socket, call, written } = open();
-    const [short, long] = [call({}, { timeoutMs: 20 }), call(receive, { timeoutMs: 600 })];
+    const short = call({}, { timeoutMs: 20 });
+    const long = call(receive, { timeoutMs: 600 });
     await pass(20);
     assert.equal([short.outcomes, socket.isUsable], [['timed out'], false]);
     await pass(575);

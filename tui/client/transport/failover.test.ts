@@ -280,7 +280,9 @@ test('a rolling restart under load loses no call and delivers nothing twice', ()
     const handled: number[] = [];
     const troubles: unknown[] = [];
     const work = client.queue('jobs').work((message) => void handled.push(message.json()), {
-      ...{ signal: stop.signal, concurrency: 4, leaseMs: 30_000 },
+      signal: stop.signal,
+      concurrency: 4,
+      leaseMs: 30_000,
       onError: (error) => troubles.push(error),
     });
     let isOver = false;

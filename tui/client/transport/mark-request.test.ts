@@ -7,7 +7,8 @@ import { withNode } from '../test/with-node.ts';
 
 test('in Cloudflare Workers a kept client sends, although the fetch of another request does not end', () =>
   withNode(async ({ url, tokenOf }) => {
-    const [reached, ended] = [gate(), gate()];
+    const reached = gate();
+    const ended = gate();
     let request = 0;
     const fetchOfRequest = async (address: string, init: RequestInit) => {
       if (request === 1) reached.open();

@@ -5,7 +5,8 @@ import { undiciPools } from './undici-pool.ts';
 
 test('a retry goes to a healthy node again, not to an untried node that has failed', async () => {
   const list = new NodeList({ nodes: ['http://a.invalid', 'http://b.invalid'], openPool: undiciPools() });
-  const [frozen, healthy] = [list.next(new Set()), list.next(new Set())];
+  const frozen = list.next(new Set());
+  const healthy = list.next(new Set());
   frozen.failed('does not answer', 3_600_000);
   assert.is(list.next(new Set([healthy])).url, healthy.url);
   healthy.failed('connection refused', 3_600_000);

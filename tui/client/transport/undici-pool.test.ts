@@ -39,7 +39,8 @@ test('a client with its own CA also trusts NODE_EXTRA_CA_CERTS, even if its Node
   withTemporaryFolder(async (folder) => {
     const make = (name: string) =>
       makeDevCertificates({ folder: join(folder, name), nodes: ['n'], hosts: ['127.0.0.1'], now: Date.now() });
-    const [extra, own] = [make('extra'), make('own')];
+    const extra = make('extra');
+    const own = make('own');
     const { cert, key } = extra.nodes.get('n')!;
     const server = createServer({ cert: readFileSync(cert), key: readFileSync(key) }, (_, response) =>
       response.end('{"status":"ok"}'),

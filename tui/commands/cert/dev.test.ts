@@ -15,7 +15,12 @@ test('cert dev makes what is missing, says what is where, and changes nothing th
     const [{ ca, nodes, made }] = rows;
     assert.is(made.length, 6);
     assert.equal(readdirSync(out).sort(), [
-      ...['ca.key.pem', 'ca.pem', 'node-n1.key.pem', 'node-n1.pem', 'node-n2.key.pem', 'node-n2.pem'],
+      'ca.key.pem',
+      'ca.pem',
+      'node-n1.key.pem',
+      'node-n1.pem',
+      'node-n2.key.pem',
+      'node-n2.pem',
     ]);
     assert.is(
       nodes[1].options,

@@ -17,7 +17,8 @@ test('users manage their own clients, and an admin chooses between users who hav
   withCommands(async (rig) => {
     const { run, url, folder } = rig;
     const asAdmin = `--url ${url} --token ${await adminToken(url, join(folder, 'data'))}`;
-    const [, ofBob] = [await connect(rig, 'ana', 'lamp'), await connect(rig, 'bob', 'lamp')];
+    await connect(rig, 'ana', 'lamp');
+    const ofBob = await connect(rig, 'bob', 'lamp');
     const names = async (options: string) => (await run(`client ls ${options}`)).rows.map(({ name }) => name);
     assert.equal([await names('--state connected'), await names(asAdmin)], [['ana/lamp'], ['ana/lamp', 'bob/lamp']]);
     assert.equal([await names('--state away'), await names(`--search !ANA ${asAdmin}`)], [[], ['bob/lamp']]);

@@ -13,7 +13,11 @@ const copy = (name: string, inSync: boolean, lag?: number) => ({
 });
 
 const cluster: Cluster = {
-  ...{ id: 'c', coordinator: 'zookeeper', coordinatorReachable: true, controller: 'n1', partitionCount: 2 },
+  id: 'c',
+  coordinator: 'zookeeper',
+  coordinatorReachable: true,
+  controller: 'n1',
+  partitionCount: 2,
   underReplicated: 2,
   refusingSends: 1,
   nodes: [

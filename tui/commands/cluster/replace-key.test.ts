@@ -62,10 +62,12 @@ test('streams, MQTT connections, leases and unfinished requests of signed tokens
       await run('queue create q');
       await run('queue send q 1');
       const create = async (words: string): Promise<string> => (await run(`token create ${words}`)).rows[0].token;
-      const [signed, short] = [await create('signed --consume --publish'), await create('short --consume --short')];
+      const signed = await create('signed --consume --publish');
+      const short = await create('short --consume --short');
       assert.is((await run(`queue receive q --lease 1h --token ${signed}`)).rows.length, 1);
       const follow = (token: string) => followEvents(`${url}/v1/feed?queue=q`, { token });
-      const [endingStream, stream] = [await follow(signed), await follow(short)];
+      const endingStream = await follow(signed);
+      const stream = await follow(short);
       const device = (secret: string) =>
         new PacketClient(addresses[1]!).connect({ username: 'ana', password: Buffer.from(secret) });
       const [endingDevice, ...devices] = await Promise.all([signed, short, password].map(device));

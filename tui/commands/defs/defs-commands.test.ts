@@ -105,7 +105,8 @@ test("a webhook's secret is never exported or shown, survives an apply, and ends
       run('defs apply -', { stdin: JSON.stringify({ queues: [{ name: 'q', ...options }] }), ...given });
     assert.match((await apply({ webhook })).err, 'A new webhook needs a webhookSecret');
     const whole = { webhook, webhookSecret, webhookConcurrency: 2 };
-    const [created, exported] = [await apply(whole, terminal), await run('defs export')];
+    const created = await apply(whole, terminal);
+    const exported = await run('defs export');
     assert.match(created.out, 'webhookSecret: "(secret)"');
     assert.not.match(created.out + exported.out, 'whsec');
     for (const same of [await run('defs apply -', { stdin: exported.out }), await apply({}), await apply(whole)])
@@ -127,9 +128,19 @@ test('a RabbitMQ file is applied as far as it has an equivalent, and the rest is
     assert.equal(
       rows.filter(({ action }) => action === 'skip').map(({ kind, name }) => `${kind} ${name}`),
       [
-        ...['exchange by-header', 'binding shop → by-header', 'queue mail:out', 'queue mail:out', 'queue invoices'],
-        ...['queue audit', 'queue audit', 'queue audit', 'permission billing', 'policy all', 'policy short'],
-        ...['topic_permission billing', 'shovel to-cloud'],
+        'exchange by-header',
+        'binding shop → by-header',
+        'queue mail:out',
+        'queue mail:out',
+        'queue invoices',
+        'queue audit',
+        'queue audit',
+        'queue audit',
+        'permission billing',
+        'policy all',
+        'policy short',
+        'topic_permission billing',
+        'shovel to-cloud',
       ],
     );
     const [{ users, queues, subscriptions, grants }] = (await run('defs export --json')).rows;
@@ -155,13 +166,11 @@ test('a file is read the same with a byte order mark, other line ends, UTF-16, a
   const yaml = 'queues:\n  - name: a\n    description: Perú\n';
   const utf16 = Buffer.from(`\ufeff${yaml}`, 'utf16le');
   const spellings = [
-    ...[
-      `\ufeff${yaml}`,
-      yaml.replaceAll('\n', '\r\n'),
-      yaml.replaceAll('\n', '\r'),
-      utf16,
-      Buffer.from(utf16).swap16(),
-    ],
+    `\ufeff${yaml}`,
+    yaml.replaceAll('\n', '\r\n'),
+    yaml.replaceAll('\n', '\r'),
+    utf16,
+    Buffer.from(utf16).swap16(),
     'queues:\n  - <<: &common { description: Perú }\n    name: a\n',
     JSON.stringify({ queues: [{ name: 'a', description: 'Perú' }] }, null, '\t'),
   ];

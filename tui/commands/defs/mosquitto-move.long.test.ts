@@ -53,7 +53,8 @@ async function startMosquitto(folder: string, url: string) {
 
 async function move({ run, folder, addresses }: CommandRig): Promise<void> {
   const [port] = await freePorts(1);
-  const [oldUrl, newUrl] = [`mqtt://127.0.0.1:${port}`, addresses[1]!];
+  const oldUrl = `mqtt://127.0.0.1:${port}`;
+  const newUrl = addresses[1]!;
   const page = /\n#+ Moving from Mosquitto\n(.+?)(?:\n## |$)/s
     .exec(readFileSync('docs/coming-from.md', 'utf8'))![1]!
     .replace(/188[34]/g, (found) => new URL(found === '1883' ? oldUrl : newUrl).port)

@@ -15,9 +15,22 @@ const aclFile = 'tui/commands/defs/test/mosquitto.acl';
 /** The file has no `user` line for bob. The empty name is an anonymous client. */
 const users = ['door', 'panel', 'bob', ''];
 const names = [
-  ...['home', 'home/door', 'home/door/front', 'home/door/front/bell', 'home/hall light/state', 'weather/today'],
-  ...['weather/station/1', '/devices/door', '/devices/door/1', '/devices/panel/1', 'phones/door', 'phones/bob/1'],
-  ...['phones/bobby/1', 'status/id-door/online', 'status/id-/online', 'status/id-bob/offline'],
+  'home',
+  'home/door',
+  'home/door/front',
+  'home/door/front/bell',
+  'home/hall light/state',
+  'weather/today',
+  'weather/station/1',
+  '/devices/door',
+  '/devices/door/1',
+  '/devices/panel/1',
+  'phones/door',
+  'phones/bob/1',
+  'phones/bobby/1',
+  'status/id-door/online',
+  'status/id-/online',
+  'status/id-bob/offline',
 ];
 const filters = ['#', 'home/#', '+/door/+', '/devices/#', 'phones/+/1', 'weather/today'];
 

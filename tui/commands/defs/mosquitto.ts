@@ -213,7 +213,8 @@ const denialAgainst = (filter: string, denials: readonly Rule[]) =>
 /** Whether some topic name may match both filters. A level with `%u` or `%c` may be anything. */
 function overlap(a: string, b: string): boolean {
   if (/^[+#]/.test(a) && b.startsWith('$')) return false;
-  const [left, right] = [a.split('/'), b.split('/')];
+  const left = a.split('/');
+  const right = b.split('/');
   for (let index = 0; index < Math.max(left.length, right.length); index++) {
     const pair = [left[index], right[index]];
     if (pair.includes('#')) return true;

@@ -5,9 +5,21 @@ import { grantPatterns } from './rabbitmq-rules.ts';
 
 test('a permission becomes grants only if they allow no more than it does', () => {
   const expected = {
-    ...{ '.*': ['*'], '^.*$': ['*'], '': [], '^$': [], '^a$': ['a'], '^a': ['a*'], '^a\\..*': ['a.*'] },
-    ...{ '^a$|^b-.*': ['a', 'b-*'], '^(?:a|b).*': ['a*', 'b*'], '^(a|b.*)$': ['a', 'b*'] },
-    ...{ a: undefined, '^a*': undefined, '^a.+': undefined, '^[ab]$': undefined, '^a$|b': undefined },
+    '.*': ['*'],
+    '^.*$': ['*'],
+    '': [],
+    '^$': [],
+    '^a$': ['a'],
+    '^a': ['a*'],
+    '^a\\..*': ['a.*'],
+    '^a$|^b-.*': ['a', 'b-*'],
+    '^(?:a|b).*': ['a*', 'b*'],
+    '^(a|b.*)$': ['a', 'b*'],
+    a: undefined,
+    '^a*': undefined,
+    '^a.+': undefined,
+    '^[ab]$': undefined,
+    '^a$|b': undefined,
   };
   for (const [expression, patterns] of Object.entries(expected))
     assert.equal(grantPatterns(expression), patterns, expression);

@@ -133,7 +133,8 @@ class RabbitMqConversion extends Conversion {
   /** Converts a binding to a filter, and stores it for `#convertQueue`. */
   #convertBinding(entry: Entry): void {
     const { source, destination, destination_type: target, routing_key: key = '' } = entry.item;
-    const [exchange, queue] = [`${entry.vhost}/${source}`, `${entry.vhost}/${destination}`];
+    const exchange = `${entry.vhost}/${source}`;
+    const queue = `${entry.vhost}/${destination}`;
     const builtIn = builtInExchanges.get(String(source));
     if (builtIn !== undefined && !this.#topics.has(exchange)) this.#convertExchange(entry, String(source), builtIn);
     const { name, type } = this.#topics.get(exchange) ?? {};

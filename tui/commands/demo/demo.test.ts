@@ -11,7 +11,9 @@ import { runTraffic } from './traffic.ts';
 const namesOf = (items: readonly { readonly name: string }[]) => items.map(({ name }) => name);
 
 async function everything({ queues, topics, subscriptions, schedules }: Chasqui): Promise<string[]> {
-  const [q, t, s] = [await queues.list(), await topics.list(), await subscriptions.list()];
+  const q = await queues.list();
+  const t = await topics.list();
+  const s = await subscriptions.list();
   return [
     ...namesOf(q.queues),
     ...namesOf(t.topics),

@@ -92,7 +92,8 @@ async function followRedrive(
   ids: readonly string[],
   context: CommandContext,
 ): Promise<number> {
-  let [redriven, looked] = [0, 0];
+  let redriven = 0;
+  let looked = 0;
   const soFar = () => `${countText(redriven, 'dead letter')} ready again`;
   try {
     using progress = new ProgressLine(context);

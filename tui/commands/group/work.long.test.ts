@@ -110,7 +110,8 @@ function waitingProgram(rig: CommandRig): {
   readonly pidFile: string;
   readonly go: () => void;
 } {
-  const [pidFile, goFile] = [join(rig.folder, 'pid'), join(rig.folder, 'go')];
+  const pidFile = join(rig.folder, 'pid');
+  const goFile = join(rig.folder, 'go');
   const script = `echo $$ > '${pidFile}.new'; mv '${pidFile}.new' '${pidFile}'; while [ ! -e '${goFile}' ]; do sleep 0.05; done`;
   return { args: ['--', 'sh', '-c', script], pidFile, go: () => writeFileSync(goFile, '') };
 }
@@ -184,7 +185,8 @@ test('after --stop-grace a program is ended, and its message is given back witho
     const { child, ended, err } = work(
       '--stop-grace',
       '10ms',
-      ...[...args.slice(0, -1), `trap 'exit 0' TERM; ${args.at(-1)}`],
+      ...args.slice(0, -1),
+      `trap 'exit 0' TERM; ${args.at(-1)}`,
     );
     await waitUntil('the program runs', () => existsSync(pidFile));
     child.kill('SIGTERM');

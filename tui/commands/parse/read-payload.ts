@@ -75,7 +75,8 @@ export async function* readPayloadLines(
 /** Splits input that ends with a line feed into numbered payload lines. `before` is the number of earlier lines. */
 function splitLines(bytes: Buffer, before: number): { readonly lines: PayloadLine[]; readonly count: number } {
   const lines: PayloadLine[] = [];
-  let [start, count] = [0, 0];
+  let start = 0;
+  let count = 0;
   for (let end = bytes.indexOf('\n'); end >= 0; end = bytes.indexOf('\n', start)) {
     // Files that were joined with `cat` each bring their byte order mark.
     const text = withoutMark(bytes.subarray(start, bytes[end - 1] === 0x0d && end > start ? end - 1 : end));

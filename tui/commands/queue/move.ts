@@ -23,7 +23,8 @@ export const move = defineCommand({
   view: () => text(({ moved, left }: Moved) => `Moved ${countText(moved, 'message')}, ${left} left.`),
   async run({ args: { from, to }, options: { count = Number.POSITIVE_INFINITY }, context: { client, call, note } }) {
     if (from === to) throw usageError('Name two different queues.');
-    const [{ queues }, target] = [await client(), (await client()).queue(to)];
+    const { queues } = await client();
+    const target = (await client()).queue(to);
     // Messages that die again may come back meanwhile, so the end is fixed now.
     const total = Math.min(count, (await queues.info(from, call)).counts.ready);
     let moved = 0;

@@ -48,7 +48,9 @@ export function clusterSettings(
     peerListen: given.peerListen ?? defaults.peerListen,
     peerAdvertise: given.peerAdvertise,
     secret: secretOf(given.clusterSecretFile, env[secretVariable]),
-    ...{ expectNodes, copies, minInSync },
+    expectNodes,
+    copies,
+    minInSync,
     ...((given.copies ?? given.minInSync) !== undefined && {
       given: { copies: given.copies, minInSync: given.minInSync },
     }),

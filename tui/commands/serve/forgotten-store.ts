@@ -20,7 +20,8 @@ const storeFiles = ['chasqui.db', 'store.json', join('n1', 'chasqui.db')];
 export function refuseForgottenStore(now: StorePlace, before: StorePlace): void {
   const hasData = (data: string): boolean => storeFiles.some((file) => existsSync(join(data, file)));
   refuse(now.data, before.data, hasData);
-  const [file, fileBefore] = [sqliteFile(now), sqliteFile(before)];
+  const file = sqliteFile(now);
+  const fileBefore = sqliteFile(before);
   if (file !== undefined && fileBefore !== undefined) refuse(file, fileBefore, existsSync);
 }
 

@@ -49,7 +49,8 @@ test('a stopped node moves from SQLite to PostgreSQL, from there to MariaDB and 
         assert.is(copied.exitCode, 0, copied.err);
         const verified = await storage('verify', to);
         assert.is(verified.exitCode, 0, verified.err);
-        const [there, here] = [await storage('info', to), await storage('info', from)];
+        const there = await storage('info', to);
+        const here = await storage('info', from);
         assert.is(there.rows[0].entries, here.rows[0].entries);
         assert.is((await storage('renew', to)).rows[0].before, there.rows[0].storageId);
       }

@@ -20,11 +20,9 @@ test('the store of a node that runs is left alone; a stopped one is shown, verif
     const to = `sqlite:${join(folder, 'copy.db')}`;
     const toFile = join(folder, 'to.url');
     await writeFile(toFile, `${to}\n`);
-    const [info, verified, copied] = [
-      await storage('info'),
-      await storage('verify'),
-      await storage('copy', '--to-file', toFile),
-    ];
+    const info = await storage('info');
+    const verified = await storage('verify');
+    const copied = await storage('copy', '--to-file', toFile);
     assert.equal([info.exitCode, verified.exitCode, copied.exitCode], [0, 0, 0], copied.err);
     assert.is(info.rows[0].durability.synchronous, 'FULL');
     assert.is(verified.rows.length, info.rows[0].copies);

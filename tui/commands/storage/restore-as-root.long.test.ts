@@ -10,7 +10,8 @@ const test = testUnless(process.getuid?.() === 0 ? undefined : 'needs root');
 
 test('files that root restores belong to the owner of the data folder', () =>
   withTemporaryFolder(async (folder) => {
-    const [data, file] = [join(folder, 'data'), join(folder, 'backup.db')];
+    const data = join(folder, 'data');
+    const file = join(folder, 'backup.db');
     const storage = openStorage(`sqlite:${file}`);
     await storage.open();
     await storage.close();

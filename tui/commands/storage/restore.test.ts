@@ -10,7 +10,8 @@ import { runCommandLine } from '../test/with-commands.ts';
 
 test('a backup is verified and restored over a store or into an empty folder, but never while the node runs', () =>
   withTemporaryFolder(async (folder) => {
-    const [data, file] = [join(folder, 'data'), join(folder, 'backup.db')];
+    const data = join(folder, 'data');
+    const file = join(folder, 'backup.db');
     const storage = (verb: string, ...args: string[]) => runCommandLine(['storage', verb, ...args]);
     const ann = { user: 'ann', admin: false };
     const node = await startNode(testNodeSettings(data));
@@ -45,7 +46,8 @@ test('a backup is verified and restored over a store or into an empty folder, bu
 
 test('a backup is put back also where the store has a folder of its own and the node has none yet', () =>
   withTemporaryFolder(async (folder) => {
-    const [file, store] = [join(folder, 'backup.db'), `sqlite:${join(folder, 'stores', 'chasqui.db')}`];
+    const file = join(folder, 'backup.db');
+    const store = `sqlite:${join(folder, 'stores', 'chasqui.db')}`;
     const storage = openStorage(`sqlite:${file}`);
     await storage.open();
     await storage.close();
@@ -57,7 +59,8 @@ test('a backup is put back also where the store has a folder of its own and the 
 test('an invalid backup or target is named, and the old store stays', () =>
   withTemporaryFolder(async (folder) => {
     const store = join(folder, 'chasqui.db');
-    const [empty, foreign] = [join(folder, 'empty'), join(folder, 'foreign')];
+    const empty = join(folder, 'empty');
+    const foreign = join(folder, 'foreign');
     writeFileSync(store, 'a store');
     writeFileSync(empty, '');
     writeFileSync(foreign, 'no database at all');

@@ -29,7 +29,10 @@ export function memoryShell(given: ShellGiven = {}): MemoryShell {
   const { stdin = '', terminal = {}, answers = [], readerLeavesAfter = Number.POSITIVE_INFINITY } = given;
   const interrupts = new Set<(signal: Interrupt) => void>();
   const questions: string[] = [];
-  let [out, err, writes, answered] = ['', '', 0, 0];
+  let out = '';
+  let err = '';
+  let writes = 0;
+  let answered = 0;
   const answer = async (question: string): Promise<string | undefined> => {
     questions.push(question);
     return answers[answered++];

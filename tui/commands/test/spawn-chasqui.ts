@@ -42,7 +42,8 @@ function spawnProgram(file: string, args: readonly string[], given: SpawnGiven):
     detached,
     stdio: ['pipe', 'pipe', 'pipe', ...(ipc ? ['ipc' as const] : [])],
   });
-  let [out, err] = ['', ''];
+  let out = '';
+  let err = '';
   child.stdout!.setEncoding('utf8').on('data', (text: string) => {
     out += text;
   });

@@ -9,7 +9,8 @@ export const isFull = (user: User, name: QuotaName): boolean =>
 /** Formats the use of a quota and its limit, if there is one: `3 of 10`. */
 export function useText(user: User, name: QuotaName): string {
   const format = quotaOptions[name].type === 'size' ? bytesText : String;
-  const [used, limit] = [user.used?.[name], user[name]];
+  const used = user.used?.[name];
+  const limit = user[name];
   return `${used === undefined ? '?' : format(used)}${limit ? ` of ${format(limit)}` : ''}`;
 }
 

@@ -131,7 +131,8 @@ function namedEntries(screen: Screen, here: readonly Action[], typed: string): E
 
 /** How well typed text fits a name. 0 is best, and -1 is no match. */
 function rank(typed: string, { name, about }: Entry): number {
-  const [wanted, text] = [typed.toLowerCase(), name.toLowerCase()];
+  const wanted = typed.toLowerCase();
+  const text = name.toLowerCase();
   const matches = matcher(typed);
   let position = 0;
   const hasLettersInOrder = [...wanted].every((letter) => {

@@ -10,7 +10,9 @@ export function nextRuns(screen: Screen, typed: Values, before: Values): Reading
   const isReplaced = (name: string, by: string) =>
     typed[name] === before[name] && typed[by] && typed[by] !== before[by];
   const read = (name: string, by: string) => (!isReplaced(name, by) && typed[name]?.trim()) || undefined;
-  const [cron, timezone, every] = [read('cron', 'every'), read('timezone', 'every'), read('every', 'cron')];
+  const cron = read('cron', 'every');
+  const timezone = read('timezone', 'every');
+  const every = read('every', 'cron');
   if (!cron && !every) return { value: 'Fill in Cron or Every to see the next runs.' };
   const fetch = async (call: CallOptions) => {
     const timing = defined({ cron, timezone, everyMs: every ? parseDuration(every) : undefined });

@@ -12,7 +12,8 @@ const kinds = {
 
 /** Shows a token or a webhook's secret, which cannot be fetched again, with the keys that copy and save it. */
 export function showSecret(screen: Screen, kind: keyof typeof kinds, name: string, value: string): void {
-  const [title, advice] = [`${kinds[kind][0]} ${name}`, `This ${kind} is shown only once. ${kinds[kind][1]}`];
+  const title = `${kinds[kind][0]} ${name}`;
+  const advice = `This ${kind} is shown only once. ${kinds[kind][1]}`;
   const lines = (width: number) => [
     ...paragraph(advice, width, 'warn'),
     [],

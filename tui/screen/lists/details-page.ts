@@ -35,7 +35,8 @@ export function detailsPage<Row>(screen: Screen, parts: Parts<Row>): Page {
     layout: (area) => {
       const row = list.selected;
       if (row === undefined) return [[list, area]];
-      const [listRows, spare] = [list.rows.length + 3, parts.spare?.(screen, row)];
+      const listRows = list.rows.length + 3;
+      const spare = parts.spare?.(screen, row);
       const factRows = factLines(parts.details(screen, row).facts, Math.min(74, area.width - 2)).length + 2;
       const beside = place([list, details], splitColumns(area, area.width - 76));
       if (area.width >= sideBySideWidth) return withSpare(beside, Math.max(listRows, factRows), spare);

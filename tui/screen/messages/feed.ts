@@ -101,7 +101,8 @@ class Feed implements Page {
     try {
       if (last.search !== search || last.among !== this.#rows) {
         const matches = messageMatcher(search, this.#screen.connection.now());
-        const [examined, matched] = [new Set(last.search === search ? last.among : []), new Set(last.rows)];
+        const examined = new Set(last.search === search ? last.among : []);
+        const matched = new Set(last.rows);
         const rows = this.#rows.filter((row) => (examined.has(row) ? matched.has(row) : matches(row)));
         this.#found = { search, among: this.#rows, rows };
       }

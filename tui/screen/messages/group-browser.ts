@@ -103,7 +103,8 @@ export class GroupBrowser {
 
   /** The actions of the list and of the inspector. Only the inspector passes `onDone`. */
   #actionsOn(messages: readonly Message[], onDone?: () => void): Action[] {
-    const [screen, group] = [this.#screen, this.#group];
+    const screen = this.#screen;
+    const group = this.#group;
     if (this.#tab === 'live') return [sendCopyAction(screen, messages, group.name)];
     return [
       this.#retry(onDone ? messages : this.pane.marked, onDone),

@@ -33,7 +33,8 @@ const dayOf = (instant: string): string => new Date(instant).toLocaleDateString(
  * clients of its address. `isLatest` is for the newest message of an address: it has no history, and changes often.
  */
 export function lifeLines(screen: Screen, message: Message, width: number, isLatest = false): Line[] {
-  const [now, day] = [screen.connection.now(), dayOf(message.publishedAt)];
+  const now = screen.connection.now();
+  const day = dayOf(message.publishedAt);
   const zone = zoneSuffix(new Date(message.publishedAt));
   const time = isLatest ? '' : `published ${day} ${preciseTime(message.publishedAt)}${zone}, `;
   const lines = hanging([span(' ● ', 'accent')], time + senderText(message, now), width);

@@ -37,7 +37,11 @@ export class Passing {
 
   /** Returns the messages, newest first. The feed stays open for as long as each frame reads it. */
   read(group: Group, perSecond: number, search: string, isPaused: boolean): Reading<readonly Message[]> {
-    if (group.name !== this.#name) [this.#name, this.#rows, this.isSample] = [group.name, [], false];
+    if (group.name !== this.#name) {
+      this.#name = group.name;
+      this.#rows = [];
+      this.isSample = false;
+    }
     // The signal of a poll's last request aborts when the poll ends.
     const open = ({ signal }: { readonly signal: AbortSignal }) =>
       new Promise<void>((onOpen, fail) => {
@@ -71,7 +75,8 @@ export class Passing {
   async #follow(group: Group, perSecond: number, options: { signal: AbortSignal; onOpen(): void }): Promise<void> {
     const pauseMs = Math.min(500, (500 * perSecondMax) / perSecond);
     while (!options.signal.aborted) {
-      let [weight, since] = [0, performance.now()];
+      let weight = 0;
+      let since = performance.now();
       // The messages that passed while the feed was closed are missing.
       let skipped = Number.NaN;
       const onDropped = (count = Number.NaN): void => {
@@ -82,7 +87,10 @@ export class Passing {
         const message = toMessage(passed.toJSON());
         this.#add(message, skipped);
         skipped = 0;
-        if (performance.now() - since > 950) [weight, since] = [0, performance.now()];
+        if (performance.now() - since > 950) {
+          weight = 0;
+          since = performance.now();
+        }
         weight += 1 + message.bytes.length / 10_000;
         this.isSample ||= weight > perSecondMax;
         this.#screen.redraw();

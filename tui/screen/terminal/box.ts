@@ -56,7 +56,9 @@ export function withBorder({ title, foot = [], lines }: Box, size: Size, isFocus
   if (size.height === 1) return [fitLine(lines[0] ?? [], width)];
   const border = (text: string) => span(text, isFocused ? 'border-focused' : 'border');
   const rule = (beside: Line) => border('─'.repeat(Math.max(0, width - lineWidth(beside))));
-  const [upper, lower, side] = [borderLabel(title, width), borderLabel(foot, width), border('│')];
+  const upper = borderLabel(title, width);
+  const lower = borderLabel(foot, width);
+  const side = border('│');
   return [
     [border('╭'), ...upper, rule(upper), border('╮')],
     ...Array.from({ length: height }, (_, row) => [side, ...fitLine(lines[row] ?? [], width), side]),

@@ -29,7 +29,8 @@ test('a character that is cut through leaves blanks on both sides', () => {
 
 test('blanks take no escape sequences, unless their style can be seen', () => {
   const painted = (...line: ReturnType<typeof span>[]) => paintLine(line, { colors: 16 }).replaceAll('\u001b', '');
-  const [zero, gap] = [span('·', 'muted'), span('  ')];
+  const zero = span('·', 'muted');
+  const gap = span('  ');
   assert.is(painted(zero, gap, zero, gap), '[2m·  ·[22m  ');
   assert.is(painted(span('a', 'proposed'), gap, span('b', 'proposed')), '[7ma[27m  [7mb[27m');
   assert.is(painted(zero, span(' ', 'proposed')), '[2m·[22m[7m [27m');

@@ -81,7 +81,8 @@ function sliceText(text: string, from: number, to: number): string {
 
 /** Converts a line to terminal output. All text passes through here, and no control character gets past. */
 export function paintLine(line: Line, look: Look): string {
-  let [painted, blanks] = ['', ''];
+  let painted = '';
+  let blanks = '';
   let last: readonly string[] = [];
   for (const each of line.filter(({ text }) => text !== '')) {
     const style = styleOf(each, look);
@@ -91,7 +92,11 @@ export function paintLine(line: Line, look: Look): string {
       continue;
     }
     const between = showsOnBlanks(style) ? [] : style;
-    if (blanks !== '') [painted, last, blanks] = [painted + styleChange(last, between) + blanks, between, ''];
+    if (blanks !== '') {
+      painted += styleChange(last, between) + blanks;
+      last = between;
+      blanks = '';
+    }
     painted += styleChange(last, style) + (look.isAscii ? toAscii(rowText(each.text)) : rowText(each.text));
     last = style;
   }

@@ -77,13 +77,15 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
  * requests have left. A frame waits longer if an answer is about to replace it, or if no key has caused it.
  */
 function soon(show: (frame: Frame) => void): (frame: Frame) => void {
-  let [shownMoment, dueAt] = ['', Infinity];
+  let shownMoment = '';
+  let dueAt = Infinity;
   let timer: NodeJS.Timeout | undefined;
   return (frame) => {
     const now = performance.now();
     dueAt = Math.min(dueAt, now + (frame.isLoading || frame.moment === shownMoment ? 35 : 2));
     const flush = (): void => {
-      [shownMoment, dueAt] = [frame.moment, Infinity];
+      shownMoment = frame.moment;
+      dueAt = Infinity;
       show(frame);
     };
     clearTimeout(timer);

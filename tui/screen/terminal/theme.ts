@@ -4,8 +4,13 @@ const bold = 1;
 const dim = 2;
 const underline = 4;
 const inverse = 7;
-/** The terminal's own colours, which follow its theme. */
-const [red, green, yellow, blue, magenta, cyan] = [31, 32, 33, 34, 35, 36];
+// The terminal's own colours, which follow its theme.
+const red = 31;
+const green = 32;
+const yellow = 33;
+const blue = 34;
+const magenta = 35;
+const cyan = 36;
 
 /** The SGR parameters for each kind of text. */
 const styles = {

@@ -29,13 +29,21 @@ export const recordMap = (records: MemberNote['records']) =>
 
 /** The view of a coordinator that has no data, apart from `changes`. */
 export const viewOf = (changes: Partial<CoordinatorView> = {}): CoordinatorView => ({
-  ...{ cluster: undefined, history: firstHistory, records: new Map(), nodes: new Map(), stores: new Map() },
-  ...{ stamps: new Map(), request: undefined, announcements: [] },
+  cluster: undefined,
+  history: firstHistory,
+  records: new Map(),
+  nodes: new Map(),
+  stores: new Map(),
+  stamps: new Map(),
+  request: undefined,
+  announcements: [],
   ...changes,
 });
 
 export const contentOf = (changes: Partial<CopyContent> = {}): CopyContent => ({
-  ...{ definitions: [], catalogApplied: 0, catalogSeen: 0 },
+  definitions: [],
+  catalogApplied: 0,
+  catalogSeen: 0,
   ...changes,
 });
 
@@ -54,8 +62,13 @@ export function copyOf(
 /** The note of a member of a cluster of the nodes a, b and c. */
 export const noteOf = (node: string, changes: Partial<MemberNote> = {}): MemberNote => ({
   ...blankNote,
-  ...{ place: 'zookeeper://zk/chasqui', cluster, node, storageId: `${node}-store`, bootSequence: 1 },
-  ...{ records: everywhere(recordOn(['a', 'b', 'c'])), token: `${node}-token` },
+  place: 'zookeeper://zk/chasqui',
+  cluster,
+  node,
+  storageId: `${node}-store`,
+  bootSequence: 1,
+  records: everywhere(recordOn(['a', 'b', 'c'])),
+  token: `${node}-token`,
   ...changes,
 });
 

@@ -11,8 +11,16 @@ import { EventStream } from './event-stream.ts';
 import { SentEvents } from './sent-events.ts';
 
 const delivery = (n: number): Delivery => ({
-  ...{ id: `1-${n}`, publishedAt: 0, publishedBy: 'bob', contentType: 'application/json', headers: [], key: '' },
-  ...{ payload: Buffer.from(`${n}`), lease: `lease-${n}`, attempt: 1, leaseUntil: 600_000 },
+  id: `1-${n}`,
+  publishedAt: 0,
+  publishedBy: 'bob',
+  contentType: 'application/json',
+  headers: [],
+  key: '',
+  payload: Buffer.from(`${n}`),
+  lease: `lease-${n}`,
+  attempt: 1,
+  leaseUntil: 600_000,
 });
 
 /** A fake connection whose backpressure the test controls. */
@@ -70,7 +78,8 @@ async function withStream(body: (streaming: Streaming) => Promise<void>): Promis
   const gone = new AbortController();
   const released: string[] = [];
   let asked = 0;
-  let [now, setBy] = [0, 0];
+  let now = 0;
+  let setBy = 0;
   const calls: Partial<GroupCalls> = {
     receive: (_actor, _name, _request, signal) => {
       asked += 1;
@@ -84,8 +93,14 @@ async function withStream(body: (streaming: Streaming) => Promise<void>): Promis
   const tools = { calls: calls as GroupCalls, log: {} as never, steady: () => now, stopping: gone.signal };
   const source = new GroupConsumer(alice, 'q', tools);
   const options = {
-    ...{ path: 'queues/q', group: 'q', source, identity: alice, autoAck: false },
-    ...{ max: 10, leaseMs: undefined, consumer: 'alice' },
+    path: 'queues/q',
+    group: 'q',
+    source,
+    identity: alice,
+    autoAck: false,
+    max: 10,
+    leaseMs: undefined,
+    consumer: 'alice',
   };
   const edge = {
     clock: { now: () => now + setBy, steady: () => now },

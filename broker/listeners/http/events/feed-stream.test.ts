@@ -19,7 +19,8 @@ interface Rig extends BrokerEdge {
 
 const withFeed = (body: (rig: Rig) => Promise<void>) =>
   withBrokerEdge(async (edge) => {
-    const [ann, bob] = [await edge.as('ann'), await edge.as('bob')];
+    const ann = await edge.as('ann');
+    const bob = await edge.as('bob');
     await ann('POST', '/v1/queues', { json: { name: 'q', private: true } });
     await ann('PUT', '/v1/grants/bob/q', { json: { rights: ['watch'] } });
     const url = await edge.app.listen({ host: '127.0.0.1', port: 0 });
@@ -136,7 +137,9 @@ test('a stream ends with its right: before the next message, or at the next hear
 
 test('a ticket and its stream end with the session, and a ticket ends with the right', () =>
   withFeed(async ({ ann, bob, call, view, ticketOf }) => {
-    const [viewer, ofAnn, ofBob] = [await view(ann), await ticketOf(ann), await ticketOf(bob)];
+    const viewer = await view(ann);
+    const ofAnn = await ticketOf(ann);
+    const ofBob = await ticketOf(bob);
     await ann('DELETE', '/v1/grants/bob/q');
     await ann('DELETE', '/v1/sessions');
     assert.is(await endOf(viewer), 'invalid_token');
@@ -149,7 +152,8 @@ test('a ticket expires after a minute or with its token, and an open stream outl
   withFeed(async ({ bob, call, send, view, ticketOf, clock }) => {
     const codeOf = async (ticket: string) =>
       (await call('GET', `/v1/feed?queue=q&waitMs=0&ticket=${ticket}`, asStream)).body.code;
-    const [viewer, early] = [await view(bob), await ticketOf(bob)];
+    const viewer = await view(bob);
+    const early = await ticketOf(bob);
     clock.setBy = limits.feedTicketMs - 1;
     assert.is(await codeOf(early), undefined);
     clock.setBy += 1;

@@ -34,7 +34,13 @@ class Story extends History {
     const { epoch = 1, nonce = this.deliveries.length, forMs = 1, ...rest } = changes;
     const times = { askedAt: this.#tick(), receivedAt: this.#tick() };
     const delivery: Delivery = {
-      ...{ group: 'q', via: 'n1', id: `7-${offset}`, payload, attempt: 1, place: 0, ...times },
+      group: 'q',
+      via: 'n1',
+      id: `7-${offset}`,
+      payload,
+      attempt: 1,
+      place: 0,
+      ...times,
       lease: `7.3.${offset}.0.9.1.${epoch}.${nonce}.tag`,
       leaseUntil: times.receivedAt + forMs,
       ...rest,
@@ -160,7 +166,8 @@ test('a delivery by the same leader while the earlier lease was good is leased t
 
 test('two leases that both acked a message are told', () => {
   const story = confirmedOne();
-  const [first, second] = [story.came('a-1', 1), story.came('a-1', 1)];
+  const first = story.came('a-1', 1);
+  const second = story.came('a-1', 1);
   assert.equal(story.settled(first).settled(second).ended(1), ['settledTwice']);
 });
 

@@ -16,7 +16,13 @@ test('with a node on each kind of store, killed and paused leaders and databases
   const faults = [killLeader, pauseLeaderBriefly, stoppedForLong, databaseKilled, emptyDisk];
   const told: string[] = [];
   const report = await runClusterFaults({
-    ...{ seed: 2, nodes: 3, more: 0, isRoot: false, databases: true, sharesMachine: true, plan: { faults } },
+    seed: 2,
+    nodes: 3,
+    more: 0,
+    isRoot: false,
+    databases: true,
+    sharesMachine: true,
+    plan: { faults },
     tell: (text) => told.push(text),
   });
   for (const line of describeReport(report)) console.log(line);

@@ -55,10 +55,8 @@ export const cutInHalves: Fault = (storm, random) => {
   const { nodes, servers } = placesOf(storm);
   const all = [shuffled(random, nodes), shuffled(random, servers)];
   const size = random.between(1, nodes.length - 1);
-  const [one, other] = [
-    all.map((names, index) => names.slice(0, index === 0 ? size : 1)),
-    all.map((names, index) => names.slice(index === 0 ? size : 1)),
-  ];
+  const one = all.map((names, index) => names.slice(0, index === 0 ? size : 1));
+  const other = all.map((names, index) => names.slice(index === 0 ? size : 1));
   const [side, rest] = random.chance(0.5)
     ? [
         [...one[0]!, ...one[1]!],
@@ -69,8 +67,10 @@ export const cutInHalves: Fault = (storm, random) => {
         [...other[0]!, ...one[1]!],
       ];
   return cutFor(storm, random, {
-    ...{ kind: 'link cut in halves', detail: `${side.join(', ')} | ${rest.join(', ')}` },
-    ...{ links: between(side, rest), affected: storm.map.partitions },
+    kind: 'link cut in halves',
+    detail: `${side.join(', ')} | ${rest.join(', ')}`,
+    links: between(side, rest),
+    affected: storm.map.partitions,
   });
 };
 

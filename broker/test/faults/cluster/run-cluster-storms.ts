@@ -39,7 +39,11 @@ export async function runClusterStorms(options: StormOptions): Promise<boolean> 
   for (let seed = first; seed < first + options.seeds; seed++) {
     const nodes = options.nodes ?? 3 + (seed % 2);
     const report = await runClusterFaults({
-      ...{ seed, nodes, more: 5 - nodes, isRoot: lacksRoot === undefined, databases: options.databases },
+      seed,
+      nodes,
+      more: 5 - nodes,
+      isRoot: lacksRoot === undefined,
+      databases: options.databases,
       mqtt: options.mqtt,
       plan: { stormMs: options.minutes * 60_000, apart: options.apart },
       ...(options.quiet ? {} : { tell: (text: string) => console.log(text) }),

@@ -117,7 +117,8 @@ export class Device implements Participant, Receiver {
   /** Invents a message. The ledger then allows it in the log, at most once. */
   #compose(): Outgoing {
     const { ledger, time } = this.#world;
-    const [name, text] = [`meter-${this.#random.between(0, 1)}/a`, `${this.name}/${this.#texts++}`];
+    const name = `meter-${this.#random.between(0, 1)}/a`;
+    const text = `${this.name}/${this.#texts++}`;
     ledger.sendAsked(text, { target: name, dueAt: 0, dedupId: undefined, at: time.now });
     ledger.sendUnknown(text);
     return { name, text, isReceived: false };

@@ -71,7 +71,9 @@ export class Planner implements Participant {
   #message(name: string): ScheduleMessage {
     const random = this.#random;
     return {
-      ...{ payload: Buffer.from(scheduledPayload + name), contentType: 'text/plain', headers: [] },
+      payload: Buffer.from(scheduledPayload + name),
+      contentType: 'text/plain',
+      headers: [],
       key: random.pick(['', name]),
       ...random.pick([{}, {}, { delayMs: 300 }, { ttlMs: 800 }, { priority: 5 }, { maxAttempts: 1 }]),
     };

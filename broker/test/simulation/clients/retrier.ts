@@ -36,7 +36,8 @@ export class Retrier implements Participant {
 
   async #retry({ calls, missing }: GroupKind, name: string): Promise<void> {
     const { world } = this.#around;
-    const [delayed, isChosen] = [this.#random.chance(0.1), this.#random.chance(0.4)];
+    const delayed = this.#random.chance(0.1);
+    const isChosen = this.#random.chance(0.4);
     if (delayed) this.#hurried.add(name);
     await attempt(world, `retrier retries ${name}`, [missing, 'message_not_found'], async (router) => {
       const query = { state: this.#random.pick(['retrying', 'scheduled'] as const), limit: 5, withErrors: true };

@@ -44,7 +44,8 @@ export class ClusterMembers implements NodesHere {
       ]),
     );
     const { promise, resolve } = Promise.withResolvers<Error>();
-    [this.over, this.#end] = [promise, resolve];
+    this.over = promise;
+    this.#end = resolve;
     for (const member of members) this.#watch(member);
   }
 

@@ -162,7 +162,9 @@ export class ClusterClaim {
   write(): Promise<void> {
     this.#written = this.#written.then(async () => {
       const note: ClusterNote = {
-        ...{ pid: this.#owner, startedAt: this.#startedAt, processes: this.#processes },
+        pid: this.#owner,
+        startedAt: this.#startedAt,
+        processes: this.#processes,
         ...(this.#serving && { serving: this.#serving }),
       };
       const draft = `${this.#file}.new`;

@@ -19,7 +19,8 @@ interface Bare {
 /** A machine without ZooKeeper and Java, whose apt-get brings both. */
 function withBareMachine(body: (machine: Bare) => void): Promise<void> {
   return withTemporaryFolder((folder) => {
-    const [asked, said]: string[][] = [[], []];
+    const asked: string[] = [];
+    const said: string[] = [];
     const jar = join(folder, 'zookeeper.jar');
     const bring = (args: readonly string[]): boolean => {
       asked!.push(args.join(' '));
@@ -88,7 +89,8 @@ test('a release that was unpacked, or a jar of one, is used as it is', () =>
 
 test("Homebrew's ZooKeeper and Java are found, and its Java wins over the one on the PATH", () =>
   withBareMachine(({ folder, asked, provide }) => {
-    const [release, java] = [join(folder, 'opt/zookeeper/libexec'), join(folder, 'opt/openjdk/bin/java')];
+    const release = join(folder, 'opt/zookeeper/libexec');
+    const java = join(folder, 'opt/openjdk/bin/java');
     for (const made of [release, dirname(java)]) mkdirSync(made, { recursive: true });
     for (const program of [java, join(folder, 'java')]) writeFileSync(program, '', { mode: 0o755 });
     const program = provide();

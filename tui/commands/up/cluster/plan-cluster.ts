@@ -60,15 +60,16 @@ export function planCluster(count: number, typed: NodeOptions, env: Env, mqttPor
       nodeSettings(
         {
           ...typed,
-          ...{ node, coordinator, data: join(plan.data, node), expectNodes: count },
-          ...{
-            listen: [
-              'http://127.0.0.1:0',
-              localMqttAddress(plan.names.indexOf(node), mqttPort),
-              ...localSqsAddresses(plan.names.indexOf(node), sqs),
-            ],
-            peerListen: '127.0.0.1:0',
-          },
+          node,
+          coordinator,
+          data: join(plan.data, node),
+          expectNodes: count,
+          listen: [
+            'http://127.0.0.1:0',
+            localMqttAddress(plan.names.indexOf(node), mqttPort),
+            ...localSqsAddresses(plan.names.indexOf(node), sqs),
+          ],
+          peerListen: '127.0.0.1:0',
           clusterSecretFile: 'file' in secret ? secret.file : undefined,
         },
         'value' in secret ? { ...known, [secretVariable]: secret.value } : known,

@@ -73,9 +73,14 @@ async function spawnZooKeeper({ program, data, port: wanted, spawned }: ZooKeepe
 /** The text of zoo.cfg. Nodes use sessions of ten seconds, which need a `tickTime` of at least 500 ms. */
 function configuration(data: string, port: number): string {
   const lines = [
-    ...[`dataDir=${data}`, `clientPort=${port}`, 'clientPortAddress=127.0.0.1', 'tickTime=500'],
-    ...['admin.enableServer=false', '4lw.commands.whitelist=srvr'],
-    ...['autopurge.snapRetainCount=3', 'autopurge.purgeInterval=1'],
+    `dataDir=${data}`,
+    `clientPort=${port}`,
+    'clientPortAddress=127.0.0.1',
+    'tickTime=500',
+    'admin.enableServer=false',
+    '4lw.commands.whitelist=srvr',
+    'autopurge.snapRetainCount=3',
+    'autopurge.purgeInterval=1',
   ];
   return `${lines.join('\n')}\n`;
 }

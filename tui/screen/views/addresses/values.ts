@@ -17,7 +17,10 @@ const decoded = new WeakMap<AddressRow, Value[]>();
 export function valuesOf(row: AddressRow): Value[] {
   const { address, values } = row;
   const decode = ({ payloadBase64, ...fields }: (typeof values)[number]): Value => ({
-    ...{ ...fields, address, contentType: '', isJson: false },
+    ...fields,
+    address,
+    contentType: '',
+    isJson: false,
     bytes: Buffer.from(payloadBase64, 'base64'),
   });
   if (!decoded.has(row)) decoded.set(row, values.map(decode));

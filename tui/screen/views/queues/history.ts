@@ -60,7 +60,8 @@ export function readHistory(
       ? value
       : fromTraffic(screen, query.span === '2m' ? traffic : undefined);
   const { stepSeconds, marks, errors } = history;
-  const [from, until] = [Date.parse(history.from), Date.parse(history.until)];
+  const from = Date.parse(history.from);
+  const until = Date.parse(history.until);
   const secondsOf = (step: number) => Math.min(stepSeconds, (until - from) / 1000 - step * stepSeconds);
   const series = (of?.kind === 'topic' ? (['in'] as const) : measures).map((name) => ({
     name,
@@ -108,7 +109,8 @@ function withEarlier(next: History, earlier: History | null | undefined): Histor
 /** The failed attempts by cause, each with its first time. A cause that has ended also has its last time. */
 export function errorLines({ connection }: Screen, errors: History['errors'], width: number): Line[] {
   return errors.flatMap(({ error, count, firstAt, lastAt }) => {
-    const [first, last] = [Date.parse(firstAt), Date.parse(lastAt)];
+    const first = Date.parse(firstAt);
+    const last = Date.parse(lastAt);
     const isOver = connection.now() - last > 60_000;
     const when = [span(isOver ? `${formatTime(first)} to ${formatTime(last)}` : `since ${formatTime(first)}`, 'muted')];
     const rows = paragraph(`${formatShort(count)}× ${error}`, width, isOver ? 'plain' : 'danger').slice(0, 2);

@@ -63,7 +63,11 @@ const scheduleList = (screen: Screen, timeText: (instant: string) => string): Li
 
 function scheduleActions(screen: Screen, selected: Schedule | undefined): Action[] {
   const create = verbAction(screen, {
-    ...{ verb: 'schedule create', key: 'create', label: 'create', inFooter: true, form: {} },
+    verb: 'schedule create',
+    key: 'create',
+    label: 'create',
+    inFooter: true,
+    form: {},
     onDone: (_, { name }) => screen.show('schedules', name?.trim()),
   });
   if (selected === undefined) return [create];

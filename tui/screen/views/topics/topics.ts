@@ -179,7 +179,8 @@ function clientColumns(topic: string): Column<MqttClient>[] {
 
 function topicDetails(screen: Screen, topic: Topic, width: number): Details {
   const { name, kept, accepted, bytes, partitions, retained, options, owner } = topic;
-  const [readers, mqtt] = [readersOf(screen, name), mqttReceivers(screen, `${name}/#`, 50)];
+  const readers = readersOf(screen, name);
+  const mqtt = mqttReceivers(screen, `${name}/#`, 50);
   const counts = { subscription: readers?.length, 'MQTT client': mqtt && mqtt.clients.length + mqtt.more };
   const to = Object.entries(counts).flatMap(([noun, count]) => (count ? counted(count, noun) : []));
   const nobody = readers && mqtt ? `No subscriptions${mqtt.error ? '' : ' or MQTT clients'}. S subscribes.` : '…';

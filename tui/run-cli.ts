@@ -3,12 +3,12 @@ import { dirname, join } from 'node:path';
 import { CommandError } from './commands/command-error.ts';
 import type { Parsed } from './commands/parse-arguments.ts';
 import { reportError } from './commands/print/report-error.ts';
-import { safeLines } from './commands/print/safe-text.ts';
 import { loadCommands, nouns } from './commands/registry.ts';
 import { runCommand } from './commands/run-command.ts';
 import { processShell } from './commands/shell/process-shell.ts';
 import { followFirstNode } from './commands/shell/second-node.ts';
 import { ClosedPipe, hasScreen, type Shell } from './commands/shell/shell.ts';
+import { safeLines } from './text/safe-text.ts';
 
 /** Parses a command line, runs the command and prints its output. Returns the exit code and never rejects. */
 export async function runCli(argv: readonly string[], shell: Shell): Promise<number> {

@@ -1,8 +1,8 @@
 import { type AccessRule, accessTable } from '../../proto/access-table.ts';
+import { safeText } from '../text/safe-text.ts';
 import type { AnyCommand, CommandContext, Invocation, Need } from './command.ts';
 import { CommandError } from './command-error.ts';
 import { type ArgumentSet, flag, type OptionSet } from './option.ts';
-import { safeText } from './print/safe-text.ts';
 import { canAsk } from './shell/shell.ts';
 
 export const confirmFlag = flag('Do not ask; needed without a terminal', { short: 'y', shellOnly: true });

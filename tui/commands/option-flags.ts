@@ -13,15 +13,13 @@ import {
   optionHint,
 } from '../../proto/options.ts';
 import { notText, textOf } from '../../proto/text-file.ts';
+import { flagKey, type OptionValues, optionLabel, optionName, typedText } from '../text/option-text.ts';
 import { CommandError } from './command-error.ts';
 import { deliveryGroups, inGroups } from './help-groups.ts';
-import { choice, duration, type FormHints, integer, type Option, optionName, repeated, size, text } from './option.ts';
-import { headerLines, headerPairs, parseHeaders } from './parse/headers.ts';
-import { safeText } from './print/safe-text.ts';
-import { bytesText, durationText, sizeText } from './print/units.ts';
+import { choice, duration, type FormHints, integer, type Option, repeated, size, text } from './option.ts';
+import { headerPairs, parseHeaders } from './parse/headers.ts';
 import type { Column } from './print/view.ts';
 
-type Values = Readonly<Record<string, unknown>>;
 type FlagKey<Name> = Name extends `${infer Key}Ms`
   ? Key
   : Name extends `${infer Key}eaders`
@@ -35,10 +33,7 @@ type Flags<T extends OptionTable> = {
   >;
 };
 
-const flagKey = (name: string): string => name.replace(/Ms$|(?<=[hH]eader|^label)s$/, '');
 export const flagName = (name: string): string => `--${optionName(flagKey(name))}`;
-export const optionLabel = (name: string, { label }: OptionSpec): string =>
-  label ?? optionName(flagKey(name)).replaceAll('-', ' ');
 
 export function flagsOf<T extends OptionTable>(table: T): Flags<T> {
   const all = Object.entries(table).map(([key, spec]) => [flagKey(key), { ...flagOf(spec), ...formHints(key, spec) }]);
@@ -75,7 +70,7 @@ const formHints = (name: string, spec: OptionSpec): FormHints => ({
 });
 
 /** Formats a resource's options as text, to prefill a form in the terminal UI. */
-export function typedValues(table: OptionTable, values: Values): Record<string, string> {
+export function typedValues(table: OptionTable, values: OptionValues): Record<string, string> {
   return Object.fromEntries(
     Object.entries(table).map(([name, spec]) => [flagKey(name), typedText(spec, values[name])]),
   );
@@ -137,7 +132,7 @@ function checkLength(typed: string, max: number): string {
 }
 
 /** Converts parsed command-line flags to resource or message options under their REST names. */
-export function readFlags<T extends OptionTable>(table: T, flags: Values): OptionPatch<T> {
+export function readFlags<T extends OptionTable>(table: T, flags: OptionValues): OptionPatch<T> {
   return mapOptions(table, ({ type, secret }, name) => {
     const value = flags[flagKey(name)];
     if (name === 'labels') return parseHeaders((value ?? []) as readonly string[], '--label: ');
@@ -145,37 +140,8 @@ export function readFlags<T extends OptionTable>(table: T, flags: Values): Optio
   }) as OptionPatch<T>;
 }
 
-/** Formats an option's value as a user would type it, such as `yes`, `30s` or `64KiB`. */
-export function typedText(spec: OptionSpec, value: unknown): string {
-  const { type } = spec;
-  if (value === undefined) return type === 'choice' ? spec.choices[0]! : '';
-  if (type === 'headers') return headerLines(value as Record<string, string>).replaceAll('\n', ', ');
-  if (type === 'boolean') return value ? 'yes' : 'no';
-  if (type === 'duration' && value !== 0) return durationText(value as number);
-  return type === 'size' ? sizeText(value as number) : String(value);
-}
-
-/** Lists a resource's options as labels and values for the `info` commands. Leaves out unused options. */
-export function optionDetails(table: OptionTable, values: Values): [label: string, text: string][] {
-  return Object.entries(table).flatMap(([name, spec]) => {
-    const value = values[name];
-    const isSet = value !== spec.default || (typeof value === 'number' && value > 0);
-    if (value === undefined || !(spec.needs?.some((other) => values[other]) ?? isSet)) return [];
-    return [
-      [optionLabel(name, spec), spec.type === 'size' ? bytesText(value as number) : safeText(typedText(spec, value))],
-    ];
-  });
-}
-
-/** Formats a resource's options as labels and values on one line. */
-export function optionSummary(table: OptionTable, values: Values): string {
-  return optionDetails(table, values)
-    .map((detail) => detail.join(' '))
-    .join(', ');
-}
-
 /** Builds a table column for each resource option that the `ls` commands show. */
-export function optionColumns(table: OptionTable): Column<{ readonly options: Values }>[] {
+export function optionColumns(table: OptionTable): Column<{ readonly options: OptionValues }>[] {
   const listed = Object.entries(table).filter(([, spec]) => spec.listed);
   return listed.map(([name, spec]) => ({
     title: optionLabel(name, spec).toUpperCase(),

@@ -1,7 +1,7 @@
+import { durationText, sizeText } from '../text/numbers.ts';
 import { usageError } from './command-error.ts';
 import { parseDuration } from './parse/duration.ts';
 import { parseSize } from './parse/size.ts';
-import { durationText, sizeText } from './print/units.ts';
 
 /** The kinds of resources whose names a shell can complete. */
 export const namedThings = ['queue', 'topic', 'sub', 'schedule', 'node', 'user', 'context'] as const;
@@ -46,9 +46,6 @@ export interface Option<V> extends FormHints {
   /** Parses the text that the user typed as the option's value. @throws CommandError `usage` */
   readonly parse: (typed: string) => unknown;
 }
-
-/** Converts a camel-case key to its command-line name: `maxAttempts` → `max-attempts`. */
-export const optionName = (key: string): string => key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 
 export type OptionSet = Readonly<Record<string, Option<unknown>>>;
 export type ValuesOf<S extends OptionSet> = { readonly [K in keyof S]: S[K] extends Option<infer V> ? V : never };

@@ -5,12 +5,13 @@ import {
   Help as CommanderHelp,
   Option as CommanderOption,
 } from 'commander';
+import { optionName } from '../text/option-text.ts';
 import { type AnyCommand, nounAndVerb, optionsOf } from './command.ts';
 import { CommandError, usageError } from './command-error.ts';
 import { type CommonValues, commonOptions, connectionOptions, outputOptions } from './common-options.ts';
 import { exitCodes } from './exit-codes.ts';
 import { byGroup, commandGroups, groupOf, verbGroups } from './help-groups.ts';
-import { type Argument, type Option, type OptionSet, optionName } from './option.ts';
+import type { Argument, Option, OptionSet } from './option.ts';
 import { suggestCommand } from './suggest-command.ts';
 
 /** A parsed command line. */

@@ -2,10 +2,10 @@ import { spawnSync } from 'node:child_process';
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { optionName } from '../text/option-text.ts';
 import { nounAndVerb, optionsOf } from './command.ts';
 import { bashCompletion } from './completion/bash-completion.ts';
 import { fishCompletion } from './completion/fish-completion.ts';
-import { optionName } from './option.ts';
 import { argumentText, type Parsed, parseArguments } from './parse-arguments.ts';
 import { loadCommands, nouns } from './registry.ts';
 

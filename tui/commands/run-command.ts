@@ -1,4 +1,5 @@
 import type { Chasqui } from '../client/client.ts';
+import { safeText } from '../text/safe-text.ts';
 import { type CommandContext, rowsOf } from './command.ts';
 import { CommandError, exitCodeOf } from './command-error.ts';
 import { openClient } from './connection/open-client.ts';
@@ -8,7 +9,6 @@ import type { Parsed } from './parse-arguments.ts';
 import { describeRefusal } from './print/describe-error.ts';
 import { isRefused, type Refused, reportError, reportRefused } from './print/report-error.ts';
 import { rowPrinter } from './print/row-printer.ts';
-import { safeText } from './print/safe-text.ts';
 import { ClosedPipe, type Shell } from './shell/shell.ts';
 
 type Run = Extract<Parsed, { kind: 'run' }>;

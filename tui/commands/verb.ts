@@ -1,13 +1,14 @@
 // Lets the screen run a command: its arguments and options become a form, and its results a sentence.
 import { Readable } from 'node:stream';
 import type { Chasqui } from '../client/client.ts';
+import { optionName } from '../text/option-text.ts';
+import { shellLine } from '../text/shell-line.ts';
 import { type AnyCommand, type CommandContext, type Progress, rowsOf, type TypedValues } from './command.ts';
 import { CommandError } from './command-error.ts';
 import { refusalOf } from './confirm.ts';
-import { type Argument, type NamedThing, type Option, optionName } from './option.ts';
+import type { Argument, NamedThing, Option } from './option.ts';
 import { describeError, describeRefusal } from './print/describe-error.ts';
 import { isRefused } from './print/report-error.ts';
-import { shellLine } from './print/shell-line.ts';
 import type { Shell } from './shell/shell.ts';
 
 export type { Progress };

@@ -9,7 +9,8 @@ import {
   topicMessageOptions,
 } from '../../proto/options.ts';
 import { scheduleOptions } from '../../proto/schedule-options.ts';
-import { flagName, flagOf, typedText } from '../commands/option-flags.ts';
+import { flagName, flagOf } from '../commands/option-flags.ts';
+import { typedText } from '../text/option-text.ts';
 import { code, page, prose, table } from './markdown.ts';
 
 export function optionsSection(): string {

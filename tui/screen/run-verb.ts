@@ -1,8 +1,8 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { optionName } from '../commands/option.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import { type Call, type Field, FieldError, type Outcome, type Progress, type Values } from '../commands/verb.ts';
 import { type VerbName, verbs } from '../commands/verbs.ts';
+import { optionName } from '../text/option-text.ts';
 import type { Job } from './activity.ts';
 import { errorText } from './connection.ts';
 import { formField, openForm } from './dialogs/form.ts';

@@ -1,7 +1,7 @@
+import { shellWord } from '../../text/shell-line.ts';
 import { defineCommand } from '../command.ts';
 import { hasCode, usageError } from '../command-error.ts';
 import { repeated, text } from '../option.ts';
-import { shellWord } from '../print/shell-line.ts';
 import { details, text as textView } from '../print/view.ts';
 
 interface NodeFiles {

@@ -1,5 +1,8 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import type { MqttClient } from '../../client/client.ts';
+import { clientFacts, downText, filtersText, stateOf } from '../../text/client-text.ts';
+import { countText, durationText } from '../../text/numbers.ts';
+import { safeText } from '../../text/safe-text.ts';
 import { type CommandContext, defineCommand, type Invocation } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
@@ -7,8 +10,6 @@ import { type PageRequest, pageByPage } from '../connection/page-by-page.ts';
 import { any, choice, integer, one, text as textOption } from '../option.ts';
 import { defined } from '../parse/defined.ts';
 import { parseDuration } from '../parse/duration.ts';
-import { safeText } from '../print/safe-text.ts';
-import { countText, durationText } from '../print/units.ts';
 import { details, table, text } from '../print/view.ts';
 
 const clientArguments = { client: one('The client id') };
@@ -36,11 +37,6 @@ async function findClient({
     `${errorCatalogue.client_not_found.sentence} The id was ${client}.${hint}`,
   );
 }
-
-export const downText = (nodes: readonly string[]): string =>
-  `Down: ${nodes.join(', ')}. Clients there may be missing.`;
-
-export const stateOf = ({ connected }: MqttClient): string => (connected ? 'connected' : 'away');
 
 export const ls = defineCommand({
   name: 'client ls',
@@ -78,37 +74,6 @@ export const ls = defineCommand({
     });
   },
 });
-
-/** Formats an MQTT client's subscriptions in short: the first topic filter, and how many more there are. */
-export function filtersText({ filters: [first, ...others] }: MqttClient): string {
-  return (first?.filter ?? '') + (others.length > 0 ? ` and ${others.length} more` : '');
-}
-
-type TimeText = (instant: string) => string;
-
-function sessionText({ persistent, connected, expiresAt }: MqttClient, timeText: TimeText): string {
-  if (!persistent) return 'ends with the connection';
-  return connected ? 'persistent' : `persistent, ${expiresAt ? `expires ${timeText(expiresAt)}` : 'never expires'}`;
-}
-
-/** Formats an MQTT client's details as label → lines, for both `client info` and the terminal UI. */
-export function clientFacts(view: MqttClient, timeText: TimeText): Record<string, string[]> {
-  const { connected, connectedAt, disconnectedAt, protocol, inFlight, waiting, dropped } = view;
-  const facts = {
-    connected: connectedAt && timeText(connectedAt),
-    left: disconnectedAt && timeText(disconnectedAt),
-    why: view.why,
-    problems: view.problems.map(({ at, count, text }) => `${text} (${countText(count, 'time')}, last ${timeText(at)})`),
-    from: `${view.from}, to node ${view.node}`,
-    protocol: protocol && `MQTT ${protocol} over ${view.transport}, keep alive ${view.keepAliveSeconds} s`,
-    session: sessionText(view, timeText),
-    will: view.will,
-    traffic: connected && `${view.received} published, ${view.sent} delivered`,
-    messages: `${inFlight} in flight, ${waiting} waiting, ${dropped} dropped`,
-    filters: view.filters.map(({ filter, qos }) => `${filter} (QoS ${qos})`),
-  };
-  return Object.fromEntries(Object.entries(facts).map(([label, lines]) => [label, [lines || []].flat().map(safeText)]));
-}
 
 function clientDetails(view: MqttClient): string {
   const facts = Object.entries({ client: [safeText(view.client)], user: [view.user], ...clientFacts(view, String) });

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../client/client.ts';
-import { bytesText, countText } from '../print/units.ts';
+import { bytesText, countText } from '../../text/numbers.ts';
 import { details } from '../print/view.ts';
 
 type Node = Cluster['nodes'][number];

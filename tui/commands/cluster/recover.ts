@@ -1,11 +1,11 @@
 import { crc32 } from 'node:zlib';
 import type { RecoveryPlan } from '../../../broker/offline/operator-session.ts';
+import { countText } from '../../text/numbers.ts';
+import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { duration, flag, repeated, text as textOption } from '../option.ts';
-import { safeText } from '../print/safe-text.ts';
-import { countText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
 import { unlessRefused } from '../serve/run-node.ts';
 import { accessOptions, clusterAccess } from './cluster-access.ts';

@@ -1,7 +1,7 @@
 import type { KeyReplacement } from '../../client/client.ts';
+import { countText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { confirmFlag } from '../confirm.ts';
-import { countText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 
 export const replaceKey = defineCommand({

@@ -1,6 +1,6 @@
+import { optionName } from '../../text/option-text.ts';
 import { type AnyCommand, nounAndVerb, optionsOf } from '../command.ts';
 import type { NamedThing } from '../option.ts';
-import { optionName } from '../option.ts';
 
 /** Generates the bash script that completes nouns, verbs, options, choices and resource names. */
 export function bashCompletion(commands: readonly AnyCommand[]): string {

@@ -1,6 +1,6 @@
+import { optionName } from '../../text/option-text.ts';
 import { type AnyCommand, nounAndVerb, optionsOf } from '../command.ts';
 import type { NamedThing, Option } from '../option.ts';
-import { optionName } from '../option.ts';
 
 const seen = (...words: string[]): string => `__fish_seen_subcommand_from ${words.join(' ')}`;
 const quote = (text: string): string => `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;

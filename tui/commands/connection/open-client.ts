@@ -1,8 +1,8 @@
 import type { Chasqui, ConnectOptions } from '../../client/client.ts';
 import type { Context, Contexts } from '../../client/contexts/context-store.ts';
+import { durationText } from '../../text/numbers.ts';
 import { usageError } from '../command-error.ts';
 import type { CommonValues } from '../common-options.ts';
-import { durationText } from '../print/units.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 type Where = Pick<CommonValues, 'url' | 'ca' | 'token' | 'context'>;

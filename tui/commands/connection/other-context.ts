@@ -1,5 +1,5 @@
+import { shellWord } from '../../text/shell-line.ts';
 import type { CommonValues } from '../common-options.ts';
-import { shellWord } from '../print/shell-line.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
 

@@ -7,10 +7,10 @@ import { invalidLineOf, lineMatching, notText, textOf } from '../../../proto/tex
 import type { DefinitionSet, Issue } from '../../client/client.ts';
 import { checkDefinitions, isMapping } from '../../client/definitions/check-definitions.ts';
 import { fieldsOf } from '../../client/definitions/sections.ts';
+import { sizeText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { readAtMost, readFile } from '../parse/read-payload.ts';
-import { sizeText } from '../print/units.ts';
 import { type Conversion, invalid, type Skipped } from './conversion.ts';
 import { fromMosquitto } from './mosquitto.ts';
 import { type MosquittoFiles, readMosquitto } from './mosquitto-files.ts';

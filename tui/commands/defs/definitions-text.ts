@@ -1,8 +1,8 @@
 // Writes definitions and changes for people: durations and sizes get their units.
 import type { Change, DefinitionSet } from '../../client/client.ts';
 import { fieldsOf, type Item, itemsOf, type Kind, kinds } from '../../client/definitions/sections.ts';
-import { safeText } from '../print/safe-text.ts';
-import { durationText, sizeText } from '../print/units.ts';
+import { durationText, sizeText } from '../../text/numbers.ts';
+import { safeText } from '../../text/safe-text.ts';
 import type { Skipped } from './conversion.ts';
 
 /** A line of `defs diff` or `defs apply`. `at` is the `file:line` of its definition. */

@@ -1,9 +1,9 @@
 import type { Change, DefinitionSet } from '../../client/client.ts';
+import { countText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { flag, one } from '../option.ts';
 import { describeError } from '../print/describe-error.ts';
-import { countText } from '../print/units.ts';
 import { plain, text } from '../print/view.ts';
 import type { DefinitionsFile } from './definitions-file.ts';
 import { countsText, type Row, rowText, withUnits } from './definitions-text.ts';

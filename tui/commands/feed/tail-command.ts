@@ -1,10 +1,10 @@
 import type { Chasqui, FeedMessage, FeedMessageJson, FeedOptions } from '../../client/client.ts';
 import { after } from '../../client/transport/timers.ts';
+import { durationText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import type { GroupKind } from '../group/group-kind.ts';
 import { type Argument, duration, integer } from '../option.ts';
-import { durationText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 import { feedLine } from '../queue/message-view.ts';
 

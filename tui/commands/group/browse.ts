@@ -1,14 +1,14 @@
 import { jobNameOf } from '../../../proto/job-name.ts';
 import type { BrowsedMessage } from '../../client/client.ts';
+import { reasonText } from '../../text/event-text.ts';
+import { ageText } from '../../text/numbers.ts';
+import { payloadText } from '../../text/payload-text.ts';
 import { defineCommand } from '../command.ts';
 import { searchOption } from '../common-options.ts';
-import { reasonText } from '../message/event-text.ts';
 import { choice, integer } from '../option.ts';
 import { defined } from '../parse/defined.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
-import { ageText } from '../print/units.ts';
 import { table } from '../print/view.ts';
-import { payloadText } from '../queue/message-view.ts';
 import type { GroupKind, GroupView } from './group-kind.ts';
 
 const countDefault = 100;

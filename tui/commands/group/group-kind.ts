@@ -2,9 +2,10 @@ import { groupOptions, noEffectPrefix } from '../../../proto/options.ts';
 import { webhookStopText } from '../../../proto/verdict.ts';
 import type { Chasqui, Queue, QueueClient, Subscription, SubscriptionClient } from '../../client/client.ts';
 import type { Groups } from '../../client/resources/groups.ts';
+import { ackTimeText, ageText, bytesText, countText, rateText } from '../../text/numbers.ts';
+import { optionDetails } from '../../text/option-text.ts';
 import { flag } from '../option.ts';
-import { optionColumns, optionDetails } from '../option-flags.ts';
-import { ageText, bytesText, countText, durationText, rateText } from '../print/units.ts';
+import { optionColumns } from '../option-flags.ts';
 import { type Column, details, table } from '../print/view.ts';
 import type { ResourceKind } from '../resource-commands.ts';
 
@@ -56,10 +57,6 @@ export function groupTable<View extends GroupView>(empty: string, own: readonly 
 }
 
 const whyColumn: Column<GroupView> = { title: 'WHY', cell: ({ why }) => why?.[0]?.cause.replaceAll('_', ' ') ?? '' };
-
-export const ackTimeText = ({ medianMs, p99Ms }: NonNullable<GroupView['sendToAck']>): string =>
-  `median ${roughDuration(medianMs)}, p99 ${roughDuration(p99Ms)}`;
-const roughDuration = (ms: number) => (ms >= 1000 && ms < 60_000 ? `${ms / 1000}s` : durationText(ms));
 
 const states = ['ready', 'leased', 'scheduled', 'dead', 'acked', 'expired', 'dropped', 'accepted'] as const;
 

@@ -6,10 +6,10 @@ import type { Interruption, ReceivedMessage } from '../../client/client.ts';
 import { abandonMs } from '../../client/receive/job.ts';
 import { type Backoff, backoffMs } from '../../client/transport/backoff.ts';
 import { after } from '../../client/transport/timers.ts';
+import { countText, durationText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { outgoingPayload } from '../parse/payload.ts';
-import { countText, durationText } from '../print/units.ts';
 
 interface RunnerOptions {
   /** Most messages to process. */

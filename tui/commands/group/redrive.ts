@@ -1,12 +1,12 @@
 import { limits } from '../../../proto/limits.ts';
 import { rateOf } from '../../../proto/typed-rate.ts';
 import type { RedriveResult, RedriveStep } from '../../client/client.ts';
+import { countText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
 import { any, flag, type Option } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { countText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';

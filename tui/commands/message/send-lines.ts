@@ -3,12 +3,12 @@ import { Readable } from 'node:stream';
 import { isJsonContent } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { OutgoingJson, Receipt, Refused } from '../../client/client.ts';
+import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { gatherBatches } from '../parse/gather-batches.ts';
 import { looksLikeBrokenJson, outgoingPayload } from '../parse/payload.ts';
 import { type PayloadLine, type PayloadSource, payloadTooLarge, readPayloadLines } from '../parse/read-payload.ts';
-import { countText } from '../print/units.ts';
 
 /** Fields that all messages of one command share. */
 export type SharedFields = Omit<OutgoingJson, 'payload' | 'payloadBase64' | 'contentType'>;

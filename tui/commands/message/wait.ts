@@ -3,12 +3,12 @@ import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { MessageEnd, Receipt } from '../../client/client.ts';
 import { endText } from '../../client/resources/results.ts';
+import { progressText } from '../../text/event-text.ts';
+import { utf8Of } from '../../text/payload-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { duration, many } from '../option.ts';
-import { utf8Of } from '../parse/payload.ts';
 import { isRefused, type Refused } from '../print/report-error.ts';
 import { plain } from '../print/view.ts';
-import { progressText } from './event-text.ts';
 
 /** Prints only the result of each message. A text or JSON result ends with a line break. */
 export const resultView = () =>

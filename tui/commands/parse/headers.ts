@@ -1,5 +1,5 @@
+import { isJson } from '../../text/payload-text.ts';
 import { usageError } from '../command-error.ts';
-import { isJson } from './payload.ts';
 
 /** Parses the `name=value` pairs of --header into message headers. @throws CommandError `usage` */
 export function parseHeaders(pairs: readonly string[], place = '--header: '): Record<string, string> | undefined {
@@ -13,14 +13,6 @@ export function parseHeaders(pairs: readonly string[], place = '--header: '): Re
     headers.set(name, pair.slice(at + 1));
   }
   return Object.fromEntries(headers);
-}
-
-/** Writes headers for a form, one per line. A value with a line break or a leading quote is written as JSON. */
-export function headerLines(headers: Readonly<Record<string, string>>): string {
-  const quoted = (value: string) => (/^"|[\r\n]/.test(value) ? JSON.stringify(value) : value);
-  return Object.entries(headers)
-    .map(([name, value]) => `${name}=${quoted(value)}`)
-    .join('\n');
 }
 
 /** Reads the headers of a form as values of --header. An emptied field gives `''`. @throws CommandError `usage` */

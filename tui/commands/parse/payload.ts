@@ -1,5 +1,6 @@
 import { isJsonContent, isNestedDeeper } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
+import { isJson, utf8Of } from '../../text/payload-text.ts';
 import { usageError } from '../command-error.ts';
 
 /** A payload for the REST API. Base64 keeps the exact bytes, also of JSON. */
@@ -35,24 +36,6 @@ export function outgoingPayload(bytes: Uint8Array, { raw, contentType }: Payload
     payloadBase64,
     contentType: contentType ?? (text === undefined ? 'application/octet-stream' : 'text/plain; charset=utf-8'),
   };
-}
-
-/** Decodes UTF-8. Returns `undefined` for invalid bytes. */
-export function utf8Of(bytes: Uint8Array): string | undefined {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
-  } catch {
-    return undefined;
-  }
-}
-
-export function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /**

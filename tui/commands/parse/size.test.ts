@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { sizeText } from '../../text/numbers.ts';
 import type { CommandError } from '../command-error.ts';
-import { sizeText } from '../print/units.ts';
 import { parseSize } from './size.ts';
 
 test('a size is written with a unit or without', () => {

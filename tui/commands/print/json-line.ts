@@ -3,8 +3,8 @@ import { escapeBare } from '../../../proto/escape-bare.ts';
 import { onOneLine } from '../../../proto/json-format.ts';
 import { isJsonContent } from '../../../proto/json-text.ts';
 import { type PayloadJson, payloadBytes } from '../../client/receive/payload-bytes.ts';
-import { isJson, utf8Of } from '../parse/payload.ts';
-import { safeJson } from './safe-text.ts';
+import { isJson, utf8Of } from '../../text/payload-text.ts';
+import { safeJson } from '../../text/safe-text.ts';
 
 /**
  * Formats a command's result as one JSON line. A JSON payload keeps its text, except for line breaks. On a terminal,

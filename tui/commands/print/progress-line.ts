@@ -1,5 +1,5 @@
+import { safeText } from '../../text/safe-text.ts';
 import type { CommandContext } from '../command.ts';
-import { safeText } from './safe-text.ts';
 
 const barCells = 24;
 const betweenMs = 100;

@@ -1,6 +1,6 @@
+import { safeJson, safeText } from '../../text/safe-text.ts';
 import type { Shell } from '../shell/shell.ts';
 import { describeError, describeRefusal, type ErrorReport } from './describe-error.ts';
-import { safeJson, safeText } from './safe-text.ts';
 
 /** A refused item of a batch. Other items may have succeeded. */
 export interface Refused {

@@ -1,5 +1,5 @@
+import { safeLines } from '../../text/safe-text.ts';
 import { jsonLine } from './json-line.ts';
-import { safeLines } from './safe-text.ts';
 import type { TableText } from './table-text.ts';
 import type { PlainView, TableView, TextView, View } from './view.ts';
 

@@ -1,9 +1,9 @@
 import { limits } from '../../../proto/limits.ts';
 import type { BrowsePage } from '../../client/client.ts';
+import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { type PageRequest, pageByPage } from '../connection/page-by-page.ts';
 import { ProgressLine } from './progress-line.ts';
-import { countText } from './units.ts';
 
 interface Search<Message> {
   ask(request: PageRequest): Promise<Pick<BrowsePage, 'looked' | 'cursor'> & { readonly messages: readonly Message[] }>;

@@ -1,6 +1,6 @@
 import { styleText } from 'node:util';
 import stringWidth from 'string-width';
-import { safeText } from './safe-text.ts';
+import { safeText } from '../../text/safe-text.ts';
 import type { Column } from './view.ts';
 
 const gap = '  ';

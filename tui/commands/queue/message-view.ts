@@ -1,22 +1,9 @@
-import { decodeUtf8 } from '../../../proto/bytes.ts';
-import { onOneLine } from '../../../proto/json-format.ts';
 import { deliveryOptions } from '../../../proto/options.ts';
 import type { BrowsedMessage, Delivery, FeedMessageJson, MessageStatus } from '../../client/client.ts';
-import { payloadBytes } from '../../client/receive/payload-bytes.ts';
-import { optionDetails } from '../option-flags.ts';
-import { utf8Of } from '../parse/payload.ts';
-import { safeText } from '../print/safe-text.ts';
-import { bytesText } from '../print/units.ts';
+import { optionDetails } from '../../text/option-text.ts';
+import { payloadText } from '../../text/payload-text.ts';
+import { safeText } from '../../text/safe-text.ts';
 import { details } from '../print/view.ts';
-
-type Payload = Pick<Delivery, 'payload' | 'payloadBase64' | 'contentType'>;
-
-/** A payload for display: JSON on one line, text unchanged, and other bytes as their size. */
-export function payloadText(message: Payload): string {
-  const bytes = payloadBytes(message);
-  if (message.payloadBase64 === undefined) return onOneLine(decodeUtf8(bytes));
-  return utf8Of(bytes) ?? `(${bytesText(bytes.length)} of ${message.contentType})`;
-}
 
 type Shown = Delivery | BrowsedMessage | MessageStatus;
 

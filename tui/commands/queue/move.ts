@@ -1,11 +1,11 @@
 import { deadHeaderPrefix } from '../../../proto/options.ts';
 import type { CallOptions, Chasqui, Delivery } from '../../client/client.ts';
 import { payloadBytes } from '../../client/receive/payload-bytes.ts';
+import { countText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { keptFields } from '../group/resend.ts';
 import { integer, one } from '../option.ts';
-import { countText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 
 type Moved = Readonly<{ from: string; to: string; moved: number; left: number }>;

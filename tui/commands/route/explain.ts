@@ -1,8 +1,9 @@
 import { addressOfName, firstLevel, reservedTopic } from '../../../proto/mqtt-names.ts';
-import type { Receiver, RouteExplanation } from '../../client/client.ts';
+import type { RouteExplanation } from '../../client/client.ts';
+import { explanationLines } from '../../text/route-text.ts';
+import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { one, text as textOption } from '../option.ts';
-import { safeText } from '../print/safe-text.ts';
 import { text } from '../print/view.ts';
 
 export const explain = defineCommand({
@@ -29,31 +30,3 @@ export const explain = defineCommand({
     return (await client()).topics.explain({ address: stored, ...(key && { key }) }, call);
   },
 });
-
-interface ExplanationLine {
-  readonly text: string;
-  readonly indent: number;
-  readonly tone: 'title' | 'plain' | 'muted' | 'warn' | 'danger';
-}
-
-/** Lays out an explanation for a terminal or the screen. The texts are not escaped. */
-export function explanationLines({ address, refusal, receivers, notes }: RouteExplanation): ExplanationLine[] {
-  const line = (text: string, tone: ExplanationLine['tone'] = 'plain', indent = 0) => ({ text, tone, indent });
-  const describe = ({ kind, name, filter, cause, sentence }: Receiver) => [
-    line(`${kind === 'client' ? 'MQTT client' : kind} ${name}  ${filter}`, 'plain', 2),
-    ...(cause === 'matches' ? [] : [line(sentence, cause === 'full' || cause === 'paused' ? 'warn' : 'muted', 4)]),
-  ];
-  const section = (title: string, lines: ExplanationLine[]) =>
-    lines.length === 0 ? [] : [line(''), line(title, 'title'), ...lines];
-  const getting = receivers.filter(({ gets }) => gets).flatMap(describe);
-  return [
-    refusal === undefined
-      ? line(`A message to ${address} would be accepted.`)
-      : line(`A message to ${address} would be refused. ${refusal.sentence}`, 'danger'),
-    ...(refusal === undefined
-      ? section('Would get it', getting.length > 0 ? getting : [line('nobody', 'warn', 2)])
-      : section('Would get it if it were accepted', getting)),
-    ...section('Would not get it', receivers.filter(({ gets }) => !gets).flatMap(describe)),
-    ...(notes.length > 0 ? ['', ...notes] : []).map((note) => line(note, 'muted')),
-  ];
-}

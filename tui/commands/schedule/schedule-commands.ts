@@ -2,6 +2,8 @@ import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule
 import type { NewSchedule, Schedule } from '../../client/client.ts';
 import { payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { repeatIfLost } from '../../client/transport/repeat-if-lost.ts';
+import { ageText } from '../../text/numbers.ts';
+import { lastRunText, nextText, scheduleFacts, timingText } from '../../text/schedule-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { hasCode, usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
@@ -13,10 +15,8 @@ import { givenPayload, receiptView } from '../message/send-payloads.ts';
 import { flag, integer, type OptionSet, one, text as textOption, type ValuesOf } from '../option.ts';
 import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
-import { ageText } from '../print/units.ts';
 import { details, table, text } from '../print/view.ts';
 import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands.ts';
-import { lastRunText, nextText, scheduleFacts, timingText } from './schedule-text.ts';
 
 const named = { name: one('Name of the schedule', 'schedule') };
 

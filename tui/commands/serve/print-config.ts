@@ -1,4 +1,4 @@
-import { optionName } from '../option.ts';
+import { optionName } from '../../text/option-text.ts';
 import { withoutPassword } from '../storage/without-password.ts';
 import { serveOptions } from '../up/serve-command.ts';
 import { alone } from './cluster-options.ts';

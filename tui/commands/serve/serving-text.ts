@@ -1,6 +1,6 @@
+import { shellWord } from '../../text/shell-line.ts';
 import type { CommandContext } from '../command.ts';
 import { rowPrinter } from '../print/row-printer.ts';
-import { shellWord } from '../print/shell-line.ts';
 import { details, text } from '../print/view.ts';
 import type { Serving } from './run-node.ts';
 

@@ -1,9 +1,9 @@
 import { measures, spanNames } from '../../../proto/history-spans.ts';
 import type { History } from '../../client/client.ts';
+import { durationText } from '../../text/numbers.ts';
+import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { type Argument, choice } from '../option.ts';
-import { safeText } from '../print/safe-text.ts';
-import { durationText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 import type { ResourceKind } from '../resource-commands.ts';
 

@@ -1,8 +1,8 @@
 import { resolve } from 'node:path';
+import { bytesText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { bytesText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import type { CopiedStore } from '../../../broker/offline/copy-store.ts';
 import { textOf } from '../../../proto/text-file.ts';
+import { bytesText, countText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { text as textOption } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { bytesText, countText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 import { acceptWeakDurability, anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';

@@ -1,6 +1,6 @@
 import type { StoreDescription } from '../../../broker/offline/stopped-store.ts';
+import { bytesText, countText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
-import { bytesText, countText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';

@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
 import type { RestoredStore } from '../../../broker/offline/backups.ts';
+import { bytesText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
-import { bytesText } from '../print/units.ts';
 import { details, text } from '../print/view.ts';
 import { locateStore, storeOptions } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';

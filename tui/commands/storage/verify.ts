@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
 import type { VerifiedPartition } from '../../../broker/offline/verify-store.ts';
+import { bytesText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { optional } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import type { Refused } from '../print/report-error.ts';
-import { bytesText } from '../print/units.ts';
 import { table } from '../print/view.ts';
 import { anyStoreOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';

@@ -1,5 +1,6 @@
 import { groupOptions } from '../../../proto/options.ts';
 import type { SeekResult, Subscription, SubscriptionStart } from '../../client/client.ts';
+import { countText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { hasCode, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
@@ -8,7 +9,6 @@ import { storedForm } from '../message/send-options.ts';
 import { flag, one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
-import { countText } from '../print/units.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import { startOption } from './start.ts';

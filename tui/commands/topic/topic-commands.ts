@@ -1,6 +1,10 @@
 import { limits } from '../../../proto/limits.ts';
 import { changeableTopicOptions, newTopicOptions, topicMessageOptions, topicOptions } from '../../../proto/options.ts';
 import type { PurgeResult, Topic, TopicMessageJson } from '../../client/client.ts';
+import { ageText, bytesText, countText, rateText } from '../../text/numbers.ts';
+import { optionDetails } from '../../text/option-text.ts';
+import { payloadText } from '../../text/payload-text.ts';
+import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
@@ -10,14 +14,11 @@ import { tailCommand } from '../feed/tail-command.ts';
 import { parseAddress, payloadArgument, sendOptions, storedForm, topicName } from '../message/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../message/send-payloads.ts';
 import { type Argument, flag, integer, type Option, one, text as textOption } from '../option.ts';
-import { optionColumns, optionDetails } from '../option-flags.ts';
+import { optionColumns } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
 import { instantOf, unixTime } from '../parse/instant.ts';
-import { safeText } from '../print/safe-text.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
-import { ageText, bytesText, countText, rateText } from '../print/units.ts';
 import { details, table, text } from '../print/view.ts';
-import { payloadText } from '../queue/message-view.ts';
 import { type Creatable, type ResourceKind, right } from '../resource-commands.ts';
 
 const topicArgument: Argument<string> = one('Name of the topic', 'topic');

@@ -1,26 +1,15 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { limits } from '../../../proto/limits.ts';
 import type { AddressRow } from '../../client/client.ts';
+import { paceText } from '../../text/numbers.ts';
+import { payloadText } from '../../text/payload-text.ts';
+import { incompleteText } from '../../text/route-text.ts';
 import { defineCommand } from '../command.ts';
 import { type PageRequest, pageByPage } from '../connection/page-by-page.ts';
 import { storedForm } from '../message/send-options.ts';
 import { integer, optional, text } from '../option.ts';
 import { defined } from '../parse/defined.ts';
 import { table } from '../print/view.ts';
-import { payloadText } from '../queue/message-view.ts';
-
-/** The reasons why a tree may lack addresses. */
-export const incompleteText = {
-  reading: 'Still reading …',
-  unavailable: 'A partition is unavailable.',
-  memory: 'Some are missing: the node needs a larger heap.',
-};
-
-/** A rate that suits slow devices too: `12/s`, `3/min`. Empty below one message in two minutes. */
-export function paceText(perSecond: number): string {
-  if (perSecond >= 0.95) return `${Math.round(perSecond)}/s`;
-  return perSecond * 60 < 0.5 ? '' : `${Math.round(perSecond * 60)}/min`;
-}
 
 const valueText = ({ values: [value], addresses }: AddressRow): string =>
   value ? payloadText({ ...value, contentType: 'binary data' }) : `(${addresses} addresses)`;

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import { shellWord } from '../../text/shell-line.ts';
 import type { CommandContext } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
-import { shellWord } from '../print/shell-line.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
 import { openScreen, type Shown } from '../ui/open-screen.ts';
 import { keepRunning } from './keep-running.ts';

@@ -1,19 +1,20 @@
 import type { HandoverCounts, RemovedUser } from '../../../proto/http/users.ts';
 import { quotaNames, quotaOptions, quotaSettings } from '../../../proto/quotas.ts';
 import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
+import { countText } from '../../text/numbers.ts';
+import { optionSummary } from '../../text/option-text.ts';
+import { fillerLines, isFull, useText } from '../../text/quota-text.ts';
 import { type AnyCommand, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { pageByPage } from '../connection/page-by-page.ts';
 import { flag, integer, one, optional } from '../option.ts';
-import { flagsOf, forUpdate, optionSummary, readFlags, typedValues } from '../option-flags.ts';
+import { flagsOf, forUpdate, readFlags, typedValues } from '../option-flags.ts';
 import { defined } from '../parse/defined.ts';
 import { affectedText } from '../print/affected-text.ts';
-import { countText } from '../print/units.ts';
 import { details, type TableView, table, text } from '../print/view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
-import { fillerLines, isFull, useText } from './quota-text.ts';
 
 const rightsText = ({ admin, disabled, deleted }: User) =>
   deleted ? 'deleted' : disabled ? 'disabled' : admin ? 'admin' : '';

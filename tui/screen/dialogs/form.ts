@@ -1,6 +1,6 @@
-import { isJson } from '../../commands/parse/payload.ts';
-import { bytesText } from '../../commands/print/units.ts';
 import { type Field, FieldError, type Values } from '../../commands/verb.ts';
+import { bytesText } from '../../text/numbers.ts';
+import { isJson } from '../../text/payload-text.ts';
 import { errorText } from '../connection.ts';
 import type { Action, Page, Pane } from '../page.ts';
 import type { Reading } from '../polls.ts';

@@ -1,6 +1,6 @@
 // Consuming by push: a page on which the messages of a queue or subscription arrive by themselves.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { shellLine } from '../../commands/print/shell-line.ts';
+import { shellLine } from '../../text/shell-line.ts';
 import { errorText } from '../connection.ts';
 import { ask } from '../dialogs/question.ts';
 import type { Action } from '../page.ts';

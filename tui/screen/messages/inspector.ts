@@ -1,7 +1,7 @@
 import { prettyJson } from '../../../proto/json-format.ts';
 import { deliveryOptions } from '../../../proto/options.ts';
-import { optionSummary } from '../../commands/option-flags.ts';
-import { bytesText } from '../../commands/print/units.ts';
+import { bytesText } from '../../text/numbers.ts';
+import { optionSummary } from '../../text/option-text.ts';
 import { exportActions } from '../dialogs/export.ts';
 import type { List } from '../lists/list.ts';
 import { type LazyLines, TextPane } from '../lists/text-pane.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
 import type { CallOptions, Queue, Settled, Subscription } from '../../client/client.ts';
-import { shellLine } from '../../commands/print/shell-line.ts';
+import { shellLine } from '../../text/shell-line.ts';
 import type { Connection } from '../connection.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';

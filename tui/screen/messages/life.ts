@@ -1,7 +1,8 @@
 import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/mqtt-names.ts';
 import type { MessageStatus } from '../../client/client.ts';
-import { eventText, progressText, reasonText } from '../../commands/message/event-text.ts';
-import { resultOf, resultText } from '../../commands/message/result-of.ts';
+import { resultOf } from '../../commands/message/result-of.ts';
+import { eventText, progressText, reasonText } from '../../text/event-text.ts';
+import { resultText } from '../../text/payload-text.ts';
 import { errorText } from '../connection.ts';
 import type { CallOptions } from '../polls.ts';
 import type { Screen } from '../screen.ts';

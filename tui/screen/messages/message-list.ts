@@ -1,6 +1,6 @@
 import { jobNameOf } from '../../../proto/job-name.ts';
-import { reasonText } from '../../commands/message/event-text.ts';
-import { bytesText } from '../../commands/print/units.ts';
+import { reasonText } from '../../text/event-text.ts';
+import { bytesText } from '../../text/numbers.ts';
 import { type Column, countText } from '../lists/columns.ts';
 import { List, type ListSpec } from '../lists/list.ts';
 import { underlined } from '../lists/search.ts';

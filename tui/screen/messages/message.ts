@@ -1,7 +1,7 @@
 import { parseSearch } from '../../../broker/core/search/parse-search.ts';
 import type { BrowsedMessage, MessageStatus, Queue, Subscription } from '../../client/client.ts';
 import { payloadBytes } from '../../client/receive/payload-bytes.ts';
-import { reasonText } from '../../commands/message/event-text.ts';
+import { reasonText } from '../../text/event-text.ts';
 import type { Screen } from '../screen.ts';
 
 type MessageJson = Omit<MessageStatus, 'groups'> & Partial<BrowsedMessage>;

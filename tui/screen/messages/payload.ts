@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { prettyJson } from '../../../proto/json-format.ts';
 import { isNestedDeeper, tokensOf } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
-import { isJson as isJsonText } from '../../commands/parse/payload.ts';
+import { isJson as isJsonText } from '../../text/payload-text.ts';
 import type { LazyLines } from '../lists/text-pane.ts';
 import type { Size } from '../terminal/box.ts';
 import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/line.ts';

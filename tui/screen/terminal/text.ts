@@ -1,5 +1,5 @@
 import stringWidth from 'string-width';
-import { safeText } from '../../commands/print/safe-text.ts';
+import { safeText } from '../../text/safe-text.ts';
 
 const segmenter = new Intl.Segmenter(undefined, { granularity: 'grapheme' });
 

@@ -3,7 +3,7 @@
 import { type ListSort, parseListSearch, trafficSecondsMax } from '../../../proto/list-search.ts';
 import type { ListWindow } from '../../commands/overview.ts';
 import { type Listed, listWindow } from '../../commands/overview.ts';
-import { bytesText } from '../../commands/print/units.ts';
+import { bytesText } from '../../text/numbers.ts';
 import { isCommandName } from '../dialogs/command-names.ts';
 import { type Column, nameColumn, nothing } from '../lists/columns.ts';
 import type { List, WindowQuery } from '../lists/list.ts';

@@ -1,5 +1,5 @@
+import { shellWord } from '../../../text/shell-line.ts';
 import { CommandError } from '../../command-error.ts';
-import { shellWord } from '../../print/shell-line.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
 import { serveArguments } from '../serve-command.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import { optionName } from '../../../text/option-text.ts';
 import type { CommandContext } from '../../command.ts';
 import { usageError } from '../../command-error.ts';
-import { optionName } from '../../option.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import { type NodeOptions, nodeOptions, nodeSettings, type ServeSettings } from '../../serve/node-options.ts';
 import { variableName } from '../../serve/node-variables.ts';

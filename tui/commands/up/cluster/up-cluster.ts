@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { unlessAborted } from '../../../client/transport/timers.ts';
+import { countText } from '../../../text/numbers.ts';
+import { shellLine } from '../../../text/shell-line.ts';
 import type { CommandContext } from '../../command.ts';
 import { openClient } from '../../connection/open-client.ts';
-import { shellLine } from '../../print/shell-line.ts';
-import { countText } from '../../print/units.ts';
 import { noteServing } from '../../serve/serving-text.ts';
 import { hasScreen } from '../../shell/shell.ts';
 import { openScreen, type Shown } from '../../ui/open-screen.ts';

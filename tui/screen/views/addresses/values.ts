@@ -1,5 +1,5 @@
 import type { AddressRow } from '../../../client/client.ts';
-import { bytesText } from '../../../commands/print/units.ts';
+import { bytesText } from '../../../text/numbers.ts';
 import type { Message } from '../../messages/message.ts';
 import { formatsOf, previewLines, summaryOf } from '../../messages/payload.ts';
 import type { Size } from '../../terminal/box.ts';

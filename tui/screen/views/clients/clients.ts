@@ -1,5 +1,5 @@
 import type { MqttClient } from '../../../client/client.ts';
-import { clientFacts, downText, filtersText, stateOf } from '../../../commands/client/client-commands.ts';
+import { clientFacts, downText, filtersText, stateOf } from '../../../text/client-text.ts';
 import { type Column, countText } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import { List, type ListSpec } from '../../lists/list.ts';

@@ -1,6 +1,6 @@
 // Describes nodes and partitions in words.
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { bytesText } from '../../../commands/print/units.ts';
+import { bytesText } from '../../../text/numbers.ts';
 import type { Facts } from '../../terminal/facts.ts';
 import { formatAge, formatCount } from '../../terminal/numbers.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { bytesText } from '../../../commands/print/units.ts';
+import { bytesText } from '../../../text/numbers.ts';
 import { errorText } from '../../connection.ts';
 import { type Column, countColumn, nameColumn, tableLines } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';

@@ -1,7 +1,7 @@
 // The parts that the map is drawn from: edges, bars and the words at their ends.
 import { errorWords, type Reason } from '../../../../proto/verdict.ts';
 import { waitingIn } from '../../../commands/group/group-kind.ts';
-import { timingText } from '../../../commands/schedule/schedule-text.ts';
+import { timingText } from '../../../text/schedule-text.ts';
 import { type Line, type Span, span } from '../../terminal/line.ts';
 import { clamp, counted, formatRate, formatShort } from '../../terminal/numbers.ts';
 import { textWidth, truncateText } from '../../terminal/text.ts';

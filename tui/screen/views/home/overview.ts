@@ -1,5 +1,5 @@
 // The panes about the broker as a whole: its totals and chart, and the welcome of an empty one.
-import { bytesText } from '../../../commands/print/units.ts';
+import { bytesText } from '../../../text/numbers.ts';
 import type { Pane } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { chartLines, sparkLine } from '../../terminal/charts.ts';

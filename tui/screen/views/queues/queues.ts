@@ -1,10 +1,10 @@
 // The views of queues and of subscriptions. Both are called groups, and they differ in little more than a filter.
 import { groupOptions } from '../../../../proto/options.ts';
 import type { Consumer } from '../../../client/client.ts';
-import { ackTimeText, waitingIn } from '../../../commands/group/group-kind.ts';
-import { optionDetails } from '../../../commands/option-flags.ts';
+import { waitingIn } from '../../../commands/group/group-kind.ts';
 import type { Listed } from '../../../commands/overview.ts';
-import { bytesText } from '../../../commands/print/units.ts';
+import { ackTimeText, bytesText } from '../../../text/numbers.ts';
+import { optionDetails } from '../../../text/option-text.ts';
 import {
   type Column,
   countColumn,

@@ -1,5 +1,5 @@
 import type { CallOptions, Schedule } from '../../../client/client.ts';
-import { lastRunText, nextText, scheduleFacts, timingText } from '../../../commands/schedule/schedule-text.ts';
+import { lastRunText, nextText, scheduleFacts, timingText } from '../../../text/schedule-text.ts';
 import { countText, nameColumn } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import type { ListSpec } from '../../lists/list.ts';

@@ -1,5 +1,5 @@
 import type { RouteExplanation } from '../../../client/client.ts';
-import { explanationLines } from '../../../commands/route/explain.ts';
+import { explanationLines } from '../../../text/route-text.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { type Action, pageOf } from '../../page.ts';
 import type { CallOptions } from '../../polls.ts';

@@ -1,7 +1,7 @@
 import type { User } from '../../../../proto/http/users.ts';
 import { quotaNames, quotaOptions } from '../../../../proto/quotas.ts';
-import { fillerLines, isFull, useText } from '../../../commands/user/quota-text.ts';
 import type { VerbName } from '../../../commands/verbs.ts';
+import { fillerLines, isFull, useText } from '../../../text/quota-text.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { type Column, nameColumn, plainTable } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';

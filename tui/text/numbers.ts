@@ -52,3 +52,18 @@ export function rateText(perSecond: number): string {
 
 /** Formats a count with its noun in singular or plural: `1 message`, `3 messages`. */
 export const countText = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/** Formats an ISO time. Commands print it unchanged, and the screen shows it relative to now. */
+export type TimeText = (instant: string) => string;
+
+/** A rate that suits slow devices too: `12/s`, `3/min`. Empty below one message in two minutes. */
+export function paceText(perSecond: number): string {
+  if (perSecond >= 0.95) return `${Math.round(perSecond)}/s`;
+  return perSecond * 60 < 0.5 ? '' : `${Math.round(perSecond * 60)}/min`;
+}
+
+/** Formats the time from send to ack: `median 12ms, p99 1.5s`. */
+export const ackTimeText = ({ medianMs, p99Ms }: Record<'medianMs' | 'p99Ms', number>): string =>
+  `median ${roughDuration(medianMs)}, p99 ${roughDuration(p99Ms)}`;
+
+const roughDuration = (ms: number) => (ms >= 1000 && ms < 60_000 ? `${ms / 1000}s` : durationText(ms));

@@ -1,6 +1,6 @@
-import { type QuotaName, quotaOptions, storedKinds } from '../../../proto/quotas.ts';
-import type { User } from '../../client/client.ts';
-import { bytesText } from '../print/units.ts';
+import { type QuotaName, quotaOptions, storedKinds } from '../../proto/quotas.ts';
+import type { User } from '../client/client.ts';
+import { bytesText } from './numbers.ts';
 
 /** Whether a user has used all of a quota. */
 export const isFull = (user: User, name: QuotaName): boolean =>

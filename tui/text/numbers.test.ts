@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseDuration } from '../parse/duration.ts';
-import { bytesText, countText, durationText, rateText } from './units.ts';
+import { parseDuration } from '../commands/parse/duration.ts';
+import { bytesText, countText, durationText, rateText } from './numbers.ts';
 
 test('a duration is written as it is read', () => {
   const table = { 0: '0s', 250: '250ms', 1500: '1s500ms', 30000: '30s', 90000: '1m30s', 86400000: '1d' };

@@ -1,11 +1,9 @@
-import { scheduleMessageOptions, skipText } from '../../../proto/schedule-options.ts';
-import type { Schedule } from '../../client/client.ts';
-import { optionSummary } from '../option-flags.ts';
-import { safeText } from '../print/safe-text.ts';
-import { durationText } from '../print/units.ts';
-import { payloadText } from '../queue/message-view.ts';
-
-type TimeText = (instant: string) => string;
+import { scheduleMessageOptions, skipText } from '../../proto/schedule-options.ts';
+import type { Schedule } from '../client/client.ts';
+import { durationText, type TimeText } from './numbers.ts';
+import { optionSummary } from './option-text.ts';
+import { payloadText } from './payload-text.ts';
+import { safeText } from './safe-text.ts';
 
 /** Formats when a schedule is due: `0 3 * * * America/Lima`, or `every 10m`. */
 export const timingText = ({ cron, timezone, everyMs }: Schedule): string =>

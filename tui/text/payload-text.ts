@@ -1,0 +1,44 @@
+import { decodeUtf8 } from '../../proto/bytes.ts';
+import { onOneLine } from '../../proto/json-format.ts';
+import { isJsonContent } from '../../proto/json-text.ts';
+import type { Delivery } from '../client/client.ts';
+import { payloadBytes } from '../client/receive/payload-bytes.ts';
+import { bytesText } from './numbers.ts';
+
+/** Decodes UTF-8. Returns `undefined` for invalid bytes. */
+export function utf8Of(bytes: Uint8Array): string | undefined {
+  try {
+    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+export function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+type Payload = Pick<Delivery, 'payload' | 'payloadBase64' | 'contentType'>;
+
+/** A payload for display: JSON on one line, text unchanged, and other bytes as their size. */
+export function payloadText(message: Payload): string {
+  const bytes = payloadBytes(message);
+  if (message.payloadBase64 === undefined) return onOneLine(decodeUtf8(bytes));
+  return utf8Of(bytes) ?? `(${bytesText(bytes.length)} of ${message.contentType})`;
+}
+
+export interface ResultFields {
+  readonly resultContentType: string;
+  readonly resultBase64: string;
+}
+
+/** A result for display: JSON on one line, text without its last line break, and other bytes as their size. */
+export function resultText({ resultContentType: contentType, resultBase64 }: ResultFields): string {
+  const text = payloadText({ contentType, payloadBase64: resultBase64 }).trimEnd();
+  return isJsonContent(contentType) ? onOneLine(text) : text;
+}

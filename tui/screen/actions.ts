@@ -1,5 +1,6 @@
 import { createDemoResources, removeDemoResources } from '../commands/demo/demo-resources.ts';
 import { runTraffic } from '../commands/demo/traffic.ts';
+import { counted } from '../text/numbers.ts';
 import { errorText, isLoggedOut } from './connection.ts';
 import { openHelp, openPalette } from './dialogs/finder.ts';
 import { openLog } from './dialogs/log.ts';
@@ -7,7 +8,6 @@ import { ask } from './dialogs/question.ts';
 import type { Action, Page } from './page.ts';
 import type { Screen } from './screen.ts';
 import { isTooSmall } from './terminal/box.ts';
-import { counted } from './terminal/numbers.ts';
 import { suspend } from './terminal/programs.ts';
 import { logOutAction } from './views/contexts/log-out.ts';
 import { openFlow } from './views/flow/flow.ts';

@@ -1,14 +1,15 @@
 // The four fixed rows of the screen: the top line, the tabs, the status line and the footer.
 import { describeError } from '../commands/print/describe-error.ts';
+import { counted, shortDurationText, shortText, thousandsText } from '../text/numbers.ts';
 import { actionsHere } from './actions.ts';
 import { type Job, type Report, toneSigns } from './activity.ts';
 import { type Connection, errorText, isLoggedOut } from './connection.ts';
 import { keysOf, type Meaning } from './keys.ts';
 import type { Screen, View } from './screen.ts';
+import { clamp } from './terminal/box.ts';
 import { inAndOut, rateLine } from './terminal/charts.ts';
 import { keyLabel } from './terminal/input.ts';
 import { clickable, fitLine, type Line, lineWidth, span, spread } from './terminal/line.ts';
-import { clamp, counted, formatAge, formatCount, formatShort } from './terminal/numbers.ts';
 import { truncateName, truncateText, wrapWords } from './terminal/text.ts';
 import { clusterProblems } from './views/cluster/problems.ts';
 
@@ -55,7 +56,8 @@ function healthLine(connection: Connection): Line {
     return [value === undefined ? span('  ○ connecting …', 'warn') : span('  ● live', 'ok'), trouble];
   if (isLoggedOut(error)) return [span('  ✖ not logged in', 'danger')];
   const state = describeError(error).code === 'unreachable' ? 'disconnected' : 'unavailable';
-  const age = connection.answeredAt === undefined ? '' : `, data ${formatAge(Date.now() - connection.answeredAt)} old`;
+  const age =
+    connection.answeredAt === undefined ? '' : `, data ${shortDurationText(Date.now() - connection.answeredAt)} old`;
   return [span(`  ✖ ${state}`, 'danger'), span(`, retrying${age}`, 'warn'), trouble];
 }
 
@@ -76,7 +78,7 @@ export function tabsLine(screen: Screen): Line {
   const { views, size } = screen;
   const fits = (line: Line) => lineWidth(line) <= size.width;
   const tabs = (format?: (count: number) => string) => views.map((view, index) => tab(screen, view, index, format));
-  const whole = [formatCount, formatShort, undefined].map((format) => tabs(format).flat()).find(fits);
+  const whole = [thousandsText, shortText, undefined].map((format) => tabs(format).flat()).find(fits);
   if (whole !== undefined) return whole;
   const more = (from: number, to: number): Line => {
     if (from > to) return [];
@@ -146,7 +148,7 @@ function jobText({ command, dueAt, progress }: Job): string {
     return `In ${Math.max(1, Math.ceil((dueAt - Date.now()) / 1000))} s, unless you press u: ${command}`;
   if (!progress?.total) return `Running: ${command}`;
   const bar = '█'.repeat(clamp(Math.round((10 * progress.done) / progress.total), 0, 10)).padEnd(10, '░');
-  return `${bar} ${formatCount(progress.done)} of ${formatCount(progress.total)}. Esc stops: ${command}`;
+  return `${bar} ${thousandsText(progress.done)} of ${thousandsText(progress.total)}. Esc stops: ${command}`;
 }
 
 /** The keys that end the footer and always fit. */

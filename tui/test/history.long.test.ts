@@ -6,7 +6,7 @@ import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import type { Chasqui, History } from '../client/client.ts';
 import { spawnChasqui } from '../commands/test/spawn-chasqui.ts';
 import { type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
-import { formatTime } from '../screen/terminal/numbers.ts';
+import { timeOfDayText } from '../text/numbers.ts';
 import { type TestCluster, withCluster } from './with-cluster.ts';
 import { main, wide } from './with-up.ts';
 
@@ -85,7 +85,7 @@ test('a screen that opens after an incident and a restart of all nodes shows whe
     await waitUntil('the incident is over', async () => (await queue.info()).counts.acked === 3, slowly);
     stop.abort();
     await work;
-    const began = formatTime(Date.parse((await client.queues.history('payments')).errors[0]!.firstAt));
+    const began = timeOfDayText(Date.parse((await client.queues.history('payments')).errors[0]!.firstAt));
     const nodes = ['n1', 'n2', 'n3'] as const;
     await Promise.all(nodes.map((name) => cluster.kill(name, 'SIGTERM')));
     for (const name of nodes) await cluster.start(name);

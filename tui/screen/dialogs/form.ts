@@ -5,9 +5,8 @@ import { errorText } from '../connection.ts';
 import type { Action, Page, Pane } from '../page.ts';
 import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
-import { type Area, type Box, centered, type Size } from '../terminal/box.ts';
+import { type Area, type Box, centered, clamp, type Size } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, lineWidth, paragraph, span } from '../terminal/line.ts';
-import { clamp } from '../terminal/numbers.ts';
 import { editInEditor } from '../terminal/programs.ts';
 import { fitText, wrapText } from '../terminal/text.ts';
 import {

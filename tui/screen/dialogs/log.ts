@@ -1,3 +1,4 @@
+import { timeOfDayText, zoneSuffix } from '../../text/numbers.ts';
 import { type LogEntry, toneSigns } from '../activity.ts';
 import { List } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
@@ -5,7 +6,6 @@ import { type Page, place } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { splitRows } from '../terminal/box.ts';
 import { paragraph, span } from '../terminal/line.ts';
-import { formatTime, zoneSuffix } from '../terminal/numbers.ts';
 
 /** Opens `@`: the user's actions as shell commands. */
 export function openLog(screen: Screen): void {
@@ -23,7 +23,7 @@ function logPage(screen: Screen): Page {
     rows: () => ({ value: screen.activity.log }),
     searchText: ({ command = '', text }) => `${command} ${text}`,
     columns: [
-      { title: `time${zoneSuffix()}`, text: ({ at }) => formatTime(at), token: () => 'muted' },
+      { title: `time${zoneSuffix()}`, text: ({ at }) => timeOfDayText(at), token: () => 'muted' },
       { title: '', text: ({ tone }) => toneSigns[tone][0], token: ({ tone }) => toneSigns[tone][1] },
       { title: 'command', cut: 'end', text: ({ command, text }) => command ?? `# ${text}` },
     ],

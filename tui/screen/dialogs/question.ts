@@ -1,8 +1,7 @@
 import { type Action, moveActions, type Pane } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { centered } from '../terminal/box.ts';
+import { centered, clamp } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, span } from '../terminal/line.ts';
-import { clamp } from '../terminal/numbers.ts';
 
 export interface Answer {
   readonly label: string;

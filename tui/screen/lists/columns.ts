@@ -1,5 +1,5 @@
+import { shortRateText, shortText, thousandsText } from '../../text/numbers.ts';
 import { fitLine, type Line, span } from '../terminal/line.ts';
-import { formatCount, formatRate, formatShort } from '../terminal/numbers.ts';
 import { fitText, textWidth, truncateName, truncateText } from '../terminal/text.ts';
 import type { Token } from '../terminal/theme.ts';
 import { underlined } from './search.ts';
@@ -30,7 +30,7 @@ export const nothing = '·';
 const gap = 2;
 
 export const countText = (count: number): string =>
-  count === 0 ? nothing : count < 1e6 ? formatCount(count) : formatShort(count);
+  count === 0 ? nothing : count < 1e6 ? thousandsText(count) : shortText(count);
 
 export function countColumn<Row>(
   title: string,
@@ -45,7 +45,7 @@ export function rateColumn<Row>(
   rate: (row: Row) => number,
   more: Partial<Column<Row>> = {},
 ): Column<Row> {
-  return countColumn(title, rate, { text: (row) => formatRate(rate(row)).replace(/^0$/, nothing), ...more });
+  return countColumn(title, rate, { text: (row) => shortRateText(rate(row)).replace(/^0$/, nothing), ...more });
 }
 
 export function nameColumn<Row>(name: (row: Row) => string, more: Partial<Column<Row>> = {}): Column<Row> {
@@ -86,7 +86,7 @@ const plainRowsMax = 200;
 /** A table without a cursor, inside another pane. */
 export function plainTable<Row>(columns: readonly Column<Row>[], rows: readonly Row[], width: number): Line[] {
   const more =
-    rows.length > plainRowsMax ? [[span(`and ${formatCount(rows.length - plainRowsMax)} more`, 'muted')]] : [];
+    rows.length > plainRowsMax ? [[span(`and ${thousandsText(rows.length - plainRowsMax)} more`, 'muted')]] : [];
   return [...tableLines(columns, rows.slice(0, plainRowsMax), width - 2), ...more].map((line) => [span(' '), ...line]);
 }
 

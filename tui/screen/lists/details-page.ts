@@ -1,9 +1,8 @@
 import { type Action, type Page, type Pane, place, withSpare } from '../page.ts';
 import type { Screen } from '../screen.ts';
-import { splitColumns, splitRows } from '../terminal/box.ts';
+import { clamp, splitColumns, splitRows } from '../terminal/box.ts';
 import { type Facts, factLines } from '../terminal/facts.ts';
 import type { Line } from '../terminal/line.ts';
-import { clamp } from '../terminal/numbers.ts';
 import { List, type ListSpec } from './list.ts';
 import { TextPane } from './text-pane.ts';
 

@@ -1,12 +1,12 @@
 import type { ListWindow } from '../../commands/overview.ts';
+import { thousandsText } from '../../text/numbers.ts';
 import { errorText, isLoggedOut } from '../connection.ts';
 import { ask } from '../dialogs/question.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
 import type { CallOptions, Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
-import type { Box, Size } from '../terminal/box.ts';
+import { type Box, clamp, type Size } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, type Span, span } from '../terminal/line.ts';
-import { clamp, formatCount } from '../terminal/numbers.ts';
 import { truncateText } from '../terminal/text.ts';
 import { type Column, nothing, tableLines } from './columns.ts';
 import { matcher, openPrompt } from './search.ts';
@@ -225,8 +225,8 @@ export class List<Row> implements Pane {
     ]);
     // Gaps take lines, and must not push the cursor out of sight.
     const hidden = Math.max(0, rows.slice(0, this.#index - first + 1).flat().length - this.#height);
-    const marks = this.#marks.size === 0 ? '' : `${formatCount(this.marked.length)} marked · `;
-    const position = `${marks}${formatCount(cursor + 1)} of ${formatCount(Math.max(total, this.#spec.total?.() ?? 0))}`;
+    const marks = this.#marks.size === 0 ? '' : `${thousandsText(this.marked.length)} marked · `;
+    const position = `${marks}${thousandsText(cursor + 1)} of ${thousandsText(Math.max(total, this.#spec.total?.() ?? 0))}`;
     return {
       title,
       foot: [reading.error === undefined ? span(position, 'muted') : span(`not current · ${position}`, 'warn')],

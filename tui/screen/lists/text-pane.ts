@@ -1,7 +1,7 @@
+import { thousandsText } from '../../text/numbers.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
-import type { Box, Size } from '../terminal/box.ts';
+import { type Box, clamp, type Size } from '../terminal/box.ts';
 import { type Line, span } from '../terminal/line.ts';
-import { clamp, formatCount } from '../terminal/numbers.ts';
 
 /** Lines that are drawn only when they become visible. A plain array also fits. */
 export interface LazyLines {
@@ -32,7 +32,7 @@ export class TextPane implements Pane {
     this.top = clamp(this.top, 0, this.#topMax);
     const end = this.top + size.height;
     const foot =
-      this.#topMax > 0 ? [span(`line ${formatCount(end)} of ${formatCount(box.lines.length)}`, 'muted')] : [];
+      this.#topMax > 0 ? [span(`line ${thousandsText(end)} of ${thousandsText(box.lines.length)}`, 'muted')] : [];
     return { foot, ...box, lines: box.lines.slice(this.top, end) };
   }
 

@@ -1,12 +1,12 @@
 // Consuming by push: a page on which the messages of a queue or subscription arrive by themselves.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { counted, thousandsText } from '../../text/numbers.ts';
 import { shellLine } from '../../text/shell-line.ts';
 import { errorText } from '../connection.ts';
 import { ask } from '../dialogs/question.ts';
 import type { Action } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { span } from '../terminal/line.ts';
-import { counted, formatCount } from '../terminal/numbers.ts';
 import { type Leases, leasesOf } from './leases.ts';
 import type { Group, Message } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
@@ -110,7 +110,9 @@ class Consumer {
   get #state(): string {
     const held = this.#leases.of(this.#group).length;
     if (held >= heldMax) return `${held} held: ack some to get more`;
-    return this.#acksAll ? `${formatCount(this.#ackedCount)} acked automatically` : `${held} held, at most ${heldMax}`;
+    return this.#acksAll
+      ? `${thousandsText(this.#ackedCount)} acked automatically`
+      : `${held} held, at most ${heldMax}`;
   }
 
   /** Receives until the page is closed. After an error it tries again. */

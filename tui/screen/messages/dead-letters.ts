@@ -1,9 +1,9 @@
+import { counted, thousandsText } from '../../text/numbers.ts';
 import type { Action, Page, Placed } from '../page.ts';
 import { type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { type Area, type Box, type Size, splitRows } from '../terminal/box.ts';
+import { type Area, type Box, clamp, type Size, splitRows } from '../terminal/box.ts';
 import { clickable, span } from '../terminal/line.ts';
-import { clamp, counted, formatCount } from '../terminal/numbers.ts';
 import { Loader, loadedMax } from './loader.ts';
 import { causeOf, type Group, groupClient, type Message } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
@@ -104,7 +104,7 @@ class DeadLetters implements Page {
   #redriveAll(): Action {
     const { rows, search } = this.#list;
     const count = counted(this.#listedCount, this.#isWhole ? 'dead letter' : 'listed dead letter');
-    const rest = search === '' ? `${formatCount(this.#count - this.#byCause.get(undefined)!.length)} more` : 'More';
+    const rest = search === '' ? `${thousandsText(this.#count - this.#byCause.get(undefined)!.length)} more` : 'More';
     const note = `${rest} are not loaded and stay. To reach them, choose "all causes" and search for the cause with /.`;
     const use =
       this.#cause === undefined
@@ -115,7 +115,7 @@ class DeadLetters implements Page {
 
   #deleteAll(): VerbUse {
     const { noun, name } = this.#group;
-    const label = `delete all ${formatCount(this.#listedCount)}`;
+    const label = `delete all ${thousandsText(this.#listedCount)}`;
     return this.#isWhole
       ? { verb: `${noun} purge`, label, values: { name, scope: 'dead' } }
       : {
@@ -132,11 +132,11 @@ class DeadLetters implements Page {
     const { hasMore } = this.#loader;
     const lines = causes.slice(top, top + height).map(([cause, { length }]) => {
       const isChosen = cause === this.#cause;
-      const text = `${isChosen ? '▸' : ' '} ${formatCount(length).padStart(5)}${hasMore ? '+' : ' '} ${cause ?? 'all causes'}`;
+      const text = `${isChosen ? '▸' : ' '} ${thousandsText(length).padStart(5)}${hasMore ? '+' : ' '} ${cause ?? 'all causes'}`;
       return clickable([span(text, isChosen ? 'title' : undefined)], () => this.#choose(cause));
     });
     const notes = [
-      hasMore && `first ${formatCount(causes[0]![1].length)} of ${formatCount(this.#count)}`,
+      hasMore && `first ${thousandsText(causes[0]![1].length)} of ${thousandsText(this.#count)}`,
       causes.length > 2 && `← → choose among ${counted(causes.length - 1, 'cause')}`,
     ];
     const foot = [span(notes.filter(Boolean).join(' · '), 'muted')];

@@ -1,3 +1,4 @@
+import { thousandsText, zoneSuffix } from '../../text/numbers.ts';
 import { errorText } from '../connection.ts';
 import type { Column } from '../lists/columns.ts';
 import { type Action, type Page, type Pane, type Placed, place } from '../page.ts';
@@ -5,7 +6,6 @@ import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
 import { rateLine } from '../terminal/charts.ts';
 import { type Line, span, spread } from '../terminal/line.ts';
-import { formatCount, zoneSuffix } from '../terminal/numbers.ts';
 import { preciseTime } from './life.ts';
 import { type Message, messageMatcher, toMessage } from './message.ts';
 import { MessageList, messageColumns, skippedText } from './message-list.ts';
@@ -178,8 +178,8 @@ class Feed implements Page {
     const state = [
       this.#seenAtPause === undefined
         ? span(' ● following', 'ok')
-        : span(` ‖ paused, ${formatCount(this.#seen - this.#seenAtPause)} new`, 'warn'),
-      span(`  ${formatCount(this.#seen)} seen, `, 'muted'),
+        : span(` ‖ paused, ${thousandsText(this.#seen - this.#seenAtPause)} new`, 'warn'),
+      span(`  ${thousandsText(this.#seen)} seen, `, 'muted'),
       this.#skipped === 0 ? span('none skipped', 'muted') : span(skippedText(this.#skipped), 'danger'),
     ];
     return spread(state, rateLine([{ name: 'in', perSecond: samples.at(-1) ?? 0, samples }], chartSeconds), width - 1);

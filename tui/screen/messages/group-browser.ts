@@ -1,8 +1,8 @@
 import type { BrowseState, Queue, Subscription } from '../../client/client.ts';
+import { counted, thousandsText, zoneSuffix } from '../../text/numbers.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { counted, formatCount, zoneSuffix } from '../terminal/numbers.ts';
 import { openDeadLetters } from './dead-letters.ts';
 import { feedAction } from './feed.ts';
 import { type Leases, leasesOf } from './leases.ts';
@@ -87,7 +87,7 @@ export class GroupBrowser {
         name: `${noun} receive`,
         inFooter: true,
         changes: true,
-        refusal: selected?.paused && `${name} is paused, ${formatCount(selected.counts.ready)} waiting. Z resumes.`,
+        refusal: selected?.paused && `${name} is paused, ${thousandsText(selected.counts.ready)} waiting. Z resumes.`,
         run: (signal) => this.#receive(signal),
       },
       ...watchActions(screen, noun, selected),
@@ -119,7 +119,7 @@ export class GroupBrowser {
     const isOpen = this.#tab === 'retrying';
     const search = isOpen && messages.length === 0 ? this.pane.search : '';
     const label =
-      messages.length > 0 ? `retry ${formatCount(messages.length)} now` : `retry ${search && 'matches '}now`;
+      messages.length > 0 ? `retry ${thousandsText(messages.length)} now` : `retry ${search && 'matches '}now`;
     const refusal =
       (messages.length > 0 && !isOpen && 'Only messages of the tab "retrying" can be retried.') ||
       (!this.#counts.retrying && `No message of ${name} waits for a retry.`);
@@ -271,6 +271,6 @@ function emptyTexts(group: Queue | Subscription | undefined, tab: Tab, counts: C
   const others = (['ready', 'leased', 'retrying', 'scheduled'] as const).filter(
     (state) => state !== tab && counts[state],
   );
-  const elsewhere = others.map((state) => `${formatCount(counts[state]!)} ${state}`).join(', ');
+  const elsewhere = others.map((state) => `${thousandsText(counts[state]!)} ${state}`).join(', ');
   return [...texts[tab], ...(elsewhere ? [`→  see ${elsewhere}`] : [])];
 }

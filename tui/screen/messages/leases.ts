@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto';
 import { limits } from '../../../proto/limits.ts';
 import type { CallOptions, Queue, Settled, Subscription } from '../../client/client.ts';
+import { counted, thousandsText, timeLeftText } from '../../text/numbers.ts';
 import { shellLine } from '../../text/shell-line.ts';
 import type { Connection } from '../connection.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { counted, formatCount, formatLeft } from '../terminal/numbers.ts';
 import { truncateText } from '../terminal/text.ts';
 import { type Group, groupClient, type Message, toMessage } from './message.ts';
 import { summaryOf } from './payload.ts';
@@ -26,9 +26,10 @@ interface Held {
 function whyNothingCame({ name, counts, paused, options }: Queue | Subscription): string {
   if (counts.ready === 0) return `No message is ready in ${name}.`;
   const { maxLeased, rate, ordered } = options;
-  const ready = `${formatCount(counts.ready)} ready in ${name}, but`;
+  const ready = `${thousandsText(counts.ready)} ready in ${name}, but`;
   if (paused) return `${ready} it is paused. Z resumes.`;
-  if (maxLeased && counts.leased >= maxLeased) return `${ready} only ${formatCount(maxLeased)} may be leased at once.`;
+  if (maxLeased && counts.leased >= maxLeased)
+    return `${ready} only ${thousandsText(maxLeased)} may be leased at once.`;
   const causes = [
     rate && `delivery is limited to ${rate}`,
     ordered === 'key' && 'each waits for an earlier message of its key',
@@ -85,7 +86,7 @@ export class Leases {
       return void activity.tell('note', whyNothingCame(await groupClient({ client }, group).info({ signal })), logged);
     const { id, leaseUntil = '' } = message;
     const payload = showsPayload ? ` ${truncateText(summaryOf(message), 100)}` : '';
-    const left = formatLeft(Date.parse(leaseUntil) - connection.now());
+    const left = timeLeftText(Date.parse(leaseUntil) - connection.now());
     activity.tell('ok', `Received ${id}. Settle it within ${left}.${payload}`, logged);
     connection.polls.refresh();
     return id;

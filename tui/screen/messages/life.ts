@@ -2,13 +2,13 @@ import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/mqt
 import type { MessageStatus } from '../../client/client.ts';
 import { resultOf } from '../../commands/message/result-of.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';
+import { shortDurationText, timeLeftText, timeOfDayText, zoneSuffix } from '../../text/numbers.ts';
 import { resultText } from '../../text/payload-text.ts';
 import { errorText } from '../connection.ts';
 import type { CallOptions } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { hanging } from '../terminal/facts.ts';
 import { type Line, span } from '../terminal/line.ts';
-import { formatAge, formatLeft, formatTime, zoneSuffix } from '../terminal/numbers.ts';
 import { attemptsOf, type Message } from './message.ts';
 
 /** A message's state and history in one queue or subscription. */
@@ -25,7 +25,7 @@ const signs = {
 };
 
 /** The local time of day, with milliseconds. */
-export const preciseTime = (instant: string): string => formatTime(Date.parse(instant)) + instant.slice(19, 23);
+export const preciseTime = (instant: string): string => timeOfDayText(Date.parse(instant)) + instant.slice(19, 23);
 /** The local date as 2030-01-31, which is the Swedish format. */
 const dayOf = (instant: string): string => new Date(instant).toLocaleDateString('sv');
 
@@ -57,7 +57,7 @@ export function lifeLines(screen: Screen, message: Message, width: number, isLat
 }
 
 function senderText({ publishedAt, publishedBy, client }: Message, now: number): string {
-  return `${formatAge(now - Date.parse(publishedAt))} ago, by ${publishedBy}${client ? `, MQTT client ${client}` : ''}`;
+  return `${shortDurationText(now - Date.parse(publishedAt))} ago, by ${publishedBy}${client ? `, MQTT client ${client}` : ''}`;
 }
 
 function eventLines({ events = [], eventsMissing }: Delivery, day: string, stem: string, width: number): Line[] {
@@ -129,13 +129,13 @@ function readLife(screen: Screen, id: string) {
 
 function stateText(delivery: Delivery, now: number): string {
   const { kind, name, state, consumer, leaseUntil, dueAt, expiresAt, events, reason } = delivery;
-  const left = (instant: string): string => formatLeft(Date.parse(instant) - now);
+  const left = (instant: string): string => timeLeftText(Date.parse(instant) - now);
   const attempts = attemptsOf(delivery);
   const facts = [
     consumer === undefined ? state : `${state} by ${consumer}`,
     leaseUntil && `${left(leaseUntil)} left`,
     delivery.progress !== undefined && `progress ${progressText(delivery.progress)}`,
-    state === 'scheduled' && dueAt && `due in ${left(dueAt)} (${dayOf(dueAt)} ${formatTime(Date.parse(dueAt))})`,
+    state === 'scheduled' && dueAt && `due in ${left(dueAt)} (${dayOf(dueAt)} ${timeOfDayText(Date.parse(dueAt))})`,
     attempts > 0
       ? `${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}`
       : state === 'ready' && !events?.length && 'not delivered yet',

@@ -1,8 +1,8 @@
 import { limits } from '../../../proto/limits.ts';
 import type { CallOptions } from '../../client/client.ts';
+import { thousandsText } from '../../text/numbers.ts';
 import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
-import { formatCount } from '../terminal/numbers.ts';
 import { type Message, toMessage } from './message.ts';
 
 /** The most messages, and payload bytes, that one list loads. A search finds the others. */
@@ -67,7 +67,7 @@ export class Loader {
     });
     this.hasFailed = reading.error !== undefined;
     const partial = reading.isLoading && this.#partial?.key === key ? this.#partial : undefined;
-    this.progress = partial && `Searched ${formatCount(partial.looked)} of ${formatCount(total)}. Esc stops.`;
+    this.progress = partial && `Searched ${thousandsText(partial.looked)} of ${thousandsText(total)}. Esc stops.`;
     if (reading.value !== undefined || !partial?.found.length) return reading;
     this.hasMore = true;
     return { value: partial.found };

@@ -1,6 +1,13 @@
 import { jobNameOf } from '../../../proto/job-name.ts';
 import { reasonText } from '../../text/event-text.ts';
-import { bytesText } from '../../text/numbers.ts';
+import {
+  bytesText,
+  shortDurationText,
+  shortText,
+  thousandsText,
+  timeLeftText,
+  timeOfDayText,
+} from '../../text/numbers.ts';
 import { type Column, countText } from '../lists/columns.ts';
 import { List, type ListSpec } from '../lists/list.ts';
 import { underlined } from '../lists/search.ts';
@@ -8,7 +15,6 @@ import { type Action, type Pane, type Placed, place } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { clickable, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
-import { formatAge, formatCount, formatLeft, formatShort, formatTime } from '../terminal/numbers.ts';
 import type { Token } from '../terminal/theme.ts';
 import { headLines, type MessageActions, openInspector, payloadActions } from './inspector.ts';
 import { lifeLines } from './life.ts';
@@ -133,7 +139,8 @@ export class MessageList extends List<Message> {
     const { selected, rows, search } = this;
     const { progress, hasMore, frozenAt } = this.#spec.loader ?? {};
     if (progress !== undefined) return [span(progress, 'warn')];
-    const age = frozenAt === undefined ? [] : [span(`as of ${formatTime(frozenAt)}, Ctrl-R searches again `, 'warn')];
+    const age =
+      frozenAt === undefined ? [] : [span(`as of ${timeOfDayText(frozenAt)}, Ctrl-R searches again `, 'warn')];
     if (selected === undefined) return age;
     if (search !== '') return [...age, ...position, span(hasMore ? '+' : '', 'muted')];
     const isAtLimit = selected === rows.at(-1) && rows.length >= 100 && rows.length < (this.#spec.total?.() ?? 0);
@@ -175,7 +182,7 @@ function withoutStacks(lines: readonly Line[]): Line[] {
   });
 }
 
-export const skippedText = (count: number): string => `${Number.isNaN(count) ? 'some' : formatCount(count)} skipped`;
+export const skippedText = (count: number): string => `${Number.isNaN(count) ? 'some' : thousandsText(count)} skipped`;
 
 const isError = ({ text }: Column<Message>): boolean => text === errorOf;
 
@@ -201,12 +208,12 @@ export function messageColumns({ connection }: Screen) {
   const until = (instant = '') => Date.parse(instant) - connection.now();
   const time = { align: 'right', minWidth: 4 } as const;
   return {
-    age: { ...time, title: 'age', text: ({ publishedAt }) => formatAge(-until(publishedAt)) },
-    due: { ...time, title: 'due in', text: ({ dueAt }) => formatLeft(until(dueAt) || 0) },
+    age: { ...time, title: 'age', text: ({ publishedAt }) => shortDurationText(-until(publishedAt)) },
+    due: { ...time, title: 'due in', text: ({ dueAt }) => timeLeftText(until(dueAt) || 0) },
     left: {
       ...time,
       title: 'left',
-      text: ({ leaseUntil }) => formatLeft(until(leaseUntil) || 0),
+      text: ({ leaseUntil }) => timeLeftText(until(leaseUntil) || 0),
       token: ({ lease, leaseUntil }) => (lease && until(leaseUntil) < 10_000 ? 'danger' : undefined),
     },
     consumer: { title: 'consumer', cut: 'end', text: ({ consumer = '', lease }) => (lease ? 'you' : consumer) },
@@ -247,9 +254,9 @@ export function messageTabs<Tab extends string>(
   const go = (by: number) => () => choose(tabs.at((tabs.indexOf(open) + by) % tabs.length)!);
   return {
     title: (width: number): Line =>
-      [[span('Messages ', 'title'), ...line(tabs, formatCount)], line(tabs, formatShort), line(used, formatShort)].find(
+      [[span('Messages ', 'title'), ...line(tabs, thousandsText)], line(tabs, shortText), line(used, shortText)].find(
         (title) => lineWidth(title) <= width,
-      ) ?? line([open], formatShort),
+      ) ?? line([open], shortText),
     actions: [
       { key: 'right', label: 'next tab', inFooter: true, run: go(1) },
       { key: 'left', label: 'previous tab', run: go(-1) },

@@ -2,10 +2,10 @@
 import { publishTimeName } from '../../commands/group/manage-commands.ts';
 import { messageValues } from '../../commands/group/resend.ts';
 import type { Values } from '../../commands/verb.ts';
+import { counted } from '../../text/numbers.ts';
 import type { Action } from '../page.ts';
 import { runVerb, type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { counted } from '../terminal/numbers.ts';
 import type { Group, Message } from './message.ts';
 import { formatsOf } from './payload.ts';
 

@@ -70,3 +70,6 @@ export const smallestSize: Size = { width: 60, height: 16 };
 
 export const isTooSmall = ({ width, height }: Size): boolean =>
   width < smallestSize.width || height < smallestSize.height;
+
+/** Limits a value to a range. `min` wins if the range is empty. */
+export const clamp = (value: number, min: number, max: number): number => Math.max(min, Math.min(max, value));

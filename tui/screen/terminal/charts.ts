@@ -1,8 +1,8 @@
 import type { Measure } from '../../../proto/history-spans.ts';
-import type { Size } from './box.ts';
+import { shortRateText, shortText } from '../../text/numbers.ts';
+import { clamp, type Size } from './box.ts';
 import { curveRows, type Label, labelLine, type Stroke, scaleLabel, timeTicks, unknown, zoneName } from './curves.ts';
 import { type Line, span } from './line.ts';
-import { clamp, formatRate, formatShort } from './numbers.ts';
 import { textWidth, truncateText } from './text.ts';
 
 /** The number of messages in each second, oldest first. `null` is a second about which nothing is known. */
@@ -44,7 +44,7 @@ export function rateLine(series: readonly Series[], seconds: number): Line {
   return series.flatMap(({ name, perSecond, samples }) => [
     span(`  ${name} `, 'muted'),
     span(seconds === 0 ? '' : `${bars(lastOf(samples, seconds), top)} `, `chart-${name}`),
-    span(`${formatRate(perSecond)}/s`),
+    span(`${shortRateText(perSecond)}/s`),
   ]);
 }
 
@@ -96,9 +96,9 @@ function describe({ stepSeconds }: Chart, { name, samples }: Chart['series'][num
   const top = roundUp(highest(samples) || 1);
   return {
     label: isRate ? name : 'waiting',
-    now: now === null ? '?' : formatShort(now, isRate) + unit,
+    now: now === null ? '?' : shortText(now, isRate) + unit,
     top,
-    topText: (top < 1 ? String(top) : formatShort(top).replace('.0', '')) + unit,
+    topText: (top < 1 ? String(top) : shortText(top).replace('.0', '')) + unit,
     token: highest(samples) === 0 ? 'muted' : tokens[name],
   } as const;
 }

@@ -1,7 +1,8 @@
 // The parts that all charts share: curves of Braille dots, the scale beside them, and the time axis below them.
+
+import { timeOfDayText, zoneSuffix } from '../../text/numbers.ts';
 import { dotBits, emptyCell } from './braille.ts';
 import { type Line, overlayLine, type Span, span } from './line.ts';
-import { formatTime, zoneSuffix } from './numbers.ts';
 import { textWidth } from './text.ts';
 
 /** The lowest and the highest dot of one column of a curve, counted from 0 at the bottom. `null` is unknown. */
@@ -47,7 +48,7 @@ export function timeTicks(from: number, until: number, columns: number): Label[]
   const offsetMs = 60_000 * new Date(until).getTimezoneOffset();
   const ticks: Label[] = [];
   for (let at = Math.ceil((from - offsetMs) / stepMs) * stepMs + offsetMs; at < until; at += stepMs) {
-    const time = formatTime(at).slice(0, stepMs < 60_000 ? 8 : 5);
+    const time = timeOfDayText(at).slice(0, stepMs < 60_000 ? 8 : 5);
     const text = stepMs < 86_400_000 ? time : new Date(at).toDateString().slice(4, 10);
     ticks.push({ text: span(`└${text}`, 'muted'), column: Math.floor((at - from) / columnMs) });
   }

@@ -1,8 +1,7 @@
 // The parts that the views of queues, subscriptions and topics share.
 
 import { type ListSort, parseListSearch, trafficSecondsMax } from '../../../proto/list-search.ts';
-import type { ListWindow } from '../../commands/overview.ts';
-import { type Listed, listWindow } from '../../commands/overview.ts';
+import { type Listed, type ListWindow, listWindow } from '../../commands/overview.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { isCommandName } from '../dialogs/command-names.ts';
 import { type Column, nameColumn, nothing } from '../lists/columns.ts';
@@ -13,9 +12,8 @@ import type { Action, Page, Placed } from '../page.ts';
 import type { CallOptions } from '../polls.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { type Area, splitColumns, splitRows } from '../terminal/box.ts';
+import { type Area, clamp, splitColumns, splitRows } from '../terminal/box.ts';
 import { minuteSparkline } from '../terminal/charts.ts';
-import { clamp } from '../terminal/numbers.ts';
 import { type Details, detailsBox } from './queues/details.ts';
 
 export type { Details };

@@ -2,7 +2,7 @@ import { limits } from '../../../../proto/limits.ts';
 import { topicOfName } from '../../../../proto/mqtt-names.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../client/client.ts';
 import { hasCode } from '../../../commands/command-error.ts';
-import { paceText } from '../../../text/numbers.ts';
+import { paceText, shortDurationText, thousandsText } from '../../../text/numbers.ts';
 import { incompleteText } from '../../../text/route-text.ts';
 import { type Column, nothing, plainTable } from '../../lists/columns.ts';
 import { List, type WindowQuery } from '../../lists/list.ts';
@@ -16,7 +16,6 @@ import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 import { type Area, type Box, type Size, splitColumns, splitRows } from '../../terminal/box.ts';
 import { type Line, span } from '../../terminal/line.ts';
-import { formatAge, formatCount } from '../../terminal/numbers.ts';
 import { truncateName } from '../../terminal/text.ts';
 import { historyPane } from '../queues/history.ts';
 import { explainAction } from '../topics/explain.ts';
@@ -27,7 +26,7 @@ const openUpTo = 50;
 /** The most characters of the branches that the user has opened or closed. They must fit in a URL. */
 const choicesLengthMax = 8_000;
 
-const countText = ({ addresses }: AddressRow): string => `${formatCount(addresses)} addresses`;
+const countText = ({ addresses }: AddressRow): string => `${thousandsText(addresses)} addresses`;
 
 /** `earlier` has the rows of the answer before. A value that has changed since then flashes. */
 function columnsOf({ connection }: Screen, earlier: readonly AddressRow[] = []): Column<AddressRow>[] {
@@ -58,7 +57,7 @@ function columnsOf({ connection }: Screen, earlier: readonly AddressRow[] = []):
       title: 'age',
       align: 'right',
       minWidth: 4,
-      text: ({ lastAt }) => (lastAt ? formatAge(connection.now() - Date.parse(lastAt)) : ''),
+      text: ({ lastAt }) => (lastAt ? shortDurationText(connection.now() - Date.parse(lastAt)) : ''),
     },
     { title: 'rate', align: 'right', minWidth: 6, text: ({ inPerSecond }) => paceText(inPerSecond) || nothing },
     { title: 'retained', drop: 1, text: ({ retained }) => (retained ? 'yes' : ''), token: () => 'muted' },

@@ -1,11 +1,10 @@
 import type { AddressRow } from '../../../client/client.ts';
-import { bytesText } from '../../../text/numbers.ts';
+import { bytesText, timeOfDayText } from '../../../text/numbers.ts';
 import type { Message } from '../../messages/message.ts';
 import { formatsOf, previewLines, summaryOf } from '../../messages/payload.ts';
-import type { Size } from '../../terminal/box.ts';
+import { clamp, type Size } from '../../terminal/box.ts';
 import { curveRows, labelLine, type Stroke, scaleLabel, timeTicks, zoneName } from '../../terminal/curves.ts';
 import { type Line, span } from '../../terminal/line.ts';
-import { clamp, formatTime } from '../../terminal/numbers.ts';
 import { fitText, textWidth } from '../../terminal/text.ts';
 
 /** A message of an address. If `size` is more than its bytes, the node has cut the payload. */
@@ -116,7 +115,7 @@ function plotLines(values: readonly Value[], { width, height }: Size): Line[] {
     return rows > 2 ? [...lines, []] : lines;
   });
   const ticks = until - from < 2_000 ? [] : timeTicks(from, until, columns);
-  const shown = ticks.length > 0 ? ticks : [{ text: span(`└${formatTime(from)}`, 'muted'), column: 0 }];
+  const shown = ticks.length > 0 ? ticks : [{ text: span(`└${timeOfDayText(from)}`, 'muted'), column: 0 }];
   const axis = shown.map(({ text, column }) => ({ text, column: left + column }));
   const zone = { text: span(zoneName(until), 'muted'), column: 1 };
   return [...(plots.at(-1)!.length === 0 ? plots.slice(0, -1) : plots), labelLine([zone, ...axis], width)];
@@ -141,7 +140,7 @@ export function valueLines(values: readonly Value[], { width, height }: Size): L
   const payload = isPlotted ? [] : previewLines(latest, { width, height: room });
   if (size > bytes.length) payload.push([span(` The start of ${bytesText(size)}. f shows whole messages.`, 'muted')]);
   const changes = values.map((value, index) => [
-    span(` ${formatTime(Date.parse(value.publishedAt))}  `, 'muted'),
+    span(` ${timeOfDayText(Date.parse(value.publishedAt))}  `, 'muted'),
     span(changeText(value, values[index + 1])),
   ]);
   return [plots, payload, changes].flatMap((lines) => (lines.length > 0 && height > 8 ? [[], ...lines] : lines));

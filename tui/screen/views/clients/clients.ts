@@ -1,5 +1,6 @@
 import type { MqttClient } from '../../../client/client.ts';
 import { clientFacts, downText, filtersText, stateOf } from '../../../text/client-text.ts';
+import { relativeText, thousandsText } from '../../../text/numbers.ts';
 import { type Column, countText } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
@@ -7,7 +8,6 @@ import { type Action, type Page, type Pane, withSpare } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { clickable, type Line, span } from '../../terminal/line.ts';
-import { formatCount, formatRelative } from '../../terminal/numbers.ts';
 import { AddressesPage } from '../addresses/addresses.ts';
 
 export const clientsView: View = {
@@ -25,7 +25,7 @@ function mqttPage(screen: Screen): Page {
   const tabs = (open: typeof tab) => (): Line =>
     (['addresses', 'clients'] as const).flatMap((each) => {
       const text =
-        each === 'addresses' && each === open && tree.answer ? `${each} ${formatCount(tree.answer.addresses)}` : each;
+        each === 'addresses' && each === open && tree.answer ? `${each} ${thousandsText(tree.answer.addresses)}` : each;
       return clickable([each === open ? span(`[${text}]`, 'title') : span(` ${text} `, 'muted')], show(each));
     });
   // On an older node, the view opens with the clients.
@@ -112,7 +112,7 @@ function clientDetails(screen: Screen, listed: MqttClient) {
   });
   return {
     title: [span(client, 'title'), span(`  of ${user}`, 'muted')],
-    facts: clientFacts(value, (instant) => formatRelative(instant, screen.connection.now())),
+    facts: clientFacts(value, (instant) => relativeText(instant, screen.connection.now())),
   };
 }
 

@@ -1,8 +1,7 @@
 // Describes nodes and partitions in words.
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { bytesText } from '../../../text/numbers.ts';
+import { bytesText, shortDurationText, thousandsText } from '../../../text/numbers.ts';
 import type { Facts } from '../../terminal/facts.ts';
-import { formatAge, formatCount } from '../../terminal/numbers.ts';
 import {
   type ClusterNode,
   type CopyState,
@@ -26,7 +25,7 @@ export function nodeState({ partitions }: Cluster, node: ClusterNode) {
 }
 
 export const uptime = ({ live, startedAt }: ClusterNode, now: number): string =>
-  live && startedAt ? formatAge(now - Date.parse(startedAt)) : '';
+  live && startedAt ? shortDurationText(now - Date.parse(startedAt)) : '';
 
 export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Facts {
   const { name, address, version, startedAt, freeBytes } = node;
@@ -60,7 +59,7 @@ function clusterText(cluster: Cluster): string {
 
 function lagText({ replicas }: Partition, name: string): string {
   const { inSync, lag } = replicas.find(({ node }) => node === name) ?? {};
-  return inSync || !lag ? '' : ` (${formatCount(lag)} behind)`;
+  return inSync || !lag ? '' : ` (${thousandsText(lag)} behind)`;
 }
 
 /** The state of each copy besides the leader's, such as `n2 catching up (17 behind)`. */
@@ -89,11 +88,11 @@ export function partitionFacts(cluster: Cluster, partition: Partition, change: s
   return {
     Holds: partition.partition === 0 && 'users, rights, and the definitions of queues and topics',
     Leader: leader === '' ? `none. ${electionText(cluster, partition)}` : leader + change,
-    Epoch: formatCount(leaderEpoch),
+    Epoch: thousandsText(leaderEpoch),
     Followers: copyTexts(cluster, partition),
     'Moving to': target?.join(', '),
     Needs: `${minInSync} ${minInSync === 1 ? 'copy' : 'copies'} in sync${isShort ? '. It has fewer, and refuses messages.' : ''}`,
-    Log: leader !== '' && `ends at ${formatCount(logEnd)}, committed up to ${formatCount(highWatermark)}`,
+    Log: leader !== '' && `ends at ${thousandsText(logEnd)}, committed up to ${thousandsText(highWatermark)}`,
   };
 }
 

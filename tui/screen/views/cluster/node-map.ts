@@ -5,9 +5,8 @@ import { type Column, countColumn, nameColumn, tableLines } from '../../lists/co
 import { List } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
-import type { Box, Size } from '../../terminal/box.ts';
+import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, type Span, span, wrapFacts } from '../../terminal/line.ts';
-import { clamp } from '../../terminal/numbers.ts';
 import { fitText, truncateName } from '../../terminal/text.ts';
 import { nodeState, uptime } from './facts.ts';
 import { type ClusterNode, copyState, type Partition, troubleOf } from './health.ts';

@@ -1,9 +1,9 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
+import { shortDurationText } from '../../../text/numbers.ts';
 import { type Action, moveActions, type Pane } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
-import type { Box, Size } from '../../terminal/box.ts';
+import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
-import { clamp, formatAge } from '../../terminal/numbers.ts';
 import { partitionSummary } from './facts.ts';
 import { isStandalone, LeaderChanges, type Partition, partitionsByTrouble } from './health.ts';
 
@@ -69,7 +69,7 @@ export class PartitionPane implements Pane {
     const selected = cluster?.partitions[this.index];
     const title = span('Partitions', 'title');
     if (cluster === undefined || selected === undefined) return { title: [title], lines: [] };
-    const age = formatAge(Date.now() - this.#screen.keep(leaderChanges).observedAt);
+    const age = shortDurationText(Date.now() - this.#screen.keep(leaderChanges).observedAt);
     const summary = partitionSummary(cluster, selected, this.changeText(selected));
     const lines = height === 1 ? [[span(` ${summary}`)]] : paragraph(summary, width);
     const hint = paragraph(isStandalone(cluster) ? singleNodeHint : clusterHint, width, 'muted');
@@ -85,7 +85,7 @@ export class PartitionPane implements Pane {
     const change = this.#screen.keep(leaderChanges).recent(partition, Date.now());
     if (change === undefined) return '';
     const how = change.from && change.from !== partition.leader ? `took over from ${change.from}` : 'elected';
-    return ` (${how} ${formatAge(Date.now() - change.at)} ago)`;
+    return ` (${how} ${shortDurationText(Date.now() - change.at)} ago)`;
   }
 }
 

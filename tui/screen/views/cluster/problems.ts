@@ -1,6 +1,5 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { bytesText } from '../../../text/numbers.ts';
-import { counted } from '../../terminal/numbers.ts';
+import { bytesText, counted } from '../../../text/numbers.ts';
 import { type ClusterNode, diskOf, partitionsByTrouble } from './health.ts';
 
 export interface ClusterProblem {

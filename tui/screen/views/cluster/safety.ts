@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { counted } from '../../terminal/numbers.ts';
+import { counted } from '../../../text/numbers.ts';
 import {
   type ClusterNode,
   completeCopies,

@@ -1,12 +1,12 @@
 import { eventHelp } from '../../../../proto/event-table.ts';
 import type { ClusterEvents } from '../../../client/client.ts';
+import { shortDurationText, timeOfDayText, zoneSuffix } from '../../../text/numbers.ts';
 import { List } from '../../lists/list.ts';
 import { type Page, type Pane, withSpare } from '../../page.ts';
 import type { Fetch } from '../../polls.ts';
 import type { Screen, View } from '../../screen.ts';
-import { splitRows } from '../../terminal/box.ts';
+import { clamp, splitRows } from '../../terminal/box.ts';
 import { paragraph, span } from '../../terminal/line.ts';
-import { clamp, formatAge, formatTime, zoneSuffix } from '../../terminal/numbers.ts';
 import type { Token } from '../../terminal/theme.ts';
 import { overviewPane } from '../home/overview.ts';
 
@@ -42,8 +42,8 @@ function eventsPage(screen: Screen): Page {
         token: ({ level }) => levels[level]?.token,
         spoken: ({ level }) => level,
       },
-      { title: `time${zoneSuffix()}`, text: ({ at }) => formatTime(Date.parse(at)) },
-      { title: 'age', align: 'right', minWidth: 4, drop: 1, text: (event) => formatAge(ageOf(event)) },
+      { title: `time${zoneSuffix()}`, text: ({ at }) => timeOfDayText(Date.parse(at)) },
+      { title: 'age', align: 'right', minWidth: 4, drop: 1, text: (event) => shortDurationText(ageOf(event)) },
       { title: 'node', drop: 2, text: ({ node }) => node, sort: ({ node }) => node },
       { title: 'event', cut: 'end', minWidth: 44, text: ({ text }) => text, sort: ({ code }) => code },
     ],

@@ -1,5 +1,5 @@
+import { counted, shortText } from '../../../text/numbers.ts';
 import { clickable, fitLine, type Line, lineWidth, overlayLine, type Span, span } from '../../terminal/line.ts';
-import { counted, formatShort } from '../../terminal/numbers.ts';
 import { textWidth, truncateName } from '../../terminal/text.ts';
 import type { Token } from '../../terminal/theme.ts';
 import type { Group } from '../queues/queues.ts';
@@ -170,7 +170,7 @@ export class Drawing {
     const { first, receivers } = this.#columns;
     const { topic, topicName = '', listeners, noun } = lane;
     const clients = counted(listeners.count, 'MQTT client');
-    const kept = topic ? `${formatShort(topic.kept)} kept` : '';
+    const kept = topic ? `${shortText(topic.kept)} kept` : '';
     this.#senders(lane, row, { rate: topic?.inPerSecond, token: 'chart-in' });
     const end = this.#station(lane, row, first, {
       stop: 'topic',

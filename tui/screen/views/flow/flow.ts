@@ -1,13 +1,13 @@
 // The map of the flow: senders, queues and topics, subscriptions and receivers, from left to right.
 import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { counted, shortRateText, thousandsText } from '../../../text/numbers.ts';
 import { errorText } from '../../connection.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';
 import { type Action, moveActions, type Pane, withSpare } from '../../page.ts';
 import type { Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
-import type { Box, Size } from '../../terminal/box.ts';
+import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
-import { clamp, counted, formatCount, formatRate } from '../../terminal/numbers.ts';
 import { historyPane } from '../queues/history.ts';
 import { groupActions, nounOf } from '../queues/queues.ts';
 import { lookOf, reasonText } from '../queues/verdict.ts';
@@ -232,9 +232,9 @@ function spokenLane(lane: DrawnLane): string {
   const { noun, name, group, topic, topicName } = lane;
   const senders = [sendersOf(lane).known, lane.hasOthers && 'senders'];
   const source = noun === 'sub' ? `topic ${topicName}` : senders.filter(Boolean).join(' and ');
-  const rate = formatRate(group?.rates.inPerSecond ?? topic!.inPerSecond);
+  const rate = shortRateText(group?.rates.inPerSecond ?? topic!.inPerSecond);
   const arrival = `The ${words[noun]} ${name} gets ${rate} a second from ${source}.`;
   if (group === undefined) return arrival;
-  const exit = `${formatRate(group.rates.outPerSecond)} a second go to ${receiverLabel(group, 100).text}.`;
-  return [arrival, `${formatCount(waitingIn(group))} waiting.`, exit, ...troublesOf(lane).map(reasonText)].join(' ');
+  const exit = `${shortRateText(group.rates.outPerSecond)} a second go to ${receiverLabel(group, 100).text}.`;
+  return [arrival, `${thousandsText(waitingIn(group))} waiting.`, exit, ...troublesOf(lane).map(reasonText)].join(' ');
 }

@@ -1,9 +1,10 @@
 // The parts that the map is drawn from: edges, bars and the words at their ends.
 import { errorWords, type Reason } from '../../../../proto/verdict.ts';
 import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { counted, shortRateText, shortText } from '../../../text/numbers.ts';
 import { timingText } from '../../../text/schedule-text.ts';
+import { clamp } from '../../terminal/box.ts';
 import { type Line, type Span, span } from '../../terminal/line.ts';
-import { clamp, counted, formatRate, formatShort } from '../../terminal/numbers.ts';
 import { textWidth, truncateText } from '../../terminal/text.ts';
 import type { Token } from '../../terminal/theme.ts';
 import type { Group } from '../queues/queues.ts';
@@ -46,7 +47,7 @@ export function edgeLine({ rate, token, trouble }: Edge, width: number, phase: n
 
 export function rateLabel({ rate, token, trouble }: Edge): Span {
   if (rate === undefined) return span('');
-  return span(`${formatRate(rate)}/s`, trouble ? lookOf(trouble).token : flows(rate) ? token : 'muted');
+  return span(`${shortRateText(rate)}/s`, trouble ? lookOf(trouble).token : flows(rate) ? token : 'muted');
 }
 
 /** The backlog at which the bar of a queue without a limit is full. Each tenfold backlog fills a quarter more. */
@@ -63,7 +64,7 @@ export function backlogLine(group: Group, width: number, token: Token): Line {
   return [
     span('■'.repeat(filled), token),
     span('·'.repeat(cells - filled), 'muted'),
-    span(formatShort(waiting).padStart(5), waiting > 0 ? 'plain' : 'muted'),
+    span(shortText(waiting).padStart(5), waiting > 0 ? 'plain' : 'muted'),
     span(word, 'muted'),
   ];
 }
@@ -121,7 +122,7 @@ export function deadLabel(group: Group, trouble: Reason | undefined, width: numb
   if (!hasDeadBranch(group)) return undefined;
   const { dead } = group.counts;
   const { deadTo } = group.options;
-  const counts = [counted(dead, 'dead letter'), `${formatShort(dead)} dead`];
+  const counts = [counted(dead, 'dead letter'), `${shortText(dead)} dead`];
   const error = trouble?.facts.error;
   const withError = error ? counts.map((count) => `${count}: ${errorWords(String(error))}`) : [];
   const texts = dead > 0 ? [...withError, ...counts] : [`dead letters to ${deadTo}`, `dead to ${deadTo}`];

@@ -1,11 +1,11 @@
 import type { FeedMessageJson } from '../../../client/client.ts';
+import { timeOfDayText } from '../../../text/numbers.ts';
 import { type Message, messageMatcher, toMessage } from '../../messages/message.ts';
 import { MessageList } from '../../messages/message-list.ts';
 import { sendCopyAction } from '../../messages/repair.ts';
 import type { CallOptions, Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
-import { formatTime } from '../../terminal/numbers.ts';
 import { truncateName } from '../../terminal/text.ts';
 import { type Noun, words } from '../resources.ts';
 
@@ -55,7 +55,7 @@ export class LatestFeed {
       },
       streamNote: () => (this.#paused ? 'paused, g follows again' : subject() ? 'Esc shows all' : 'newest first'),
       columns: () => [
-        { title: 'time', text: ({ publishedAt }) => formatTime(Date.parse(publishedAt)), token: () => 'muted' },
+        { title: 'time', text: ({ publishedAt }) => timeOfDayText(Date.parse(publishedAt)), token: () => 'muted' },
         { title: 'sent to', cut: 'middle', minWidth: 20, text: sourceOf, token: () => 'accent' },
       ],
       empty: () => [

@@ -1,10 +1,9 @@
 // The panes about the broker as a whole: its totals and chart, and the welcome of an empty one.
-import { bytesText } from '../../../text/numbers.ts';
+import { bytesText, counted, shortRateText } from '../../../text/numbers.ts';
 import type { Pane } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { chartLines, sparkLine } from '../../terminal/charts.ts';
 import { joinFacts, type Line, lineWidth, span } from '../../terminal/line.ts';
-import { counted, formatRate } from '../../terminal/numbers.ts';
 import { readHistory, spanTabs } from '../queues/history.ts';
 
 /** The totals and the chart of the whole broker. */
@@ -21,7 +20,7 @@ export function overviewPane(screen: Screen, title: Line = [span('Broker', 'titl
           : []),
         `${counted(totals.messages, 'message')} waiting`,
         counted(totals.dead, 'dead letter'),
-        `redelivered ${formatRate(totals.redeliveredPerSecond)}/s`,
+        `redelivered ${shortRateText(totals.redeliveredPerSecond)}/s`,
         ...(stored === undefined ? [] : [`store ${bytesText(stored)}`]),
         ...(totals.programs === undefined ? [] : [counted(totals.programs, 'program')]),
       ].map((fact) => [span(fact)]);

@@ -1,13 +1,13 @@
 import { rankOf, severityOf } from '../../../../proto/verdict.ts';
 import { waitingIn } from '../../../commands/group/group-kind.ts';
 import type { ListWindow } from '../../../commands/overview.ts';
+import { thousandsText } from '../../../text/numbers.ts';
 import { List } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';
 import type { CallOptions, Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import type { Box, Size } from '../../terminal/box.ts';
 import { clickable, fitLine, type Line, span } from '../../terminal/line.ts';
-import { formatCount } from '../../terminal/numbers.ts';
 import { textWidth, truncateName, wrapWords } from '../../terminal/text.ts';
 import { clusterProblems } from '../cluster/problems.ts';
 import { type Group, type GroupNoun, nounOf } from '../queues/queues.ts';
@@ -93,7 +93,7 @@ export class TroubleList extends List<Problem> {
     while (first < cursor && !fits(first, cursor + 1)) first += 1;
     let end = cursor + 1;
     while (end < blocks.length && fits(first, end + 1)) end += 1;
-    const more = end < rows.length ? [span(`${formatCount(rows.length - end)} more`, 'muted')] : [];
+    const more = end < rows.length ? [span(`${thousandsText(rows.length - end)} more`, 'muted')] : [];
     return { ...box, lines: blocks.slice(first, end).flat(), foot: isFocused ? (box.foot ?? []) : more };
   }
 }

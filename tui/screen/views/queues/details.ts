@@ -1,9 +1,8 @@
 import type { Listed } from '../../../commands/overview.ts';
 import type { Screen } from '../../screen.ts';
-import type { Box, Size } from '../../terminal/box.ts';
+import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { chartLines, sparkLine } from '../../terminal/charts.ts';
 import { joinFacts, type Line, span, wrapFacts } from '../../terminal/line.ts';
-import { clamp } from '../../terminal/numbers.ts';
 import { truncateName } from '../../terminal/text.ts';
 import { errorLines, readHistory, spanTabs } from './history.ts';
 

@@ -2,12 +2,12 @@
 import { type HistorySpan, measures, spanNames } from '../../../../proto/history-spans.ts';
 import type { History, Traffic } from '../../../client/client.ts';
 import { hasCode } from '../../../commands/command-error.ts';
+import { shortText, timeOfDayText } from '../../../text/numbers.ts';
 import type { Action, Pane } from '../../page.ts';
 import type { CallOptions } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { type Chart, chartLines } from '../../terminal/charts.ts';
 import { type Line, lineWidth, paragraph, span, spread } from '../../terminal/line.ts';
-import { formatShort, formatTime } from '../../terminal/numbers.ts';
 
 const chosen = () => ({ span: '2m' as HistorySpan });
 const spanWords = { '2m': '2 minutes', '1h': 'hour', '1d': 'day' };
@@ -112,8 +112,10 @@ export function errorLines({ connection }: Screen, errors: History['errors'], wi
     const first = Date.parse(firstAt);
     const last = Date.parse(lastAt);
     const isOver = connection.now() - last > 60_000;
-    const when = [span(isOver ? `${formatTime(first)} to ${formatTime(last)}` : `since ${formatTime(first)}`, 'muted')];
-    const rows = paragraph(`${formatShort(count)}× ${error}`, width, isOver ? 'plain' : 'danger').slice(0, 2);
+    const when = [
+      span(isOver ? `${timeOfDayText(first)} to ${timeOfDayText(last)}` : `since ${timeOfDayText(first)}`, 'muted'),
+    ];
+    const rows = paragraph(`${shortText(count)}× ${error}`, width, isOver ? 'plain' : 'danger').slice(0, 2);
     const end = lineWidth(rows.at(-1)!) + lineWidth(when) + 3 <= width ? rows.pop()! : [];
     return [...rows, spread(end, when, width - 1)];
   });

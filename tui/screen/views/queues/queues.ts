@@ -3,7 +3,15 @@ import { groupOptions } from '../../../../proto/options.ts';
 import type { Consumer } from '../../../client/client.ts';
 import { waitingIn } from '../../../commands/group/group-kind.ts';
 import type { Listed } from '../../../commands/overview.ts';
-import { ackTimeText, bytesText } from '../../../text/numbers.ts';
+import {
+  ackTimeText,
+  bytesText,
+  counted,
+  shortDurationText,
+  shortText,
+  thousandsText,
+  timeLeftText,
+} from '../../../text/numbers.ts';
 import { optionDetails } from '../../../text/option-text.ts';
 import {
   type Column,
@@ -23,7 +31,6 @@ import type { Action, Page } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
-import { counted, formatAge, formatCount, formatLeft, formatShort } from '../../terminal/numbers.ts';
 import { wrapWords } from '../../terminal/text.ts';
 import {
   createAction,
@@ -118,7 +125,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
   };
   const ready = (group: Group): string =>
     isFull(group) && group.options.maxLength > 0
-      ? `${formatShort(waitingIn(group))} of ${formatShort(group.options.maxLength)}`
+      ? `${shortText(waitingIn(group))} of ${shortText(group.options.maxLength)}`
       : countText(group.counts.ready);
   const columns: Column<Group>[] = [
     {
@@ -142,7 +149,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
       sort: 'oldest',
       align: 'right',
       drop: 5,
-      text: ({ oldestAt }) => (oldestAt ? formatAge(screen.connection.now() - Date.parse(oldestAt)) : nothing),
+      text: ({ oldestAt }) => (oldestAt ? shortDurationText(screen.connection.now() - Date.parse(oldestAt)) : nothing),
     },
     countColumn('consumers', ({ consumers }) => consumers, { sort: 'consumers', drop: 6 }),
     { ...resourceColumns.bytes, drop: 9 },
@@ -272,7 +279,7 @@ function groupDetails(screen: Screen, group: Group, width: number): Details {
         span(` ${row === 0 ? sign : ' '} ${text}`, token),
       ]);
     }),
-    counts: Object.entries(states).map(([state, count]) => [state, isLeaderless(group) ? '?' : formatCount(count)]),
+    counts: Object.entries(states).map(([state, count]) => [state, isLeaderless(group) ? '?' : thousandsText(count)]),
     facts: [
       ...(sendToAck ? [`send to ack: ${ackTimeText(sendToAck)}`] : []),
       ...('filter' in group ? [`filter ${group.filter}`] : []),
@@ -298,7 +305,7 @@ function consumerLines(screen: Screen, group: Group, width: number): Line[] {
     {
       title: 'lease left',
       align: 'right',
-      text: ({ leaseUntil }) => (leaseUntil ? formatLeft(Date.parse(leaseUntil) - screen.connection.now()) : nothing),
+      text: ({ leaseUntil }) => (leaseUntil ? timeLeftText(Date.parse(leaseUntil) - screen.connection.now()) : nothing),
     },
   ];
   return plainTable(columns, value, width);

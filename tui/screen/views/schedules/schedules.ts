@@ -1,4 +1,5 @@
 import type { CallOptions, Schedule } from '../../../client/client.ts';
+import { relativeText, zoneSuffix } from '../../../text/numbers.ts';
 import { lastRunText, nextText, scheduleFacts, timingText } from '../../../text/schedule-text.ts';
 import { countText, nameColumn } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
@@ -7,13 +8,12 @@ import type { Action } from '../../page.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
-import { formatRelative, zoneSuffix } from '../../terminal/numbers.ts';
 import { historyPane } from '../queues/history.ts';
 
 export const schedulesView: View = {
   name: 'schedules',
   open(screen) {
-    const timeText = (instant: string) => formatRelative(instant, screen.connection.now());
+    const timeText = (instant: string) => relativeText(instant, screen.connection.now());
     return detailsPage(screen, {
       list: scheduleList(screen, timeText),
       details: (_, schedule) => ({ title: [span(schedule.name, 'title')], facts: factsOf(screen, schedule, timeText) }),

@@ -2,7 +2,7 @@ import { parseShare, topicOfMqttFilter } from '../../../../proto/mqtt-names.ts';
 import { topicOptions } from '../../../../proto/options.ts';
 import type { MqttClient, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../commands/group/group-kind.ts';
-import { bytesText, durationText } from '../../../text/numbers.ts';
+import { bytesText, counted, durationText, thousandsText } from '../../../text/numbers.ts';
 import { optionDetails } from '../../../text/option-text.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { type Column, countColumn, countText, nameColumn, plainTable, rateColumn } from '../../lists/columns.ts';
@@ -15,7 +15,6 @@ import type { CallOptions } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { paragraph } from '../../terminal/line.ts';
-import { counted, formatCount } from '../../terminal/numbers.ts';
 import { treeLines } from '../addresses/addresses.ts';
 import {
   createAction,
@@ -187,11 +186,11 @@ function topicDetails(screen: Screen, topic: Topic, width: number): Details {
   return {
     verdict: paragraph(to.length > 0 ? `Goes to ${to.join(' and ')}.` : nobody, width),
     counts: [
-      ['kept', formatCount(kept)],
+      ['kept', thousandsText(kept)],
       ['size', bytesText(bytes)],
-      ['accepted', formatCount(accepted)],
+      ['accepted', thousandsText(accepted)],
       ['partitions', String(partitions.length)],
-      ...(retained ? [['retained', formatCount(retained)] as const] : []),
+      ...(retained ? [['retained', thousandsText(retained)] as const] : []),
     ],
     facts: [
       ...optionDetails(topicOptions, options).map((detail) => detail.join(' ')),

@@ -1,5 +1,6 @@
 import type { Grant, NewServiceToken, ServiceToken } from '../../../../proto/http/access.ts';
 import { secretText } from '../../../commands/token/token-commands.ts';
+import { timeLeftText } from '../../../text/numbers.ts';
 import { showSecret } from '../../dialogs/secret.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { type Column, nameColumn } from '../../lists/columns.ts';
@@ -8,7 +9,6 @@ import { type Action, pageOf } from '../../page.ts';
 import type { Fetch, Reading } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
-import { formatLeft } from '../../terminal/numbers.ts';
 
 const rightsColumn: Column<Grant | ServiceToken> = { title: 'rights', text: ({ rights }) => rights.join(', ') };
 
@@ -77,7 +77,7 @@ export function openTokens(screen: Screen): void {
       {
         title: 'expires in',
         align: 'right',
-        text: ({ expiresAt }) => formatLeft(Date.parse(expiresAt) - screen.connection.now()),
+        text: ({ expiresAt }) => timeLeftText(Date.parse(expiresAt) - screen.connection.now()),
       },
       { title: 'id', drop: 1, text: ({ id, accessKeyId }) => accessKeyId ?? id, token: () => 'muted' },
     ],

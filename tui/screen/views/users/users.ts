@@ -1,6 +1,7 @@
 import type { User } from '../../../../proto/http/users.ts';
 import { quotaNames, quotaOptions } from '../../../../proto/quotas.ts';
 import type { VerbName } from '../../../commands/verbs.ts';
+import { counted, shortDurationText } from '../../../text/numbers.ts';
 import { fillerLines, isFull, useText } from '../../../text/quota-text.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { type Column, nameColumn, plainTable } from '../../lists/columns.ts';
@@ -11,7 +12,6 @@ import type { CallOptions, Fetch } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, View } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
-import { counted, formatAge } from '../../terminal/numbers.ts';
 import { groupColumns } from '../queues/queues.ts';
 import { fetchWindow } from '../resources.ts';
 import { createToken, openGrants, openTokens, readGrants } from './access.ts';
@@ -77,7 +77,7 @@ function userList(screen: Screen): ListSpec<User> {
         title: 'created',
         drop: 9,
         text: ({ createdAt }) =>
-          `${createdAt.slice(0, 10)}, ${formatAge(screen.connection.now() - Date.parse(createdAt))} ago`,
+          `${createdAt.slice(0, 10)}, ${shortDurationText(screen.connection.now() - Date.parse(createdAt))} ago`,
         sort: ({ createdAt }) => Date.parse(createdAt),
       },
     ],

@@ -47,6 +47,3 @@ export function exitCodeOf(code: string): number {
   if (isErrorCode(code)) return errorCatalogue[code].exit;
   return Object.hasOwn(commandErrors, code) ? commandErrors[code as CommandErrorCode] : 1;
 }
-
-export const hasCode = (error: unknown, code: Code): boolean =>
-  (error as { code?: unknown } | undefined)?.code === code;

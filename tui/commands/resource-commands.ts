@@ -5,16 +5,17 @@ import { groupSorts, listSearchHelp, topicSorts } from '../../proto/list-search.
 import type { OptionTable } from '../../proto/options.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
 import { repeatIfLost } from '../client/transport/repeat-if-lost.ts';
+import { defined } from '../operations/defined.ts';
+import { hasCode } from '../operations/has-code.ts';
+import { pageByPage } from '../operations/page-by-page.ts';
 import { optionSummary } from '../text/option-text.ts';
 import { safeText } from '../text/safe-text.ts';
 import { defineCommand, type Need } from './command.ts';
-import { hasCode, usageError } from './command-error.ts';
+import { usageError } from './command-error.ts';
 import { namesOptions } from './common-options.ts';
 import { confirmFlag } from './confirm.ts';
-import { pageByPage } from './connection/page-by-page.ts';
 import { type Argument, choice, flag, integer, type OptionSet, one, text as textOption } from './option.ts';
 import { flagsOf, forUpdate, readFlags, typedValues } from './option-flags.ts';
-import { defined } from './parse/defined.ts';
 import { type TableView, text } from './print/view.ts';
 
 interface Resource {

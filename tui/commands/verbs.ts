@@ -21,6 +21,12 @@ import * as topic from './topic/topic-commands.ts';
 import * as user from './user/user-commands.ts';
 import { Verb } from './verb.ts';
 
+// These read and write the values of single verbs, for the screen's forms.
+export { publishTimeName } from './group/manage-commands.ts';
+export { messageValues } from './group/resend.ts';
+export { parseDuration } from './parse/duration.ts';
+export type { LoggedIn } from './session/session-commands.ts';
+
 /** Wraps CLI commands for the terminal UI, keyed by their full name. `prefix` is its start, such as `'queue '`. */
 function verbsOf<Prefix extends string, Name extends string>(prefix: Prefix, commands: Record<Name, AnyCommand>) {
   const entries = Object.entries<AnyCommand>(commands).map(([name, command]) => [prefix + name, new Verb(command)]);

@@ -1,5 +1,5 @@
-import { createDemoResources, removeDemoResources } from '../commands/demo/demo-resources.ts';
-import { runTraffic } from '../commands/demo/traffic.ts';
+import { createDemoResources, removeDemoResources } from '../operations/demo/demo-resources.ts';
+import { runTraffic } from '../operations/demo/demo-traffic.ts';
 import { counted } from '../text/numbers.ts';
 import { errorText, isLoggedOut } from './connection.ts';
 import { openHelp, openPalette } from './dialogs/finder.ts';

@@ -2,9 +2,8 @@ import { errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
 import { trafficSecondsMax } from '../../proto/list-search.ts';
 import type { Chasqui } from '../client/chasqui.ts';
 import type { ContextMark } from '../client/contexts/context-mark.ts';
-import { totals } from '../commands/overview.ts';
 import { describeError } from '../commands/print/describe-error.ts';
-import type { NodesHere } from '../commands/up/cluster/cluster-members.ts';
+import { totals } from '../operations/lists-and-totals.ts';
 import { type Fetch, Polls } from './polls.ts';
 
 /** A broker that the screen can show. */
@@ -115,4 +114,16 @@ export function isLoggedOut(error: unknown): boolean {
 export function errorText(error: unknown): string {
   const { code, message } = describeError(error);
   return code === 'route_not_found' ? 'This node runs an older version without this feature. Upgrade it.' : message;
+}
+
+/** The nodes of a local cluster that starts and stops with the terminal UI. */
+export interface NodesHere {
+  /** The shell command that starts each node, by node name. */
+  readonly commands: ReadonlyMap<string, string>;
+  /** Restarts a node at its old address. Resolves when it is ready. */
+  readonly start: (name: string) => Promise<void>;
+  /** Whether a node's process runs, and is not being stopped. */
+  readonly runs: (name: string) => boolean;
+  /** Stops a node cleanly, or kills it. Resolves when its process has exited. */
+  readonly end: (name: string, how: 'stop' | 'kill') => Promise<void>;
 }

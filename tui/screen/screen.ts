@@ -1,6 +1,6 @@
 import type { Chasqui, Stats } from '../client/client.ts';
-import { hasCode } from '../commands/command-error.ts';
-import type { NamedContext } from '../commands/connection/context-of.ts';
+import { hasCode } from '../operations/has-code.ts';
+import type { NamedContext } from '../operations/saved-contexts.ts';
 import { Activity } from './activity.ts';
 import { type Broker, Connection, errorText } from './connection.ts';
 import type { Action, Page, Pane, Placed } from './page.ts';

@@ -17,6 +17,15 @@ export interface Room {
 
 const coreErrors = ['broker/core/broker-error.ts', 'broker/core/assert.ts'];
 const storageContract = 'storage-adapters/storage-adapter.ts';
+const belowCommands = ['tui/operations/', 'tui/text/', 'tui/client/', 'proto/'];
+/** The screen runs a command as a form (a verb), describes its error, and itself fails as a command does. */
+const belowScreen = [
+  'tui/commands/verb.ts',
+  'tui/commands/verbs.ts',
+  'tui/commands/print/describe-error.ts',
+  'tui/commands/command-error.ts',
+  ...belowCommands,
+];
 
 export const rooms: readonly Room[] = [
   { at: ['proto/'], ours: [], packages: ['typebox', 'protobufjs'], node: false },
@@ -243,15 +252,14 @@ export const rooms: readonly Room[] = [
   { at: ['migrations/'], ours: [], packages: ['type:knex'], node: false },
   { at: ['tui/client/'], ours: ['proto/'], packages: ['undici', 'type:typebox'], node: true },
   { at: ['tui/text/'], ours: ['tui/client/', 'proto/'], packages: [], node: false },
+  { at: ['tui/operations/'], ours: ['tui/client/', 'proto/'], packages: [], node: true },
   { at: ['tui/bundled-program.ts'], ours: ['tui/run-cli.ts'], packages: ['(computed)'], node: true },
   { at: ['tui/main.ts'], ours: ['dynamic:tui/'], packages: [], node: false },
   {
     at: ['tui/commands/serve/', 'tui/commands/storage/', 'tui/commands/cert/', 'tui/commands/cluster/'],
     ours: [
       'tui/commands/',
-      'tui/text/',
-      'tui/client/',
-      'proto/',
+      ...belowCommands,
       'dynamic:broker/main.ts',
       'type:broker/main.ts',
       'type:broker/config/',
@@ -264,13 +272,13 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['tui/commands/defs/'],
-    ours: ['tui/commands/', 'tui/text/', 'tui/client/', 'proto/'],
+    ours: ['tui/commands/', ...belowCommands],
     packages: ['yaml'],
     node: true,
   },
   {
     at: ['tui/commands/', 'tui/run-cli.ts'],
-    ours: ['tui/commands/', 'tui/text/', 'tui/client/', 'proto/', 'dynamic:tui/'],
+    ours: ['tui/commands/', ...belowCommands, 'type:tui/screen/connection.ts', 'dynamic:tui/screen/'],
     packages: ['commander', 'string-width'],
     node: true,
   },
@@ -280,9 +288,20 @@ export const rooms: readonly Room[] = [
     packages: [],
     node: true,
   },
-  { at: ['tui/screen/terminal/'], ours: ['tui/', 'proto/'], packages: ['ink', 'react', 'string-width'], node: true },
+  {
+    at: ['tui/screen/terminal/'],
+    ours: ['tui/screen/', ...belowScreen],
+    packages: ['ink', 'react', 'string-width'],
+    node: true,
+  },
   // A feed is searched on the screen, by the node's rules.
-  { at: ['tui/screen/messages/'], ours: ['tui/', 'proto/', 'broker/core/search/'], packages: [], node: true },
+  {
+    at: ['tui/screen/messages/'],
+    ours: ['tui/screen/', ...belowScreen, 'broker/core/search/'],
+    packages: [],
+    node: true,
+  },
+  { at: ['tui/screen/'], ours: belowScreen, packages: [], node: true },
   { at: ['tui/'], ours: ['tui/', 'proto/'], packages: [], node: true },
   { at: ['examples/'], ours: [], packages: ['chasqui', 'chasqui-client'], node: true },
 ];

@@ -1,6 +1,7 @@
+import { hasCode } from '../../operations/has-code.ts';
 import { shellWord } from '../../text/shell-line.ts';
 import { defineCommand } from '../command.ts';
-import { hasCode, usageError } from '../command-error.ts';
+import { usageError } from '../command-error.ts';
 import { repeated, text } from '../option.ts';
 import { details, text as textView } from '../print/view.ts';
 

@@ -1,14 +1,14 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import type { MqttClient } from '../../client/client.ts';
+import { defined } from '../../operations/defined.ts';
+import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
 import { clientFacts, downText, filtersText, stateOf } from '../../text/client-text.ts';
 import { countText, durationText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { type CommandContext, defineCommand, type Invocation } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
-import { type PageRequest, pageByPage } from '../connection/page-by-page.ts';
 import { any, choice, integer, one, text as textOption } from '../option.ts';
-import { defined } from '../parse/defined.ts';
 import { parseDuration } from '../parse/duration.ts';
 import { details, table, text } from '../print/view.ts';
 

@@ -1,9 +1,9 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { CallOptions, ClusterEvents } from '../../client/client.ts';
+import { defined } from '../../operations/defined.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
-import { defined } from '../parse/defined.ts';
 import { type TableView, table, text } from '../print/view.ts';
 import { untilAnswered } from './until-answered.ts';
 

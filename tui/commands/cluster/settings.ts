@@ -1,7 +1,7 @@
 import type { ClusterSettings } from '../../client/client.ts';
+import { defined } from '../../operations/defined.ts';
 import { defineCommand } from '../command.ts';
 import { choice } from '../option.ts';
-import { defined } from '../parse/defined.ts';
 import { details, text } from '../print/view.ts';
 
 const yesOrNo = (describe: string) => choice('answer', ['no', 'yes'], describe);

@@ -1,11 +1,13 @@
 import { type ContextMark, contextColors } from '../../client/contexts/context-mark.ts';
 import { ContextStore } from '../../client/contexts/context-store.ts';
+import { hasCode } from '../../operations/has-code.ts';
+import { type ListedContext, listContexts } from '../../operations/saved-contexts.ts';
 import { defineCommand } from '../command.ts';
-import { hasCode, usageError } from '../command-error.ts';
+import { type CommandErrorCode, usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { choice, flag, many, one, text } from '../option.ts';
 import { table, text as textView } from '../print/view.ts';
-import { findContext, type ListedContext, listContexts, markContext, newContext, probeNodes } from './contexts.ts';
+import { findContext, markContext, newContext, probeNodes } from './contexts.ts';
 
 export const ls = defineCommand({
   name: 'context ls',
@@ -81,7 +83,7 @@ export const add = defineCommand({
       await store.save(name, context, { makeCurrent: options.use });
       return { name, nodes, added: true };
     } catch (error) {
-      if (!options.ifNotExists || !hasCode(error, 'context_exists')) throw error;
+      if (!options.ifNotExists || !hasCode<CommandErrorCode>(error, 'context_exists')) throw error;
       return { name, nodes: (await findContext(store, name)).nodes, added: false };
     }
   },
@@ -142,7 +144,7 @@ export const rm = defineCommand({
       await findContext(store, name);
       await context.confirm();
     } catch (error) {
-      if (ifExists && hasCode(error, 'context_not_found')) return { name, removed: false };
+      if (ifExists && hasCode<CommandErrorCode>(error, 'context_not_found')) return { name, removed: false };
       throw error;
     }
     return { name, removed: await store.remove(name) };

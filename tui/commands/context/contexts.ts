@@ -1,28 +1,7 @@
 import { type ContextColor, type ContextMark, markOf } from '../../client/contexts/context-mark.ts';
-import { type Context, ContextStore } from '../../client/contexts/context-store.ts';
+import type { Context, ContextStore } from '../../client/contexts/context-store.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { authorityOf } from '../connection/open-client.ts';
-
-/** A saved connection (context) as it is shown to the user, without its tokens. */
-export interface ListedContext extends ContextMark {
-  readonly name: string;
-  readonly current: boolean;
-  /** Node addresses that the user configured, as opposed to discovered ones. */
-  readonly nodes: readonly string[];
-  /** Further node addresses, last learned from the cluster. */
-  readonly learned: readonly string[];
-  readonly username?: string | undefined;
-  readonly loggedIn: boolean;
-}
-
-export async function listContexts(store: ContextStore): Promise<readonly ListedContext[]> {
-  const { current, contexts } = await store.read();
-  return Object.entries(contexts).map(([name, context]) => {
-    const { nodes, learned = [], username, refreshToken, accessToken } = context;
-    const loggedIn = (refreshToken ?? accessToken) !== undefined;
-    return { name, current: name === current, nodes, learned, username, loggedIn, ...markOf(context) };
-  });
-}
 
 /** Returns the saved connection (context) of this name. @throws CommandError `context_not_found` */
 export async function findContext(store: ContextStore, name: string): Promise<Context> {
@@ -85,12 +64,6 @@ export async function markContext(store: ContextStore, name: string, wanted: Wan
     return { ...all, contexts: { ...all.contexts, [name]: context } };
   });
   return markOf(contexts[name]);
-}
-
-/** Reads the display colour and delete protection of a saved connection. A connection by URL has neither. */
-export async function markOfContext(name: string): Promise<ContextMark> {
-  const { contexts } = await new ContextStore().read();
-  return Object.hasOwn(contexts, name) ? markOf(contexts[name]) : {};
 }
 
 const probeMs = 5_000;

@@ -4,9 +4,9 @@ import { ana, withMqttNode } from '../../../broker/test/mqtt/mqtt-node.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, ChasquiError, connect } from '../../client/client.ts';
 import { withNodeAndClient } from '../../client/test/with-node.ts';
+import { createDemoResources } from '../../operations/demo/demo-resources.ts';
+import { runTraffic } from '../../operations/demo/demo-traffic.ts';
 import { type CommandRig, startCommandLine, withCommands } from '../test/with-commands.ts';
-import { createDemoResources } from './demo-resources.ts';
-import { runTraffic } from './traffic.ts';
 
 const namesOf = (items: readonly { readonly name: string }[]) => items.map(({ name }) => name);
 

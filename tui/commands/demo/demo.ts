@@ -1,10 +1,10 @@
 import { after } from '../../client/transport/timers.ts';
+import { createDemoResources, removeDemoResources } from '../../operations/demo/demo-resources.ts';
+import { runTraffic } from '../../operations/demo/demo-traffic.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { duration, flag, text as textOption } from '../option.ts';
 import { text } from '../print/view.ts';
-import { createDemoResources, removeDemoResources } from './demo-resources.ts';
-import { runTraffic } from './traffic.ts';
 
 export const demo = defineCommand({
   name: 'demo',

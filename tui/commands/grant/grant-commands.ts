@@ -1,11 +1,11 @@
 import { rights as allRights, explainedActions, type Right } from '../../../proto/access-table.ts';
 import { everyUser, isAddressPattern, topicOfPattern } from '../../../proto/address-pattern.ts';
 import type { AccessDecision, CallOptions, Chasqui, Grant } from '../../client/client.ts';
+import { defined } from '../../operations/defined.ts';
+import { pageByPage } from '../../operations/page-by-page.ts';
 import { defineCommand, type Need } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { pageByPage } from '../connection/page-by-page.ts';
 import { flag, integer, one, optional, text, type ValuesOf } from '../option.ts';
-import { defined } from '../parse/defined.ts';
 import { table, text as textView } from '../print/view.ts';
 
 /** The flags for the rights of a grant or a token. */

@@ -1,15 +1,16 @@
 import { jobNameOf } from '../../../proto/job-name.ts';
 import type { BrowsedMessage } from '../../client/client.ts';
+import { defined } from '../../operations/defined.ts';
+import type { GroupView } from '../../operations/group-view.ts';
 import { reasonText } from '../../text/event-text.ts';
 import { ageText } from '../../text/numbers.ts';
 import { payloadText } from '../../text/payload-text.ts';
 import { defineCommand } from '../command.ts';
 import { searchOption } from '../common-options.ts';
 import { choice, integer } from '../option.ts';
-import { defined } from '../parse/defined.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
 import { table } from '../print/view.ts';
-import type { GroupKind, GroupView } from './group-kind.ts';
+import type { GroupKind } from './group-kind.ts';
 
 const countDefault = 100;
 

@@ -1,15 +1,14 @@
 import { groupOptions, noEffectPrefix } from '../../../proto/options.ts';
 import { webhookStopText } from '../../../proto/verdict.ts';
-import type { Chasqui, Queue, QueueClient, Subscription, SubscriptionClient } from '../../client/client.ts';
+import type { Chasqui, QueueClient, SubscriptionClient } from '../../client/client.ts';
 import type { Groups } from '../../client/resources/groups.ts';
+import { type GroupView, waitingIn } from '../../operations/group-view.ts';
 import { ackTimeText, ageText, bytesText, countText, rateText } from '../../text/numbers.ts';
 import { optionDetails } from '../../text/option-text.ts';
 import { flag } from '../option.ts';
 import { optionColumns } from '../option-flags.ts';
 import { type Column, details, table } from '../print/view.ts';
 import type { ResourceKind } from '../resource-commands.ts';
-
-export type GroupView = Queue | Subscription;
 
 /** Describes queues or subscriptions, so that a command that both have, such as `purge`, is defined only once. */
 export interface GroupKind extends ResourceKind<GroupView> {
@@ -28,7 +27,6 @@ export const groupList = (noun: GroupKind['noun']): GroupKind['ls'] => ({
   examples: [`chasqui ${noun} ls --sort trouble --count 10`, `chasqui ${noun} ls --search 'billing is:dead'`],
 });
 
-export const waitingIn = ({ counts }: GroupView): number => counts.ready + counts.leased + counts.scheduled;
 export const groupContent = (view: GroupView): string => countText(waitingIn(view) + view.counts.dead, 'message');
 
 const countColumn = (state: keyof GroupView['counts']): Column<GroupView> => ({

@@ -1,14 +1,16 @@
 import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { Consumer, ErrorCode, MessageStatus, PurgeResult } from '../../client/client.ts';
+import { waitingIn } from '../../operations/group-view.ts';
+import { hasCode } from '../../operations/has-code.ts';
 import { ageText, countText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
-import { CommandError, hasCode } from '../command-error.ts';
+import { CommandError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { choice, flag, many } from '../option.ts';
 import type { Refused } from '../print/report-error.ts';
 import { table, text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
-import { type GroupKind, waitingIn } from './group-kind.ts';
+import type { GroupKind } from './group-kind.ts';
 
 const scopes = ['waiting', 'dead', 'all'] as const;
 

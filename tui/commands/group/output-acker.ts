@@ -7,9 +7,9 @@ import { Settler } from '../../client/receive/settler.ts';
 import type { GroupMessages } from '../../client/resources/group-messages.ts';
 import type { Groups } from '../../client/resources/groups.ts';
 import { sleep } from '../../client/transport/timers.ts';
+import type { GroupView } from '../../operations/group-view.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import type { GroupView } from './group-kind.ts';
 
 interface OutputAckerOptions {
   readonly context: CommandContext;

@@ -1,11 +1,11 @@
 import type { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../client/client.ts';
+import { defined } from '../../operations/defined.ts';
 import { countText, durationText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { duration, flag, many, type OptionSet, text, type ValuesOf } from '../option.ts';
-import { defined } from '../parse/defined.ts';
 import { outgoingPayload } from '../parse/payload.ts';
 import { readPayloadLines } from '../parse/read-payload.ts';
 import { type TextView, text as textView } from '../print/view.ts';

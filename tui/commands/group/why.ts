@@ -1,11 +1,11 @@
 import { limits } from '../../../proto/limits.ts';
 import { type Cause, type Reason, verdict } from '../../../proto/verdict.ts';
+import { hasCode } from '../../operations/has-code.ts';
+import { healthFromCounts } from '../../operations/lists-and-totals.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { shellLine } from '../../text/shell-line.ts';
 import { defineCommand } from '../command.ts';
-import { hasCode } from '../command-error.ts';
 import { flagName } from '../option-flags.ts';
-import { healthFromCounts } from '../overview.ts';
 import { text } from '../print/view.ts';
 import type { GroupKind } from './group-kind.ts';
 

@@ -1,11 +1,11 @@
 import type { MessageStatus } from '../../client/client.ts';
+import { resultOf } from '../../operations/result-of.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';
 import { type ResultFields, resultText } from '../../text/payload-text.ts';
 import { defineCommand } from '../command.ts';
 import { one } from '../option.ts';
 import { details, text } from '../print/view.ts';
 import { messageDetails } from '../queue/message-view.ts';
-import { resultOf } from './result-of.ts';
 
 function placeDetails(place: MessageStatus['groups'][number]): (readonly [label: string, text: string])[] {
   const { attempts, consumer, events = [], eventsMissing, expiresAt, kind, leaseUntil, name, reason, state } = place;

@@ -1,8 +1,8 @@
 import { limits } from '../../../proto/limits.ts';
 import type { BrowsePage } from '../../client/client.ts';
+import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
 import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
-import { type PageRequest, pageByPage } from '../connection/page-by-page.ts';
 import { ProgressLine } from './progress-line.ts';
 
 interface Search<Message> {

@@ -2,19 +2,20 @@ import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule
 import type { NewSchedule, Schedule } from '../../client/client.ts';
 import { payloadBytes } from '../../client/receive/payload-bytes.ts';
 import { repeatIfLost } from '../../client/transport/repeat-if-lost.ts';
+import { defined } from '../../operations/defined.ts';
+import { hasCode } from '../../operations/has-code.ts';
+import { pageByPage } from '../../operations/page-by-page.ts';
 import { ageText } from '../../text/numbers.ts';
 import { lastRunText, nextText, scheduleFacts, timingText } from '../../text/schedule-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
-import { hasCode, usageError } from '../command-error.ts';
+import { usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
-import { pageByPage } from '../connection/page-by-page.ts';
 import { messageValues } from '../group/resend.ts';
 import { payloadArgument, sendOptions } from '../message/send-options.ts';
 import { givenPayload, receiptView } from '../message/send-payloads.ts';
 import { flag, integer, type OptionSet, one, text as textOption, type ValuesOf } from '../option.ts';
 import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
-import { defined } from '../parse/defined.ts';
 import { details, table, text } from '../print/view.ts';
 import { deletedView, ifExistsFlag, ifNotExistsFlag } from '../resource-commands.ts';
 

@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeSettings } from '../../../broker/main.ts';
 import { limits } from '../../../proto/limits.ts';
+import { defined } from '../../operations/defined.ts';
 import { type CommandError, usageError } from '../command-error.ts';
 import { defaultUrl } from '../connection/context-of.ts';
 import {
@@ -16,7 +17,6 @@ import {
   text,
   type ValuesOf,
 } from '../option.ts';
-import { defined } from '../parse/defined.ts';
 import { parseOrigin } from './allowed-origin.ts';
 import { clusterOptions, clusterSettings, secretVariable } from './cluster-options.ts';
 import { refuseForgottenStore, type StorePlace } from './forgotten-store.ts';

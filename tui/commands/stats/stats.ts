@@ -1,8 +1,8 @@
 import type { Stats } from '../../client/client.ts';
+import { defined } from '../../operations/defined.ts';
 import { bytesText, rateText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { any, flag, integer } from '../option.ts';
-import { defined } from '../parse/defined.ts';
 import { text } from '../print/view.ts';
 
 const waitMs = 20_000;

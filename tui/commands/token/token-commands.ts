@@ -1,11 +1,12 @@
 import { tokenIdIn } from '../../../proto/access-key-id.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { NewServiceToken, ServiceToken } from '../../client/client.ts';
+import { defined } from '../../operations/defined.ts';
+import { secretText } from '../../text/token-text.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { rightOptions, toRights } from '../grant/grant-commands.ts';
 import { duration, flag, one, optional, text } from '../option.ts';
-import { defined } from '../parse/defined.ts';
 import { plain, table, text as textView, type View } from '../print/view.ts';
 
 /** Options for the scope and the lifetime of a token. */
@@ -61,9 +62,6 @@ export const ls = defineCommand({
 
 const createdText = ({ token, accessKeyId, secretAccessKey }: NewServiceToken) =>
   accessKeyId ? `accessKeyId      ${accessKeyId}\nsecretAccessKey  ${secretAccessKey}` : token;
-/** The secret of a new token: the token itself, or its SQS key as two environment variables. */
-export const secretText = ({ token, accessKeyId, secretAccessKey }: NewServiceToken) =>
-  accessKeyId ? `AWS_ACCESS_KEY_ID=${accessKeyId}\nAWS_SECRET_ACCESS_KEY=${secretAccessKey}` : token;
 
 export const create = defineCommand({
   name: 'token create',

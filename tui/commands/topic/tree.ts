@@ -1,14 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { limits } from '../../../proto/limits.ts';
 import type { AddressRow } from '../../client/client.ts';
+import { defined } from '../../operations/defined.ts';
+import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
 import { paceText } from '../../text/numbers.ts';
 import { payloadText } from '../../text/payload-text.ts';
 import { incompleteText } from '../../text/route-text.ts';
 import { defineCommand } from '../command.ts';
-import { type PageRequest, pageByPage } from '../connection/page-by-page.ts';
 import { storedForm } from '../message/send-options.ts';
 import { integer, optional, text } from '../option.ts';
-import { defined } from '../parse/defined.ts';
 import { table } from '../print/view.ts';
 
 const valueText = ({ values: [value], addresses }: AddressRow): string =>

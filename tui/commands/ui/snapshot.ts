@@ -1,6 +1,6 @@
+import { markOfContext } from '../../operations/saved-contexts.ts';
 import type { CommandContext } from '../command.ts';
 import { usageError } from '../command-error.ts';
-import { markOfContext } from '../context/contexts.ts';
 import type { Option } from '../option.ts';
 import type { ViewName } from './views.ts';
 

@@ -1,7 +1,8 @@
 import { ContextStore } from '../../client/contexts/context-store.ts';
+import type { NamedContext } from '../../operations/saved-contexts.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { contextOf, type NamedContext } from '../connection/context-of.ts';
+import { contextOf } from '../connection/context-of.ts';
 import { openAnonymousClient } from '../connection/open-client.ts';
 import { choice, flag, optionalChoice, type ValuesOf } from '../option.ts';
 import { plain } from '../print/view.ts';

@@ -1,9 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Context, ContextStore } from '../../client/contexts/context-store.ts';
+import { hasCode } from '../../operations/has-code.ts';
+import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommandContext } from '../command.ts';
-import { CommandError, hasCode } from '../command-error.ts';
-import { freeName, leadsTo, type NamedContext } from '../connection/context-of.ts';
+import { CommandError } from '../command-error.ts';
+import { freeName, leadsTo } from '../connection/context-of.ts';
 import { isReady, type LocalNode, readNote, refuseWithoutRight } from './local-node.ts';
 import { pollUntil } from './poll-until.ts';
 

@@ -1,6 +1,6 @@
-import { defined } from '../../commands/parse/defined.ts';
-import { parseDuration } from '../../commands/parse/duration.ts';
 import type { Values } from '../../commands/verb.ts';
+import { parseDuration } from '../../commands/verbs.ts';
+import { defined } from '../../operations/defined.ts';
 import type { CallOptions, Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 

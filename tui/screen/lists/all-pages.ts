@@ -1,4 +1,4 @@
-import { type PageOf, type PageRequest, pageByPage } from '../../commands/connection/page-by-page.ts';
+import { type PageOf, type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
 
 const rowsMax = 100_000;
 

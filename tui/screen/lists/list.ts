@@ -1,4 +1,4 @@
-import type { ListWindow } from '../../commands/overview.ts';
+import type { ListWindow } from '../../operations/lists-and-totals.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { errorText, isLoggedOut } from '../connection.ts';
 import { ask } from '../dialogs/question.ts';

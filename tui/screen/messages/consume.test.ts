@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
-import { listWindow } from '../../commands/overview.ts';
+import { listWindow } from '../../operations/lists-and-totals.ts';
 import type { Screen } from '../screen.ts';
 import { TestScreen, withScreen } from '../test/with-screen.ts';
 import { groupActions, queuesView } from '../views/queues/queues.ts';

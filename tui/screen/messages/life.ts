@@ -1,6 +1,6 @@
 import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/mqtt-names.ts';
 import type { MessageStatus } from '../../client/client.ts';
-import { resultOf } from '../../commands/message/result-of.ts';
+import { resultOf } from '../../operations/result-of.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';
 import { shortDurationText, timeLeftText, timeOfDayText, zoneSuffix } from '../../text/numbers.ts';
 import { resultText } from '../../text/payload-text.ts';

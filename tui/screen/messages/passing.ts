@@ -1,6 +1,6 @@
 import type { Queue, Subscription } from '../../client/client.ts';
 import { sleep } from '../../client/transport/timers.ts';
-import { hasCode } from '../../commands/command-error.ts';
+import { hasCode } from '../../operations/has-code.ts';
 import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Group, groupClient, type Message, messageMatcher, toMessage } from './message.ts';

@@ -1,7 +1,7 @@
 // The actions that redrive, resend and delete messages.
-import { publishTimeName } from '../../commands/group/manage-commands.ts';
-import { messageValues } from '../../commands/group/resend.ts';
+
 import type { Values } from '../../commands/verb.ts';
+import { messageValues, publishTimeName } from '../../commands/verbs.ts';
 import { counted } from '../../text/numbers.ts';
 import type { Action } from '../page.ts';
 import { runVerb, type VerbUse, verbAction } from '../run-verb.ts';

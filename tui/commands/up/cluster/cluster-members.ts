@@ -1,3 +1,4 @@
+import type { NodesHere } from '../../../screen/connection.ts';
 import { shellWord } from '../../../text/shell-line.ts';
 import { CommandError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
@@ -134,16 +135,4 @@ function restartCommand(settings: ServeSettings, secret: Secret): string {
   const words = ['chasqui', ...serveArguments(settings)];
   if ('file' in secret) return [...words, `--cluster-secret-file=${secret.file}`].map(shellWord).join(' ');
   return [`${secretVariable}=…`, ...words.map(shellWord)].join(' ');
-}
-
-/** The nodes of a local cluster that starts and stops with the terminal UI. */
-export interface NodesHere {
-  /** The shell command that starts each node, by node name. */
-  readonly commands: ReadonlyMap<string, string>;
-  /** Restarts a node at its old address. Resolves when it is ready. */
-  readonly start: (name: string) => Promise<void>;
-  /** Whether a node's process runs, and is not being stopped. */
-  readonly runs: (name: string) => boolean;
-  /** Stops a node cleanly, or kills it. Resolves when its process has exited. */
-  readonly end: (name: string, how: 'stop' | 'kill') => Promise<void>;
 }

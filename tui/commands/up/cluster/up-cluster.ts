@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { unlessAborted } from '../../../client/transport/timers.ts';
+import type { NodesHere } from '../../../screen/connection.ts';
 import { countText } from '../../../text/numbers.ts';
 import { shellLine } from '../../../text/shell-line.ts';
 import type { CommandContext } from '../../command.ts';
@@ -10,7 +11,6 @@ import { openScreen, type Shown } from '../../ui/open-screen.ts';
 import { localContextFor, saveLocalContext, shellsNote } from '../local-context.ts';
 import { isReady, readNote } from '../local-node.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
-import type { NodesHere } from './cluster-members.ts';
 import { ClusterClaim, type ServingCluster } from './cluster-note.ts';
 import { type ClusterRow, clusterText } from './cluster-text.ts';
 import type { ClusterPlan } from './plan-cluster.ts';

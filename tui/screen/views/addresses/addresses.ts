@@ -1,7 +1,7 @@
 import { limits } from '../../../../proto/limits.ts';
 import { topicOfName } from '../../../../proto/mqtt-names.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../client/client.ts';
-import { hasCode } from '../../../commands/command-error.ts';
+import { hasCode } from '../../../operations/has-code.ts';
 import { paceText, shortDurationText, thousandsText } from '../../../text/numbers.ts';
 import { incompleteText } from '../../../text/route-text.ts';
 import { type Column, nothing, plainTable } from '../../lists/columns.ts';

@@ -1,9 +1,8 @@
 import { connect } from '../../../client/client.ts';
 import { ContextStore } from '../../../client/contexts/context-store.ts';
-import { type ListedContext, listContexts, markOfContext } from '../../../commands/context/contexts.ts';
-import type { LoggedIn } from '../../../commands/session/session-commands.ts';
 import { FieldError, type Values } from '../../../commands/verb.ts';
-import { verbs } from '../../../commands/verbs.ts';
+import { type LoggedIn, verbs } from '../../../commands/verbs.ts';
+import { type ListedContext, listContexts, markOfContext } from '../../../operations/saved-contexts.ts';
 import { asOwner, isLoggedOut } from '../../connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
 import { nameColumn } from '../../lists/columns.ts';

@@ -1,5 +1,5 @@
 // The map of the flow: senders, queues and topics, subscriptions and receivers, from left to right.
-import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, thousandsText } from '../../../text/numbers.ts';
 import { errorText } from '../../connection.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';

@@ -2,8 +2,8 @@
 import type { ListSort } from '../../../../proto/list-search.ts';
 import { causes, type Reason, rankOf } from '../../../../proto/verdict.ts';
 import type { Chasqui, Topic } from '../../../client/client.ts';
-import { waitingIn } from '../../../commands/group/group-kind.ts';
-import { type Listed, listWindow } from '../../../commands/overview.ts';
+import { waitingIn } from '../../../operations/group-view.ts';
+import { type Listed, listWindow } from '../../../operations/lists-and-totals.ts';
 import type { CallOptions } from '../../polls.ts';
 import { type Group, nounOf } from '../queues/queues.ts';
 import { troublesIn } from '../queues/verdict.ts';

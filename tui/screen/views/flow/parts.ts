@@ -1,6 +1,6 @@
 // The parts that the map is drawn from: edges, bars and the words at their ends.
 import { errorWords, type Reason } from '../../../../proto/verdict.ts';
-import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, shortText } from '../../../text/numbers.ts';
 import { timingText } from '../../../text/schedule-text.ts';
 import { clamp } from '../../terminal/box.ts';

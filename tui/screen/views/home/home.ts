@@ -1,5 +1,5 @@
 // Home: trouble on top, and below it the queues, the topics and a feed of both.
-import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { waitingIn } from '../../../operations/group-view.ts';
 import { type Column, countText } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { feedAction } from '../../messages/feed.ts';

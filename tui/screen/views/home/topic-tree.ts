@@ -1,5 +1,5 @@
 import type { Topic } from '../../../client/client.ts';
-import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { waitingIn } from '../../../operations/group-view.ts';
 import { countText, nameColumn, rateColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';

@@ -1,6 +1,6 @@
 import { rankOf, severityOf } from '../../../../proto/verdict.ts';
-import { waitingIn } from '../../../commands/group/group-kind.ts';
-import type { ListWindow } from '../../../commands/overview.ts';
+import { waitingIn } from '../../../operations/group-view.ts';
+import type { ListWindow } from '../../../operations/lists-and-totals.ts';
 import { thousandsText } from '../../../text/numbers.ts';
 import { List } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';

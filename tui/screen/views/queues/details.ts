@@ -1,4 +1,4 @@
-import type { Listed } from '../../../commands/overview.ts';
+import type { Listed } from '../../../operations/lists-and-totals.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { chartLines, sparkLine } from '../../terminal/charts.ts';

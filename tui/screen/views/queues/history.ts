@@ -1,7 +1,7 @@
 // The history of a queue, subscription, topic or the whole broker, as its pane shows it.
 import { type HistorySpan, measures, spanNames } from '../../../../proto/history-spans.ts';
 import type { History, Traffic } from '../../../client/client.ts';
-import { hasCode } from '../../../commands/command-error.ts';
+import { hasCode } from '../../../operations/has-code.ts';
 import { shortText, timeOfDayText } from '../../../text/numbers.ts';
 import type { Action, Pane } from '../../page.ts';
 import type { CallOptions } from '../../polls.ts';

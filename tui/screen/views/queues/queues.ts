@@ -1,8 +1,8 @@
 // The views of queues and of subscriptions. Both are called groups, and they differ in little more than a filter.
 import { groupOptions } from '../../../../proto/options.ts';
 import type { Consumer } from '../../../client/client.ts';
-import { waitingIn } from '../../../commands/group/group-kind.ts';
-import type { Listed } from '../../../commands/overview.ts';
+import { waitingIn } from '../../../operations/group-view.ts';
+import type { Listed } from '../../../operations/lists-and-totals.ts';
 import {
   ackTimeText,
   bytesText,

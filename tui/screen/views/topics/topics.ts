@@ -1,7 +1,7 @@
 import { parseShare, topicOfMqttFilter } from '../../../../proto/mqtt-names.ts';
 import { topicOptions } from '../../../../proto/options.ts';
 import type { MqttClient, Topic } from '../../../client/client.ts';
-import { waitingIn } from '../../../commands/group/group-kind.ts';
+import { waitingIn } from '../../../operations/group-view.ts';
 import { bytesText, counted, durationText, thousandsText } from '../../../text/numbers.ts';
 import { optionDetails } from '../../../text/option-text.ts';
 import { allPages } from '../../lists/all-pages.ts';

@@ -1,6 +1,6 @@
 import type { Grant, NewServiceToken, ServiceToken } from '../../../../proto/http/access.ts';
-import { secretText } from '../../../commands/token/token-commands.ts';
 import { timeLeftText } from '../../../text/numbers.ts';
+import { secretText } from '../../../text/token-text.ts';
 import { showSecret } from '../../dialogs/secret.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { type Column, nameColumn } from '../../lists/columns.ts';

@@ -1,4 +1,4 @@
-import { limits } from '../../../proto/limits.ts';
+import { limits } from '../../proto/limits.ts';
 
 export interface PageRequest {
   readonly limit: number;

@@ -2,8 +2,8 @@ import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { Reject } from '../../client/receive/worker.ts';
 import { sleep } from '../../client/transport/timers.ts';
+import { connectDevices } from './demo-devices.ts';
 import { isMissing } from './demo-resources.ts';
-import { connectDevices } from './mqtt-clients.ts';
 
 const customers = ['Ada Lovelace', 'Grace Hopper', 'Mary Jackson', 'Radia Perlman'] as const;
 const steps = ['created', 'paid', 'shipped'] as const;

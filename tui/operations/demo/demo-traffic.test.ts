@@ -4,7 +4,7 @@ import type { Chasqui } from '../../client/client.ts';
 import { Reject, type WorkOptions } from '../../client/receive/worker.ts';
 import { withClock } from '../../client/test/with-clock.ts';
 import { after } from '../../client/transport/timers.ts';
-import { runTraffic } from './traffic.ts';
+import { runTraffic } from './demo-traffic.ts';
 
 /** A queue without a node. It counts its messages, and delivers a failed one again later. */
 class CountingQueue {

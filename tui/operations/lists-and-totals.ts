@@ -4,9 +4,9 @@ import { limits } from '../../proto/limits.ts';
 import { type ListSort, parseListSearch } from '../../proto/list-search.ts';
 import { fullness, type Health, type Reason, verdict } from '../../proto/verdict.ts';
 import type { CallOptions, Chasqui, Queue, Stats, Subscription, Topic, Traffic } from '../client/client.ts';
-import { hasCode } from './command-error.ts';
-import { type GroupView, waitingIn } from './group/group-kind.ts';
-import { defined } from './parse/defined.ts';
+import { defined } from './defined.ts';
+import { type GroupView, waitingIn } from './group-view.ts';
+import { hasCode } from './has-code.ts';
 
 export interface Listed {
   readonly queue: Queue & { readonly why: Reason[] };

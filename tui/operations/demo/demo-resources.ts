@@ -1,5 +1,5 @@
 import type { CallOptions, Chasqui } from '../../client/client.ts';
-import { hasCode } from '../command-error.ts';
+import { hasCode } from '../has-code.ts';
 
 /** One queue, topic, subscription or schedule of the demo, with the call that creates it. */
 type DemoResource = readonly [

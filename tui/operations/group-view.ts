@@ -1,0 +1,7 @@
+import type { Queue, Subscription } from '../client/client.ts';
+
+/** A queue or a subscription, as a node describes it. */
+export type GroupView = Queue | Subscription;
+
+/** Counts the messages that are not settled yet. */
+export const waitingIn = ({ counts }: GroupView): number => counts.ready + counts.leased + counts.scheduled;

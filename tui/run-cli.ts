@@ -4,7 +4,6 @@ import { CommandError } from './commands/command-error.ts';
 import type { Parsed } from './commands/parse-arguments.ts';
 import { reportError } from './commands/print/report-error.ts';
 import { loadCommands, nouns } from './commands/registry.ts';
-import { runCommand } from './commands/run-command.ts';
 import { processShell } from './commands/shell/process-shell.ts';
 import { followFirstNode } from './commands/shell/second-node.ts';
 import { ClosedPipe, hasScreen, type Shell } from './commands/shell/shell.ts';
@@ -16,7 +15,10 @@ export async function runCli(argv: readonly string[], shell: Shell): Promise<num
   const wanted = argv.length === 0 && hasScreen(shell) ? ['ui'] : argv;
   try {
     const parsed = await parse(wanted, shell.terminal.columns);
-    if (parsed.kind === 'run') return await runCommand(parsed, shell);
+    if (parsed.kind === 'run') {
+      const { runCommand } = await import('./commands/run-command.ts');
+      return await runCommand(parsed, shell);
+    }
     if (parsed.exitCode === 0) await shell.writeOut(safeLines(parsed.text));
     else shell.writeError(safeLines(parsed.text));
     return parsed.exitCode;

@@ -69,6 +69,22 @@ test('the SDK loads no package but undici', () => {
   expectNone([...reachablePackages(sources, entry)].filter((name) => name !== 'undici'));
 });
 
+test('the internal entry of the SDK loads no package', () => {
+  expectNone([...reachablePackages(sources, 'tui/client/internal.ts')]);
+});
+
+test('commands and screen reach the SDK only through its entries, and the screen reaches commands only as verbs', () => {
+  const refused = (path: string, target: string) => importsOf(path, `import { x } from '../../${target}';`).length;
+  for (const path of ['tui/commands/queue/x.ts', 'tui/screen/lists/x.ts', 'tui/operations/demo/x.ts']) {
+    assert.is(refused(path, 'client/client.ts') + refused(path, 'client/internal.ts'), 0, path);
+    assert.is(refused(path, 'client/transport/timers.ts'), 1, path);
+    assert.is(importsOf(path, `await import('../../client/receive/worker.ts');`).length, 1, path);
+  }
+  assert.is(refused('tui/screen/lists/x.ts', 'commands/verbs.ts'), 0);
+  assert.is(refused('tui/screen/lists/x.ts', 'commands/queue/queue-commands.ts'), 1);
+  assert.is(refused('tui/operations/demo/x.ts', 'commands/verbs.ts'), 1);
+});
+
 test('the command line loads neither React nor Ink before a screen is wanted', () => {
   const commands = sources.filter(({ path }) => /^tui\/(commands\/|main\.ts|run-cli\.ts)/.test(path) && !isTest(path));
   expectNone(

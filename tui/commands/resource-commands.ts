@@ -4,7 +4,7 @@ import type { Action } from '../../proto/access-table.ts';
 import { groupSorts, listSearchHelp, topicSorts } from '../../proto/list-search.ts';
 import type { OptionTable } from '../../proto/options.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
-import { repeatIfLost } from '../client/transport/repeat-if-lost.ts';
+import { repeatIfLost } from '../client/internal.ts';
 import { defined } from '../operations/defined.ts';
 import { hasCode } from '../operations/has-code.ts';
 import { pageByPage } from '../operations/page-by-page.ts';

@@ -1,5 +1,4 @@
-import { type ContextMark, markOf } from '../client/contexts/context-mark.ts';
-import { type Context, ContextStore } from '../client/contexts/context-store.ts';
+import { type Context, type ContextMark, ContextStore, markOf } from '../client/internal.ts';
 
 export interface NamedContext {
   readonly name: string;

@@ -1,7 +1,7 @@
 import { errorCatalogue, isErrorCode } from '../../proto/error-catalogue.ts';
 import { trafficSecondsMax } from '../../proto/list-search.ts';
-import type { Chasqui } from '../client/chasqui.ts';
-import type { ContextMark } from '../client/contexts/context-mark.ts';
+import type { Chasqui } from '../client/client.ts';
+import type { ContextMark } from '../client/internal.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import { totals } from '../operations/lists-and-totals.ts';
 import { type Fetch, Polls } from './polls.ts';

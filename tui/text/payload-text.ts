@@ -2,7 +2,7 @@ import { decodeUtf8 } from '../../proto/bytes.ts';
 import { onOneLine } from '../../proto/json-format.ts';
 import { isJsonContent } from '../../proto/json-text.ts';
 import type { Delivery } from '../client/client.ts';
-import { payloadBytes } from '../client/receive/payload-bytes.ts';
+import { payloadBytes } from '../client/internal.ts';
 import { bytesText } from './numbers.ts';
 
 /** Decodes UTF-8. Returns `undefined` for invalid bytes. */

@@ -17,7 +17,8 @@ export interface Room {
 
 const coreErrors = ['broker/core/broker-error.ts', 'broker/core/assert.ts'];
 const storageContract = 'storage-adapters/storage-adapter.ts';
-const belowCommands = ['tui/operations/', 'tui/text/', 'tui/client/', 'proto/'];
+const sdkEntries = ['tui/client/client.ts', 'tui/client/internal.ts'];
+const belowCommands = ['tui/operations/', 'tui/text/', ...sdkEntries, 'proto/'];
 /** The screen runs a command as a form (a verb), describes its error, and itself fails as a command does. */
 const belowScreen = [
   'tui/commands/verb.ts',
@@ -251,8 +252,8 @@ export const rooms: readonly Room[] = [
   },
   { at: ['migrations/'], ours: [], packages: ['type:knex'], node: false },
   { at: ['tui/client/'], ours: ['proto/'], packages: ['undici', 'type:typebox'], node: true },
-  { at: ['tui/text/'], ours: ['tui/client/', 'proto/'], packages: [], node: false },
-  { at: ['tui/operations/'], ours: ['tui/client/', 'proto/'], packages: [], node: true },
+  { at: ['tui/text/'], ours: [...sdkEntries, 'proto/'], packages: [], node: false },
+  { at: ['tui/operations/'], ours: [...sdkEntries, 'proto/'], packages: [], node: true },
   { at: ['tui/bundled-program.ts'], ours: ['tui/run-cli.ts'], packages: ['(computed)'], node: true },
   { at: ['tui/main.ts'], ours: ['dynamic:tui/'], packages: [], node: false },
   {
@@ -302,6 +303,11 @@ export const rooms: readonly Room[] = [
     node: true,
   },
   { at: ['tui/screen/'], ours: belowScreen, packages: [], node: true },
-  { at: ['tui/'], ours: ['tui/', 'proto/'], packages: [], node: true },
+  {
+    at: ['tui/testing/', 'tui/pictures/', 'tui/compile-cache.ts', 'tui/run-with-newer-node.ts'],
+    ours: ['tui/commands/', 'tui/screen/', ...belowCommands],
+    packages: [],
+    node: true,
+  },
   { at: ['examples/'], ours: [], packages: ['chasqui', 'chasqui-client'], node: true },
 ];

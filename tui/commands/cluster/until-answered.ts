@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import type { CallOptions } from '../../client/client.ts';
-import { askPatiently } from '../../client/resources/redrive-at-rate.ts';
+import { askPatiently } from '../../client/internal.ts';
 import type { CommandContext } from '../command.ts';
 
 /** Default timeout of each call of a command that watches the cluster. The call is then repeated. */

@@ -1,5 +1,5 @@
 import type { CallOptions, Chasqui } from '../../client/client.ts';
-import { ContextStore } from '../../client/contexts/context-store.ts';
+import { ContextStore } from '../../client/internal.ts';
 import type { CommandContext } from '../command.ts';
 import type { NamedThing } from '../option.ts';
 

@@ -1,15 +1,11 @@
-import type { Chasqui, Credentials } from '../../client/client.ts';
-import { markOf } from '../../client/contexts/context-mark.ts';
-import { type Context, ContextStore, type Contexts } from '../../client/contexts/context-store.ts';
-import type { CallOptions } from '../../client/transport/transport.ts';
+import type { CallOptions, Chasqui, Credentials } from '../../client/client.ts';
+import { type Context, ContextStore, type Contexts, markOf } from '../../client/internal.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommonValues } from '../common-options.ts';
+import { defaultUrl } from './default-url.ts';
 import { authorityOf, nodesOf } from './open-client.ts';
 
 type Env = Readonly<Record<string, string | undefined>>;
-
-/** The address that a node listens on by default. */
-export const defaultUrl = 'http://127.0.0.1:7470';
 
 /**
  * Chooses the saved connection (context) to log in to: --context, CHASQUI_CONTEXT or the current one. It need not exist

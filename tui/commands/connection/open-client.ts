@@ -1,5 +1,5 @@
 import type { Chasqui, ConnectOptions } from '../../client/client.ts';
-import type { Context, Contexts } from '../../client/contexts/context-store.ts';
+import { type Context, ContextStore, type Contexts, joinAuthorities, readAuthority } from '../../client/internal.ts';
 import { durationText } from '../../text/numbers.ts';
 import { usageError } from '../command-error.ts';
 import type { CommonValues } from '../common-options.ts';
@@ -50,14 +50,11 @@ async function connectionOf({ url, ca, token, context }: Where, env: Env): Promi
   }
   const name = context ?? (env.CHASQUI_CONTEXT || undefined);
   if (givenToken === undefined) return { context: name, ca: givenCa };
-  const { ContextStore, joinAuthorities } = await import('../../client/contexts/context-store.ts');
   const saved = (await new ContextStore().get(name)).context;
   return { nodes: saved.nodes, ca: joinAuthorities(saved.ca, givenCa), token: givenToken };
 }
 
 async function authorityFor(nodes: readonly string[]): Promise<string | undefined> {
-  const { ContextStore } = await import('../../client/contexts/context-store.ts');
-
   const saved = await new ContextStore().read().catch(() => undefined); // --url also works if the saved contexts are damaged.
   return saved && savedAuthority(nodes, saved);
 }
@@ -66,7 +63,6 @@ async function authorityFor(nodes: readonly string[]): Promise<string | undefine
 export async function authorityOf(file: string | undefined, env: Env): Promise<string | undefined> {
   const named = file ?? (env.CHASQUI_CA || undefined);
   if (named === undefined) return undefined;
-  const { readAuthority } = await import('../../client/contexts/context-store.ts');
   return readAuthority(named);
 }
 

@@ -1,3 +1,4 @@
+import { ContextStore } from '../../client/internal.ts';
 import { shellWord } from '../../text/shell-line.ts';
 import type { CommonValues } from '../common-options.ts';
 
@@ -15,7 +16,6 @@ const isOnThisMachine = (url: string): boolean =>
 export async function adviseOtherContext(common: CommonValues, env: Env): Promise<string | undefined> {
   const { url, context, token } = common;
   if (url || context || token || env.CHASQUI_URL || env.CHASQUI_CONTEXT || env.CHASQUI_TOKEN) return undefined;
-  const { ContextStore } = await import('../../client/contexts/context-store.ts');
   const { probeNodes } = await import('../context/contexts.ts');
   const { leadsTo } = await import('./context-of.ts');
   const { current, contexts } = await new ContextStore().read();

@@ -1,5 +1,4 @@
-import { type ContextMark, contextColors } from '../../client/contexts/context-mark.ts';
-import { ContextStore } from '../../client/contexts/context-store.ts';
+import { type ContextMark, ContextStore, contextColors } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { type ListedContext, listContexts } from '../../operations/saved-contexts.ts';
 import { defineCommand } from '../command.ts';

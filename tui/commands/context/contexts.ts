@@ -1,5 +1,4 @@
-import { type ContextColor, type ContextMark, markOf } from '../../client/contexts/context-mark.ts';
-import type { Context, ContextStore } from '../../client/contexts/context-store.ts';
+import { type Context, type ContextColor, type ContextMark, type ContextStore, markOf } from '../../client/internal.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { authorityOf } from '../connection/open-client.ts';
 

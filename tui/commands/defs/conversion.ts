@@ -2,7 +2,7 @@
 import type { Right } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Issue } from '../../client/client.ts';
-import { type Item, type Kind, keyOf } from '../../client/definitions/sections.ts';
+import { type Item, type Kind, keyOf } from '../../client/internal.ts';
 import { CommandError } from '../command-error.ts';
 
 export const invalid = (place: string, cause: string) => new CommandError('invalid_definitions', `${place}: ${cause}`);

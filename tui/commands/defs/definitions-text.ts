@@ -1,6 +1,6 @@
 // Writes definitions and changes for people: durations and sizes get their units.
 import type { Change, DefinitionSet } from '../../client/client.ts';
-import { fieldsOf, type Item, itemsOf, type Kind, kinds } from '../../client/definitions/sections.ts';
+import { fieldsOf, type Item, itemsOf, type Kind, kinds } from '../../client/internal.ts';
 import { durationText, sizeText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 import type { Skipped } from './conversion.ts';

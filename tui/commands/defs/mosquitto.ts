@@ -2,7 +2,7 @@
 import { addressPatternFault, everyUser, isAddressPattern, topicOfPattern } from '../../../proto/address-pattern.ts';
 import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/mosquitto-hash.ts';
 import type { DefinitionSet } from '../../client/client.ts';
-import { type Item, itemsOf, type Kind, keyOf } from '../../client/definitions/sections.ts';
+import { type Item, itemsOf, type Kind, keyOf } from '../../client/internal.ts';
 import { Conversion } from './conversion.ts';
 import type { Line, MosquittoFiles, Setting } from './mosquitto-files.ts';
 import { allowsAnonymous, anonymous, hasPlugin, notesOn } from './mosquitto-settings.ts';

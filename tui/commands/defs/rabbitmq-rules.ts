@@ -1,8 +1,7 @@
 // Converts the arguments, policies and permissions of RabbitMQ.
 import { limits } from '../../../proto/limits.ts';
 import { groupOptions } from '../../../proto/options.ts';
-import { isMapping, readValue } from '../../client/definitions/check-definitions.ts';
-import type { Item } from '../../client/definitions/sections.ts';
+import { type Item, isMapping, readValue } from '../../client/internal.ts';
 
 /** The option for each numeric setting of a queue. If an argument and a policy both set one, the lower value wins. */
 const numbers = new Map<string, keyof typeof groupOptions>([

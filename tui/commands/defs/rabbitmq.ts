@@ -1,7 +1,6 @@
 // Converts a definitions file of RabbitMQ, as `rabbitmqctl export_definitions` writes it.
 import { limits } from '../../../proto/limits.ts';
-import { isMapping } from '../../client/definitions/check-definitions.ts';
-import type { Item, Kind } from '../../client/definitions/sections.ts';
+import { type Item, isMapping, type Kind } from '../../client/internal.ts';
 import { Conversion } from './conversion.ts';
 import { grantPatterns, patternOf, policiesFor, queueOptions } from './rabbitmq-rules.ts';
 

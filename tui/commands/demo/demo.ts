@@ -1,4 +1,4 @@
-import { after } from '../../client/transport/timers.ts';
+import { after } from '../../client/internal.ts';
 import { createDemoResources, removeDemoResources } from '../../operations/demo/demo-resources.ts';
 import { runTraffic } from '../../operations/demo/demo-traffic.ts';
 import { defineCommand } from '../command.ts';

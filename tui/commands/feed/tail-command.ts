@@ -1,5 +1,5 @@
 import type { Chasqui, FeedMessage, FeedMessageJson, FeedOptions } from '../../client/client.ts';
-import { after } from '../../client/transport/timers.ts';
+import { after } from '../../client/internal.ts';
 import { durationText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';

@@ -1,7 +1,7 @@
 import { groupOptions, noEffectPrefix } from '../../../proto/options.ts';
 import { webhookStopText } from '../../../proto/verdict.ts';
 import type { Chasqui, QueueClient, SubscriptionClient } from '../../client/client.ts';
-import type { Groups } from '../../client/resources/groups.ts';
+import type { Groups } from '../../client/internal.ts';
 import { type GroupView, waitingIn } from '../../operations/group-view.ts';
 import { ackTimeText, ageText, bytesText, countText, rateText } from '../../text/numbers.ts';
 import { optionDetails } from '../../text/option-text.ts';

@@ -1,5 +1,5 @@
-import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { Consumer, ErrorCode, MessageStatus, PurgeResult } from '../../client/client.ts';
+import { ChasquiError } from '../../client/internal.ts';
 import { waitingIn } from '../../operations/group-view.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { ageText, countText } from '../../text/numbers.ts';

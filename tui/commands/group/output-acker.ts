@@ -1,12 +1,15 @@
-import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { Delivery } from '../../client/client.ts';
-import { LeaseKeeper } from '../../client/receive/lease-keeper.ts';
-import { Pace, releaseAll } from '../../client/receive/prefetcher.ts';
-import { ReceivedMessage } from '../../client/receive/received-message.ts';
-import { Settler } from '../../client/receive/settler.ts';
-import type { GroupMessages } from '../../client/resources/group-messages.ts';
-import type { Groups } from '../../client/resources/groups.ts';
-import { sleep } from '../../client/transport/timers.ts';
+import {
+  ChasquiError,
+  type GroupMessages,
+  type Groups,
+  LeaseKeeper,
+  Pace,
+  ReceivedMessage,
+  releaseAll,
+  Settler,
+  sleep,
+} from '../../client/internal.ts';
 import type { GroupView } from '../../operations/group-view.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';

@@ -2,10 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { isNestedDeeper } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { Interruption, ReceivedMessage } from '../../client/client.ts';
-import { abandonMs } from '../../client/receive/job.ts';
-import { type Backoff, backoffMs } from '../../client/transport/backoff.ts';
-import { after } from '../../client/transport/timers.ts';
+import type { Backoff, Interruption, ReceivedMessage } from '../../client/client.ts';
+import { abandonMs, ackWithResult, after, backoffMs } from '../../client/internal.ts';
 import { countText, durationText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -137,7 +135,6 @@ export class ProgramRunner {
 
   /** Acks a message, with the program's output as its result if there is any. Invalid output makes a dead letter. */
   async #ack(message: ReceivedMessage, output: Buffer, signal: AbortSignal): Promise<void> {
-    const { ackWithResult } = await import('../../client/receive/worker.ts');
     // JSON that is nested too deeply for a message is stored as text.
     const raw = isNestedDeeper(output, limits.jsonDepthMax);
     const { contentType } = outgoingPayload(output, { raw, contentType: undefined });

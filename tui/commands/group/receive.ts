@@ -1,8 +1,7 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { onOneLine } from '../../../proto/json-format.ts';
 import type { Delivery } from '../../client/client.ts';
-import { Fetcher } from '../../client/receive/fetcher.ts';
-import { payloadBytes } from '../../client/receive/payload-bytes.ts';
+import { Fetcher, payloadBytes } from '../../client/internal.ts';
 import { durationText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';

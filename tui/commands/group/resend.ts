@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { compactJson, prettyJson } from '../../../proto/json-format.ts';
 import { deliveryOptionsOf, messageOptions } from '../../../proto/options.ts';
 import type { MessageStatus, Receipt } from '../../client/client.ts';
-import { payloadBytes } from '../../client/receive/payload-bytes.ts';
+import { payloadBytes } from '../../client/internal.ts';
 import { defined } from '../../operations/defined.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { headerLines } from '../../text/option-text.ts';

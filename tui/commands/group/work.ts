@@ -1,4 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
+import { nackBackoff } from '../../client/internal.ts';
 import { defineCommand } from '../command.ts';
 import { duration, flag, integer, many, text } from '../option.ts';
 import { text as textView } from '../print/view.ts';
@@ -40,7 +41,6 @@ export const work = (kind: GroupKind) =>
     view: () => textView(() => ''),
     async run({ args: { name, command }, options, context }) {
       const client = await context.client();
-      const { nackBackoff } = await import('../../client/receive/worker.ts');
       const runner = new ProgramRunner(command, {
         ...options,
         results: Boolean(options.results),

@@ -1,8 +1,7 @@
 import { Readable } from 'node:stream';
 import { limits } from '../../../proto/limits.ts';
-import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { MessageEnd, Receipt } from '../../client/client.ts';
-import { endText } from '../../client/resources/results.ts';
+import { ChasquiError, endText } from '../../client/internal.ts';
 import { progressText } from '../../text/event-text.ts';
 import { utf8Of } from '../../text/payload-text.ts';
 import { type CommandContext, defineCommand } from '../command.ts';

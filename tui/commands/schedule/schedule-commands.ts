@@ -1,7 +1,6 @@
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
 import type { NewSchedule, Schedule } from '../../client/client.ts';
-import { payloadBytes } from '../../client/receive/payload-bytes.ts';
-import { repeatIfLost } from '../../client/transport/repeat-if-lost.ts';
+import { payloadBytes, repeatIfLost } from '../../client/internal.ts';
 import { defined } from '../../operations/defined.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { pageByPage } from '../../operations/page-by-page.ts';

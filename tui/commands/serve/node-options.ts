@@ -5,7 +5,7 @@ import type { NodeSettings } from '../../../broker/main.ts';
 import { limits } from '../../../proto/limits.ts';
 import { defined } from '../../operations/defined.ts';
 import { type CommandError, usageError } from '../command-error.ts';
-import { defaultUrl } from '../connection/context-of.ts';
+import { defaultUrl } from '../connection/default-url.ts';
 import {
   choice,
   duration,

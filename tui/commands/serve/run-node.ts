@@ -1,5 +1,5 @@
 import type { NodeSettings, RunningNode } from '../../../broker/main.ts';
-import { unlessAborted } from '../../client/transport/timers.ts';
+import { unlessAborted } from '../../client/internal.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 

@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { User } from '../../client/client.ts';
-import { ContextStore } from '../../client/contexts/context-store.ts';
-import { repeatIfLost } from '../../client/transport/repeat-if-lost.ts';
+import { ContextStore, repeatIfLost } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { shellLine } from '../../text/shell-line.ts';
 import { type CommandContext, defineCommand } from '../command.ts';

@@ -1,4 +1,4 @@
-import { ContextStore } from '../../client/contexts/context-store.ts';
+import { ContextStore } from '../../client/internal.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';

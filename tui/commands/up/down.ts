@@ -1,4 +1,4 @@
-import { isAlive } from '../../client/contexts/file-lock.ts';
+import { isAlive } from '../../client/internal.ts';
 import { defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { text } from '../print/view.ts';

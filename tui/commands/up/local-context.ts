@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Context, ContextStore } from '../../client/contexts/context-store.ts';
+import { type Context, ContextStore } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommandContext } from '../command.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isAlive } from '../../client/contexts/file-lock.ts';
+import { isAlive } from '../../client/internal.ts';
 import { CommandError } from '../command-error.ts';
 import { pollUntil } from './poll-until.ts';
 

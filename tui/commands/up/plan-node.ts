@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { CommandContext } from '../command.ts';
-import { defaultUrl } from '../connection/context-of.ts';
+import { defaultUrl } from '../connection/default-url.ts';
 import { type NodeOptions, nodeSettings, nodeVariables, type ServeSettings } from '../serve/node-options.ts';
 import { variableName } from '../serve/node-variables.ts';
 

@@ -1,7 +1,5 @@
-import { ChasquiError } from '../../client/chasqui-error.ts';
 import type { Chasqui } from '../../client/client.ts';
-import { Reject } from '../../client/receive/worker.ts';
-import { sleep } from '../../client/transport/timers.ts';
+import { ChasquiError, Reject, sleep } from '../../client/internal.ts';
 import { connectDevices } from './demo-devices.ts';
 import { isMissing } from './demo-resources.ts';
 

@@ -1,6 +1,6 @@
 import { parseSearch } from '../../../broker/core/search/parse-search.ts';
 import type { BrowsedMessage, MessageStatus, Queue, Subscription } from '../../client/client.ts';
-import { payloadBytes } from '../../client/receive/payload-bytes.ts';
+import { payloadBytes } from '../../client/internal.ts';
 import { reasonText } from '../../text/event-text.ts';
 import type { Screen } from '../screen.ts';
 

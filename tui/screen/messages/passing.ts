@@ -1,5 +1,5 @@
 import type { Queue, Subscription } from '../../client/client.ts';
-import { sleep } from '../../client/transport/timers.ts';
+import { sleep } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';

@@ -1,4 +1,4 @@
-import { isAlive } from '../../../client/contexts/file-lock.ts';
+import { isAlive } from '../../../client/internal.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';
 import { isReady } from '../local-node.ts';

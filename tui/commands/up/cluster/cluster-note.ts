@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
-import { isAlive, withFileLock } from '../../../client/contexts/file-lock.ts';
+import { isAlive, withFileLock } from '../../../client/internal.ts';
 
 /** A process of a cluster on this machine. */
 export interface ClusterProcess {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { contentOf } from '../../../client/contexts/file-lock.ts';
+import { contentOf } from '../../../client/internal.ts';
 import type { NodesHere } from '../../../screen/connection.ts';
 import { shellLine } from '../../../text/shell-line.ts';
 import type { CommandContext } from '../../command.ts';

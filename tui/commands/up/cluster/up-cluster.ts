@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { unlessAborted } from '../../../client/transport/timers.ts';
+import { unlessAborted } from '../../../client/internal.ts';
 import type { NodesHere } from '../../../screen/connection.ts';
 import { countText } from '../../../text/numbers.ts';
 import { shellLine } from '../../../text/shell-line.ts';

@@ -1,5 +1,5 @@
 import { connect } from '../../../client/client.ts';
-import { ContextStore } from '../../../client/contexts/context-store.ts';
+import { ContextStore } from '../../../client/internal.ts';
 import { FieldError, type Values } from '../../../commands/verb.ts';
 import { type LoggedIn, verbs } from '../../../commands/verbs.ts';
 import { type ListedContext, listContexts, markOfContext } from '../../../operations/saved-contexts.ts';

@@ -1,0 +1,30 @@
+// The parts of the SDK that commands and screen need beyond `client.ts`. No package exports this entry.
+// It loads no npm package, so a command that talks to no node takes `ChasquiError` and `Reject` from here too.
+export { ChasquiError, type ChasquiErrorOptions } from './chasqui-error.ts';
+export { type ContextColor, type ContextMark, contextColors, markOf } from './contexts/context-mark.ts';
+export {
+  type Context,
+  ContextStore,
+  type Contexts,
+  configFolder,
+  joinAuthorities,
+  readAuthority,
+} from './contexts/context-store.ts';
+export { contentOf, isAlive, withFileLock } from './contexts/file-lock.ts';
+export { checkDefinitions, isMapping, readValue } from './definitions/check-definitions.ts';
+export { fieldsOf, type Item, itemsOf, type Kind, keyOf, kinds } from './definitions/sections.ts';
+export { Fetcher } from './receive/fetcher.ts';
+export { abandonMs } from './receive/job.ts';
+export { LeaseKeeper } from './receive/lease-keeper.ts';
+export { type PayloadJson, payloadBytes } from './receive/payload-bytes.ts';
+export { Pace, releaseAll } from './receive/prefetcher.ts';
+export { ReceivedMessage } from './receive/received-message.ts';
+export { Settler } from './receive/settler.ts';
+export { ackWithResult, nackBackoff, Reject } from './receive/worker.ts';
+export type { GroupMessages } from './resources/group-messages.ts';
+export type { Groups } from './resources/groups.ts';
+export { askPatiently } from './resources/redrive-at-rate.ts';
+export { endText } from './resources/results.ts';
+export { backoffMs } from './transport/backoff.ts';
+export { repeatIfLost } from './transport/repeat-if-lost.ts';
+export { after, sleep, unlessAborted } from './transport/timers.ts';

@@ -5,16 +5,17 @@ import { settings } from './cluster/settings.ts';
 import type { AnyCommand } from './command.ts';
 import * as context from './context/context-commands.ts';
 import * as grant from './grant/grant-commands.ts';
-import { deleteMessages, pause, purge, resume } from './group/manage-commands.ts';
+import { deleteMessages, pause, publishTimeName, purge, resume } from './group/manage-commands.ts';
 import { redrive, retry } from './group/redrive.ts';
-import { resend } from './group/resend.ts';
+import { messageValues, resend } from './group/resend.ts';
 import { ack, extend, nack, reject, release } from './group/settle-commands.ts';
+import { parseDuration } from './parse/duration.ts';
 import { move } from './queue/move.ts';
 import { queueKind, send } from './queue/queue-commands.ts';
 import { create, rm, update } from './resource-commands.ts';
 import { explain } from './route/explain.ts';
 import * as schedule from './schedule/schedule-commands.ts';
-import { login, logout, register } from './session/session-commands.ts';
+import { type LoggedIn, login, logout, register } from './session/session-commands.ts';
 import * as sub from './sub/sub-commands.ts';
 import * as token from './token/token-commands.ts';
 import * as topic from './topic/topic-commands.ts';
@@ -22,10 +23,7 @@ import * as user from './user/user-commands.ts';
 import { Verb } from './verb.ts';
 
 // These read and write the values of single verbs, for the screen's forms.
-export { publishTimeName } from './group/manage-commands.ts';
-export { messageValues } from './group/resend.ts';
-export { parseDuration } from './parse/duration.ts';
-export type { LoggedIn } from './session/session-commands.ts';
+export { type LoggedIn, messageValues, parseDuration, publishTimeName };
 
 /** Wraps CLI commands for the terminal UI, keyed by their full name. `prefix` is its start, such as `'queue '`. */
 function verbsOf<Prefix extends string, Name extends string>(prefix: Prefix, commands: Record<Name, AnyCommand>) {

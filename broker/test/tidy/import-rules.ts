@@ -253,7 +253,7 @@ export const rooms: readonly Room[] = [
   { at: ['migrations/'], ours: [], packages: ['type:knex'], node: false },
   { at: ['tui/client/'], ours: ['proto/'], packages: ['undici', 'type:typebox'], node: true },
   { at: ['tui/text/'], ours: [...sdkEntries, 'proto/'], packages: [], node: false },
-  { at: ['tui/operations/'], ours: [...sdkEntries, 'proto/'], packages: [], node: true },
+  { at: ['tui/operations/'], ours: ['tui/text/', ...sdkEntries, 'proto/'], packages: [], node: true },
   { at: ['tui/bundled-program.ts'], ours: ['tui/run-cli.ts'], packages: ['(computed)'], node: true },
   { at: ['tui/main.ts'], ours: ['dynamic:tui/'], packages: [], node: false },
   {

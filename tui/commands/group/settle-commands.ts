@@ -71,7 +71,7 @@ const queueAck = settleCommand('ack', {
 export const ack = (kind: GroupKind) => (kind.noun === 'queue' ? queueAck : plainAck)(kind);
 
 export const nack = settleCommand('nack', {
-  summary: 'Give messages back to be tried again',
+  summary: 'Report a failure, so that messages are retried',
   details: 'After the last attempt the message goes to the dead letters.',
   done: 'Nacked',
   options: {
@@ -124,7 +124,7 @@ type SettledLease = { readonly lease: string } & (Settled | SettleRefused);
 
 const outcomeTexts: Record<Settled['outcome'], string> = {
   acked: 'the message is acked',
-  returned: 'the message will be tried again',
+  returned: 'the message will be retried',
   dead: 'the message is now a dead letter',
   released: 'the message is released',
   extended: 'extended',

@@ -63,7 +63,7 @@ function exitUnlessSupported({ platform, node }) {
   if (!isWindows && (platform in nodePackages || isNewEnough(node))) return;
   console.error(
     isWindows
-      ? 'chasqui: Chasqui does not run on Windows itself: use WSL 2 or the container, as docs/install.md describes.'
+      ? 'chasqui: Chasqui does not run on Windows itself: use WSL 2 or the container, as docs/install.md#windows describes.'
       : `chasqui: Node ${node} is too old, and there is no download for ${platform}: install Node 24.7 or newer.`,
   );
   process.exit(1);

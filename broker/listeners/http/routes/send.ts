@@ -46,7 +46,7 @@ const description = [
   'Returns one result per message, in order. The status is 201 if all were accepted, and 207 if some were. If none was, the answer is the error of the first message, with `results` for all.',
   'A JSON `payload` is stored byte for byte, including digits, inner white space and repeated names. To keep white space around it too, send `payloadBase64` with `contentType: application/json`.',
   'With `producerId` and a `sequence` per message, a retry never creates a duplicate.',
-  `The SDK sends a packed form of this body (\`${packedBatchType}\`), which docs/programs.md describes.`,
+  `The SDK sends a packed form of this body (\`${packedBatchType}\`), which docs/programs.md#packed-batches describes.`,
 ].join('\n\n');
 
 const destinationErrors = ['invalid_name', 'queue_not_found', 'topic_not_found', 'invalid_address'] as const;

@@ -1,0 +1,100 @@
+// Checks the links to the manual: in Markdown files, in the program's messages and comments, and in the alert rules.
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { parse } from 'yaml';
+import { eventHelp, eventTable } from '../../proto/event-table.ts';
+
+function filesIn(folder: string): string[] {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
+    const path = join(folder, entry.name);
+    return entry.isDirectory() ? (entry.name === 'node_modules' ? [] : filesIn(path)) : [path];
+  });
+}
+
+const folders = ['.github', 'broker', 'deploy', 'docs', 'examples', 'migrations', 'proto', 'storage-adapters', 'tui'];
+const files = [
+  ...readdirSync('.').filter((file) => file.endsWith('.md')),
+  ...folders.filter(existsSync).flatMap(filesIn),
+];
+const documents = files.filter((file) => file.endsWith('.md'));
+const sources = files.filter((file) => /\.(tsx?|[cm]?js|json|ya?ml|proto|env|service|sh)$/.test(file));
+const read = (file: string): string => readFileSync(file, 'utf8');
+const withoutSamples = (document: string): string => read(document).replace(/^ *```[\s\S]*?^ *```/gm, '');
+
+function anchorsOf(document: string): string[] {
+  const headings = withoutSamples(document).match(/(?<=^#+ ).*/gm) ?? [];
+  return headings.map((heading) =>
+    heading
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+const anchors = new Map(documents.map((document) => [document, anchorsOf(document)]));
+
+function exists(link: string): boolean {
+  const [file = '', anchor] = link.split('#');
+  return anchor === undefined ? existsSync(file) : (anchors.get(file)?.includes(anchor) ?? false);
+}
+
+const isSection = (link: string): boolean => link.includes('#') && exists(link);
+
+/** The targets of a document's links and pictures, from the root of the repository. */
+function linksOf(document: string): string[] {
+  const links = withoutSamples(document).matchAll(/\]\((?![a-z]+:)([^)#]*)([^)]*)/g);
+  return [...links].map(([, file, anchor]) => (file ? join(dirname(document), file) : document) + anchor);
+}
+
+/** The pages and sections of the manual that a text names. A section may be named without its folder. */
+function mentionsIn(text: string): string[] {
+  const mentions = text.match(/\bdocs\/[a-z-]+\.md(?:#[\w-]+)?|(?<![\w/(.-])[a-z-]+\.md#[\w-]+/g) ?? [];
+  return mentions.map((mention) => (mention.startsWith('docs/') ? mention : `docs/${mention}`));
+}
+
+/** Fails with a list of the targets that `find` returns, each with its file. */
+function assertNone(among: readonly string[], find: (file: string) => string[]): void {
+  const found = among.flatMap((file) => find(file).map((target) => `${file}: ${target}`));
+  assert.ok(found.length === 0, found.join('\n'));
+}
+
+test('every file and heading that a Markdown file links to exists', () => {
+  assertNone(documents, (document) => linksOf(document).filter((link) => !exists(link)));
+});
+
+test('every page and section that a message, a comment or a document names exists', () => {
+  assertNone([...sources, ...documents], (file) => mentionsIn(read(file)).filter((link) => !exists(link)));
+});
+
+test('no two headings of a page have the same anchor', () => {
+  const pages = documents.filter((document) => document !== 'CHANGELOG.md');
+  assertNone(pages, (page) => anchors.get(page)!.filter((anchor, at, all) => all.indexOf(anchor) < at));
+});
+
+test("the program's messages link to a section, not to a whole page", () => {
+  const program = sources.filter((file) => /\.(tsx?|cjs)$/.test(file) && !/\btest\b|^tui\/reference\//.test(file));
+  const withoutComments = (file: string): string => read(file).replace(/^\s*(\/\/|\/\*|\*).*/gm, '');
+  assertNone(program, (file) => mentionsIn(withoutComments(file)).filter((link) => !link.includes('#')));
+});
+
+test('every event links to a section of the manual', () => {
+  const withoutHelp = Object.keys(eventTable).filter((code) => !isSection(`docs/${eventHelp(code)}`));
+  assert.equal(withoutHelp, []);
+});
+
+test('every alert rule links to a section of the manual', () => {
+  for (const { annotations } of parse(read('deploy/alerts.yaml')).groups[0].rules) {
+    assert.ok(isSection(annotations.runbook), annotations.runbook);
+  }
+});
+
+test('the index has one row with a question for each page, and the README links to the index', () => {
+  const rows = read('docs/README.md').matchAll(/^\| \[.*\]\((.*)\) \| .*\? \|$/gm);
+  const pages = readdirSync('docs').filter((file) => file.endsWith('.md') && file !== 'README.md');
+  assert.equal([...rows].map(([, page]) => page).sort(), pages.sort());
+  assert.ok(linksOf('README.md').includes('docs/README.md'));
+});
+
+test.run();

@@ -3,12 +3,12 @@ import { firstLevel } from '../../proto/mqtt-names.ts';
 import { failureText } from './receive/failure-text.ts';
 import type { ReceivedMessage } from './receive/received-message.ts';
 
-interface Context {
-  setValue(key: symbol, value: unknown): Context;
-  deleteValue(key: symbol): Context;
+interface TraceContext {
+  setValue(key: symbol, value: unknown): TraceContext;
+  deleteValue(key: symbol): TraceContext;
 }
 
-interface Span {
+interface TraceSpan {
   spanContext(): { readonly traceId: string };
   setStatus(status: { code: number; message: string }): unknown;
   setAttribute(name: string, value: string): unknown;
@@ -17,12 +17,14 @@ interface Span {
 
 export type TraceHeaders = Readonly<Record<string, string>>;
 
-interface Api {
-  readonly trace?: { getTracer(name: string): { startSpan(name: string, options: object, parent: Context): Span } };
-  readonly context?: { active(): Context; with<T>(context: Context, action: () => T): T };
+interface OpenTelemetryApi {
+  readonly trace?: {
+    getTracer(name: string): { startSpan(name: string, options: object, parent: TraceContext): TraceSpan };
+  };
+  readonly context?: { active(): TraceContext; with<T>(context: TraceContext, action: () => T): T };
   readonly propagation?: {
-    inject(context: Context, headers: TraceHeaders, setter: object): void;
-    extract(context: Context, headers: TraceHeaders, getter: object): Context;
+    inject(context: TraceContext, headers: TraceHeaders, setter: object): void;
+    extract(context: TraceContext, headers: TraceHeaders, getter: object): TraceContext;
   };
 }
 
@@ -36,7 +38,7 @@ const sharedAttributes = {
   'messaging.operation.name': 'process',
 };
 const access = { get: Reflect.get, set: Reflect.set, keys: Object.keys };
-const registered = () => (globalThis as { [apiKey]?: Api })[apiKey];
+const registered = () => (globalThis as { [apiKey]?: OpenTelemetryApi })[apiKey];
 
 /** Ignores an error of the program's propagator or span processor, which must not fail a message. */
 function quietly<T>(action: () => T): T | undefined {
@@ -81,13 +83,16 @@ function destinationOf(messages: readonly ReceivedMessage[]): object {
   return other === undefined ? { ...subscription, 'messaging.destination.name': topic } : subscription;
 }
 
-function startSpans({ trace, context, propagation }: Api, messages: readonly ReceivedMessage[]): JobTrace | undefined {
+function startSpans(
+  { trace, context, propagation }: OpenTelemetryApi,
+  messages: readonly ReceivedMessage[],
+): JobTrace | undefined {
   if (trace === undefined || context === undefined) return undefined;
   // The span that was active when the worker started is no parent of its jobs.
   const root = context.active().deleteValue(spanKey);
   const { group } = messages[0]!;
   const tracer = trace.getTracer('chasqui');
-  const start = (parent: Context, own: object, links: object[] = []) => {
+  const start = (parent: TraceContext, own: object, links: object[] = []) => {
     const attributes = { ...sharedAttributes, ...own };
     const span = tracer.startSpan(`process ${group}`, { kind: consumerKind, attributes, links }, parent);
     return { span, active: parent.setValue(spanKey, span) };

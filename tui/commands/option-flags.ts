@@ -13,12 +13,12 @@ import {
   optionHint,
 } from '../../proto/options.ts';
 import { notText, textOf } from '../../proto/text-file.ts';
-import { flagKey, type OptionValues, optionLabel, optionName, typedText } from '../text/option-text.ts';
+import { flagKey, optionLabel, optionName, typedText, type ValuesByName } from '../text/option-text.ts';
 import { CommandError } from './command-error.ts';
 import { deliveryGroups, inGroups } from './help-groups.ts';
 import { choice, duration, type FormHints, integer, type Option, repeated, size, text } from './option.ts';
 import { headerPairs, parseHeaders } from './parse/headers.ts';
-import type { Column } from './print/view.ts';
+import type { TableColumn } from './print/view.ts';
 
 type FlagKey<Name> = Name extends `${infer Key}Ms`
   ? Key
@@ -70,7 +70,7 @@ const formHints = (name: string, spec: OptionSpec): FormHints => ({
 });
 
 /** Formats a resource's options as text, to prefill a form in the terminal UI. */
-export function typedValues(table: OptionTable, values: OptionValues): Record<string, string> {
+export function typedValues(table: OptionTable, values: ValuesByName): Record<string, string> {
   return Object.fromEntries(
     Object.entries(table).map(([name, spec]) => [flagKey(name), typedText(spec, values[name])]),
   );
@@ -132,7 +132,7 @@ function checkLength(typed: string, max: number): string {
 }
 
 /** Converts parsed command-line flags to resource or message options under their REST names. */
-export function readFlags<T extends OptionTable>(table: T, flags: OptionValues): OptionPatch<T> {
+export function readFlags<T extends OptionTable>(table: T, flags: ValuesByName): OptionPatch<T> {
   return mapOptions(table, ({ type, secret }, name) => {
     const value = flags[flagKey(name)];
     if (name === 'labels') return parseHeaders((value ?? []) as readonly string[], '--label: ');
@@ -141,7 +141,7 @@ export function readFlags<T extends OptionTable>(table: T, flags: OptionValues):
 }
 
 /** Builds a table column for each resource option that the `ls` commands show. */
-export function optionColumns(table: OptionTable): Column<{ readonly options: OptionValues }>[] {
+export function optionColumns(table: OptionTable): TableColumn<{ readonly options: ValuesByName }>[] {
   const listed = Object.entries(table).filter(([, spec]) => spec.listed);
   return listed.map(([name, spec]) => ({
     title: optionLabel(name, spec).toUpperCase(),

@@ -72,13 +72,13 @@ export const text = (
   ...more,
 });
 
-interface Range {
+interface NumberRange {
   readonly min?: number;
   readonly max?: number;
 }
 
 /** An option such as `30s`, parsed to milliseconds. */
-export const duration = (describe: string, range: Range = {}): Maybe<number> => ({
+export const duration = (describe: string, range: NumberRange = {}): Maybe<number> => ({
   describe,
   placeholder: 'time',
   absent: undefined,
@@ -86,7 +86,7 @@ export const duration = (describe: string, range: Range = {}): Maybe<number> => 
 });
 
 /** An option such as `64KiB`, parsed to bytes. */
-export const size = (describe: string, range: Range = {}): Maybe<number> => ({
+export const size = (describe: string, range: NumberRange = {}): Maybe<number> => ({
   describe,
   placeholder: 'size',
   absent: undefined,
@@ -119,7 +119,7 @@ export const repeated = (placeholder: string, describe: string): Option<readonly
 function within(
   parse: (typed: string) => number,
   show: (value: number) => string,
-  { min = 0, max = Number.MAX_SAFE_INTEGER }: Range,
+  { min = 0, max = Number.MAX_SAFE_INTEGER }: NumberRange,
 ): (typed: string) => number {
   return (typed) => {
     const value = parse(typed);

@@ -19,13 +19,13 @@ export type Parsed =
   | {
       readonly kind: 'run';
       readonly command: AnyCommand;
-      readonly args: Values;
-      readonly options: Values;
+      readonly args: RawValues;
+      readonly options: RawValues;
       readonly common: CommonValues;
     }
   /** A help page: requested (exit 0), or shown because the verb is missing (exit 2). */
   | { readonly kind: 'help'; readonly text: string; readonly exitCode: 0 | 2 };
-type Values = Readonly<Record<string, unknown>>;
+type RawValues = Readonly<Record<string, unknown>>;
 
 export interface Catalogue {
   readonly version: string;
@@ -163,7 +163,7 @@ function withImpliedYes(words: readonly string[], options: OptionSet): string[] 
 function valuesOf(
   command: AnyCommand,
   built: CommanderCommand,
-): { args: Values; options: Values; common: CommonValues } {
+): { args: RawValues; options: RawValues; common: CommonValues } {
   const given = built.optsWithGlobals<Record<string, unknown>>();
   const args = Object.fromEntries(
     Object.keys(command.arguments).map((key, index) => [key, built.processedArgs[index]]),
@@ -174,7 +174,7 @@ function valuesOf(
   return { args, options: pick(command.options, given), common: pick(commonOptions, foreign) as CommonValues };
 }
 
-function pick(set: OptionSet, given: Readonly<Record<string, unknown>>): Values {
+function pick(set: OptionSet, given: Readonly<Record<string, unknown>>): RawValues {
   return Object.fromEntries(Object.entries(set).map(([key, option]) => [key, given[key] ?? option.absent]));
 }
 

@@ -63,10 +63,10 @@ export interface Creatable {
   readonly create: { readonly table: OptionTable; readonly examples: readonly string[] };
 }
 
-type Named = Readonly<Record<string, unknown>>;
+type NamedValues = Readonly<Record<string, unknown>>;
 
 const nameArgument = ({ noun, argument }: ResourceKind) => ({ [noun === 'topic' ? 'topic' : 'name']: argument });
-const nameIn = (args: Named): string => (args.topic ?? args.name) as string;
+const nameIn = (args: NamedValues): string => (args.topic ?? args.name) as string;
 
 export const ifNotExistsFlag = flag('Succeed if it already exists, whatever its options', { shellOnly: true });
 export const ifExistsFlag = flag('Succeed if it does not exist', { shellOnly: true });
@@ -79,7 +79,7 @@ export const deletedView = (word: string, Word: string) =>
 /** Declares that a command needs a right to the queue, subscription or topic that it names. */
 export const right =
   ({ word }: ResourceKind, action: Action) =>
-  (args: Named): Need => ({ action, kind: word, name: nameIn(args) });
+  (args: NamedValues): Need => ({ action, kind: word, name: nameIn(args) });
 
 export const create = ({ word, Word, create: { table, examples } }: ResourceKind & Creatable) =>
   defineCommand({
@@ -133,7 +133,7 @@ export const ls = (kind: ResourceKind) =>
       const calls = kind.calls(await client());
       yield* pageByPage(count, 'rows', async (page) => {
         const answer = await calls.list({ ...defined(query), ...page }, call);
-        return { rows: (answer as Named)[`${kind.word}s`] as never[], cursor: answer.cursor };
+        return { rows: (answer as NamedValues)[`${kind.word}s`] as never[], cursor: answer.cursor };
       });
     },
   });

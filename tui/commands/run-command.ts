@@ -11,13 +11,13 @@ import { isRefused, type Refused, reportError, reportRefused } from './print/rep
 import { rowPrinter } from './print/row-printer.ts';
 import { ClosedPipe, type Shell } from './shell/shell.ts';
 
-type Run = Extract<Parsed, { kind: 'run' }>;
+type ParsedCommand = Extract<Parsed, { kind: 'run' }>;
 
 /** Time for cleanup after the second interrupt, such as killing child programs. */
 const graceMs = 1_000;
 
 /** Runs one command, prints its results and returns the exit code. Never rejects. */
-export async function runCommand(run: Run, shell: Shell): Promise<number> {
+export async function runCommand(run: ParsedCommand, shell: Shell): Promise<number> {
   const { quiet, json } = run.common;
   const interrupts = listenForInterrupts(shell);
   const note = (sentence: string): void => {
@@ -100,7 +100,7 @@ interface Tally {
   readonly firstRefusal: Refused | undefined;
 }
 
-async function printRows({ command, args, options, common }: Run, context: CommandContext): Promise<Tally> {
+async function printRows({ command, args, options, common }: ParsedCommand, context: CommandContext): Promise<Tally> {
   const { terminal, writeOut } = context.shell;
   const forPerson = isForPerson(context);
   // A command that runs until it is stopped would otherwise never end in a pipe.

@@ -39,7 +39,7 @@ export class FieldError extends Error {
   }
 }
 
-export interface RunOptions {
+export interface VerbRunOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** The id under which the node logs the requests. */
@@ -51,7 +51,7 @@ export interface RunOptions {
   readonly ca?: string | undefined;
 }
 
-export interface Outcome {
+export interface VerbOutcome {
   readonly sentence: string;
   /** The results that `--json` would print. */
   readonly rows: readonly unknown[];
@@ -61,16 +61,16 @@ export interface Outcome {
 
 /** The broker connection for a command. Undefined for commands that need none, such as logging in. */
 type Client = Chasqui | undefined;
-type Parsed = Record<'args' | 'options', Record<string, unknown>>;
+type ParsedForm = Record<'args' | 'options', Record<string, unknown>>;
 
 /** A command whose form values from the terminal UI are validated, ready to run. */
-export interface Call {
+export interface PreparedVerb {
   /** The command line that is equivalent to the submitted form. It never contains a password. */
   readonly shellText: string;
   /** Returns the confirmation prompt to show before the command runs, if it has one. */
   question(client: Client): Promise<string | undefined>;
   /** Runs the command without asking for confirmation. Rejects if nothing was done. */
-  run(client: Client, options?: RunOptions): Promise<Outcome>;
+  run(client: Client, options?: VerbRunOptions): Promise<VerbOutcome>;
 }
 
 /** Wraps a CLI command so that the terminal UI can run it from a form. Its texts may hold unescaped user input. */
@@ -115,7 +115,7 @@ export class Verb {
    * value are not sent, so they cannot overwrite another user's change.
    * @throws FieldError
    */
-  prepare(values: Values, current: Values = {}): Call {
+  prepare(values: Values, current: Values = {}): PreparedVerb {
     const command = this.#command;
     const given = new Map<string, string>();
     for (const { name, label, initial, required } of this.fields) {
@@ -135,13 +135,13 @@ export class Verb {
   }
 }
 
-type Input = Argument<unknown> | Option<unknown>;
+type CommandInput = Argument<unknown> | Option<unknown>;
 
-const isFlag = (input: Input): boolean => !('arity' in input) && input.placeholder === undefined;
-const isList = (input: Input): boolean =>
+const isFlag = (input: CommandInput): boolean => !('arity' in input) && input.placeholder === undefined;
+const isList = (input: CommandInput): boolean =>
   'arity' in input ? input.arity === 'many' || input.arity === 'any' : input.repeatable === true;
 
-function fieldOf(name: string, input: Input): Field {
+function fieldOf(name: string, input: CommandInput): Field {
   const { label = optionName(name).replaceAll('-', ' '), hint = input.describe, rare = false, names } = input;
   const choices = isFlag(input) ? ['no', 'yes'] : input.choices;
   return {
@@ -160,8 +160,8 @@ function fieldOf(name: string, input: Input): Field {
 }
 
 /** Parses a form's fields into a command's arguments and options, and builds the equivalent command line. */
-function parseForm(command: AnyCommand, given: ReadonlyMap<string, string>): Parsed & { shellText: string } {
-  const parsed: Parsed = { args: {}, options: {} };
+function parseForm(command: AnyCommand, given: ReadonlyMap<string, string>): ParsedForm & { shellText: string } {
+  const parsed: ParsedForm = { args: {}, options: {} };
   const positional: string[] = [];
   const flags: string[] = [];
   for (const [name, argument] of Object.entries(command.arguments)) {
@@ -181,7 +181,7 @@ function parseForm(command: AnyCommand, given: ReadonlyMap<string, string>): Par
   return { ...parsed, shellText: `${stdin}chasqui ${command.name} ${shellLine(words)}`.trim() };
 }
 
-function parseField(name: string, input: Input, typed: string | undefined) {
+function parseField(name: string, input: CommandInput, typed: string | undefined) {
   const parse = 'arity' in input ? (input.check ?? String) : input.parse;
   try {
     const words = typed === undefined ? [] : wordsOf(input, typed);
@@ -192,14 +192,14 @@ function parseField(name: string, input: Input, typed: string | undefined) {
   }
 }
 
-function wordsOf(input: Input, typed: string): string[] {
+function wordsOf(input: CommandInput, typed: string): string[] {
   if (input.fromForm) return input.fromForm(typed);
   if (isFlag(input)) return typed === 'yes' ? [typed] : [];
   if (isList(input)) return typed.trim().split(/[\s,]+/);
   return [input.multiline ? typed : typed.trim()];
 }
 
-async function runOnScreen(command: AnyCommand, parsed: Parsed, base: CommandContext): Promise<Outcome> {
+async function runOnScreen(command: AnyCommand, parsed: ParsedForm, base: CommandContext): Promise<VerbOutcome> {
   const notes: string[] = [];
   const rows: unknown[] = [];
   const context = { ...base, note: (sentence: string) => void notes.push(sentence) };
@@ -223,7 +223,7 @@ async function runOnScreen(command: AnyCommand, parsed: Parsed, base: CommandCon
   return { sentence: notes.join(' '), rows, complete: isFinished && refused === undefined };
 }
 
-function screenContext(client: Client, values: Values, options: RunOptions = {}): CommandContext {
+function screenContext(client: Client, values: Values, options: VerbRunOptions = {}): CommandContext {
   const { signal = new AbortController().signal, onProgress, requestId, context, url } = options;
   const output = { json: false, table: false, decode: false, quiet: true };
   return {

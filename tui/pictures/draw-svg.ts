@@ -1,6 +1,6 @@
 import { dotsOf } from '../screen/terminal/braille.ts';
 import { graphemes, textWidth } from '../screen/terminal/text.ts';
-import type { Colour, Run } from './read-cells.ts';
+import type { CellRun, Colour } from './read-cells.ts';
 
 /** The size of a cell in the picture's own units. They keep coordinates whole, and so the file small. */
 const cell = { width: 12, height: 26 } as const;
@@ -50,7 +50,7 @@ const palettes = {
   ],
 } as const;
 
-interface Look {
+interface PictureOptions {
   readonly title: string;
   readonly isLight?: boolean | undefined;
   /** The time for which each frame of a moving picture is shown. */
@@ -58,11 +58,11 @@ interface Look {
 }
 
 /** Converts screens to SVG. Several screens become a moving picture, which stands still if the viewer wishes that. */
-export function drawSvg(frames: readonly Run[][][], { title, isLight, frameMs = 500 }: Look): string {
+export function drawSvg(frames: readonly CellRun[][][], { title, isLight, frameMs = 500 }: PictureOptions): string {
   const width = Math.max(...frames.flat().map(widthOf)) + 2 * margin;
   const height = Math.max(...frames.map(({ length }) => length)) * cell.height + 2 * margin;
   const palette = palettes[isLight ? 'light' : 'dark'];
-  const drawRow = (runs: readonly Run[], row: number) =>
+  const drawRow = (runs: readonly CellRun[], row: number) =>
     runs.flatMap((run, at) => drawRun(run, margin + widthOf(runs.slice(0, at)), margin + row * cell.height, palette));
   const drawn = frames.map((rows) => rows.flatMap(drawRow));
   const layer = (isBackground: boolean) =>
@@ -86,7 +86,7 @@ export function drawSvg(frames: readonly Run[][][], { title, isLight, frameMs = 
   ].join('\n');
 }
 
-const widthOf = (runs: readonly Run[]): number => cell.width * textWidth(runs.map(({ text }) => text).join(''));
+const widthOf = (runs: readonly CellRun[]): number => cell.width * textWidth(runs.map(({ text }) => text).join(''));
 
 /** Groups elements by the stretch of frames in which they stay the same, so that each is written once. */
 function showings(frames: readonly Set<string>[]) {
@@ -132,7 +132,7 @@ function dotPath(text: string, column: number, row: number): string {
   return dotRows.map(lineOf).join('');
 }
 
-function drawRun({ text, style }: Run, left: number, top: number, palette: readonly string[]): string[] {
+function drawRun({ text, style }: CellRun, left: number, top: number, palette: readonly string[]): string[] {
   const css = (colour: Colour) => (typeof colour === 'number' ? palette[colour + 2] : colour);
   const front = css(style.foreground) ?? palette[1];
   const back = css(style.background);

@@ -12,7 +12,7 @@ export interface CellStyle {
 }
 
 /** A piece of text in one style. */
-export interface Run {
+export interface CellRun {
   readonly text: string;
   readonly style: CellStyle;
 }
@@ -30,13 +30,13 @@ const plain: CellStyle = {
 const styling = /\u001b\[([\d;]*)m/;
 
 /** Splits each row of a captured screen into runs of one style. A style continues in the next row. */
-export function readCells(styled: string): Run[][] {
+export function readCells(styled: string): CellRun[][] {
   let style = plain;
   return styled
     .replace(/\n$/, '')
     .split('\n')
     .map((row) => {
-      const runs: Run[] = [];
+      const runs: CellRun[] = [];
       // Splitting by a group gives text and parameters in turn.
       for (const [index, part] of row.split(styling).entries()) {
         if (index % 2 === 1)

@@ -4,13 +4,13 @@ import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 
-export interface Size {
+export interface TerminalSize {
   readonly columns: number;
   readonly rows: number;
 }
 
 interface TerminalOptions {
-  readonly size: Size;
+  readonly size: TerminalSize;
   /** The shell command that runs in the terminal. */
   readonly command: string;
   readonly env?: Readonly<Record<string, string>>;
@@ -24,7 +24,7 @@ export interface TmuxTerminal {
   readonly type: (text: string) => Promise<void>;
   /** Pastes text, as a bracketed paste if the program has enabled that. */
   readonly paste: (text: string) => Promise<void>;
-  readonly resize: (size: Size) => Promise<void>;
+  readonly resize: (size: TerminalSize) => Promise<void>;
   /** Clears the screen without telling the program, which shows what it draws afterwards. */
   readonly wipe: () => Promise<void>;
   /** The rows that are on the screen now. */

@@ -24,7 +24,7 @@ const hiddenMember = /^(#private|constructor|protected|static|private|readonly '
 const entries = ['connect', 'Chasqui', 'QueueClient', 'TopicClient', 'SubscriptionClient', 'ChasquiError', 'Reject'];
 
 /** The names of types, except a type parameter and the SDK's inner workings. */
-const linked = /^(?!(Result|Call|RestCalls)$)[A-Z]/;
+const linked = /^(?!(Result|RestCall|RestCalls)$)[A-Z]/;
 
 const oneLine = (text: string): string =>
   text

@@ -10,7 +10,7 @@ export const toneSigns = {
 export type Tone = keyof typeof toneSigns;
 
 /** A message in the status line or the log. */
-export interface Report {
+export interface StatusMessage {
   readonly tone: Tone;
   readonly text: string;
   /** The shell command that does the same. */
@@ -19,13 +19,13 @@ export interface Report {
   readonly requestId?: string | undefined;
 }
 
-export interface LogEntry extends Report {
+export interface LogEntry extends StatusMessage {
   readonly id: number;
   readonly at: number;
 }
 
 /** A command that runs in the background. */
-export interface Job {
+export interface BackgroundJob {
   readonly command: string;
   readonly stop: AbortController;
   /** The verb that the job runs, and its values. */
@@ -44,9 +44,9 @@ const jobsMax = 20;
 export class Activity {
   /** The newest entry comes first. */
   log: readonly LogEntry[] = [];
-  jobs: readonly Job[] = [];
-  #answer: { report: Report; at: number } | undefined;
-  #notice: { report: Report; at: number } | undefined;
+  jobs: readonly BackgroundJob[] = [];
+  #answer: { report: StatusMessage; at: number } | undefined;
+  #notice: { report: StatusMessage; at: number } | undefined;
   #deletedAt: number | undefined;
   readonly #onChange: () => void;
 
@@ -54,16 +54,16 @@ export class Activity {
     this.#onChange = onChange;
   }
 
-  get answer(): Report | undefined {
+  get answer(): StatusMessage | undefined {
     return ifRecent(this.#answer);
   }
 
-  get notice(): Report | undefined {
+  get notice(): StatusMessage | undefined {
     return ifRecent(this.#notice);
   }
 
   /** Answers the user's action in the status line. An answer with a command also goes into the log. */
-  tell(tone: Tone, text: string, more: Pick<Report, 'command' | 'requestId'> = {}): void {
+  tell(tone: Tone, text: string, more: Pick<StatusMessage, 'command' | 'requestId'> = {}): void {
     this.#answer = { report: { tone, text, ...more }, at: Date.now() };
     if (more.command !== undefined) this.record(this.#answer.report);
     this.#onChange();
@@ -75,7 +75,7 @@ export class Activity {
     this.#onChange();
   }
 
-  record(report: Report): void {
+  record(report: StatusMessage): void {
     const id = (this.log[0]?.id ?? 0) + 1;
     this.log = [{ ...report, id, at: Date.now() }, ...this.log.slice(0, logMax - 1)];
   }
@@ -89,10 +89,14 @@ export class Activity {
    * Starts a job after `undoMs`. Nothing is sent before then, so undo needs no support in the broker, and a screen that
    * crashes has deleted nothing. `work` resolves with whether it succeeded.
    */
-  start(command: string, undoMs: number, work: (job: Job) => Promise<boolean>): Job {
+  start(command: string, undoMs: number, work: (job: BackgroundJob) => Promise<boolean>): BackgroundJob {
     if (this.jobs.some((job) => job.command === command)) throw new Error('This is already under way.');
     if (this.jobs.length >= jobsMax) throw new Error(`${jobsMax} jobs are under way. Wait until one has ended.`);
-    const job: Job = { command, stop: new AbortController(), dueAt: undoMs > 0 ? Date.now() + undoMs : undefined };
+    const job: BackgroundJob = {
+      command,
+      stop: new AbortController(),
+      dueAt: undoMs > 0 ? Date.now() + undoMs : undefined,
+    };
     if (undoMs === 0) job.progress = { done: 0, total: 0 };
     const timer = setTimeout(async () => {
       job.dueAt = undefined;
@@ -109,11 +113,11 @@ export class Activity {
     return job;
   }
 
-  get undoable(): Job | undefined {
+  get undoable(): BackgroundJob | undefined {
     return this.jobs.findLast(({ dueAt }) => dueAt !== undefined);
   }
 
-  get running(): Job | undefined {
+  get running(): BackgroundJob | undefined {
     return this.jobs.findLast(({ dueAt }) => dueAt === undefined);
   }
 
@@ -139,11 +143,11 @@ export class Activity {
     });
   }
 
-  #remove(job: Job): void {
+  #remove(job: BackgroundJob): void {
     this.jobs = this.jobs.filter((each) => each !== job);
     this.#onChange();
   }
 }
 
-const ifRecent = (shown: { report: Report; at: number } | undefined): Report | undefined =>
+const ifRecent = (shown: { report: StatusMessage; at: number } | undefined): StatusMessage | undefined =>
   shown !== undefined && Date.now() - shown.at < shownMs ? shown.report : undefined;

@@ -2,10 +2,10 @@
 import { describeError } from '../commands/print/describe-error.ts';
 import { counted, shortDurationText, shortText, thousandsText } from '../text/numbers.ts';
 import { actionsHere } from './actions.ts';
-import { type Job, type Report, toneSigns } from './activity.ts';
-import { type Connection, errorText, isLoggedOut } from './connection.ts';
+import { type BackgroundJob, type StatusMessage, toneSigns } from './activity.ts';
+import { type BrokerConnection, errorText, isLoggedOut } from './connection.ts';
 import { keysOf, type Meaning } from './keys.ts';
-import type { Screen, View } from './screen.ts';
+import type { Screen, ScreenView } from './screen.ts';
 import { clamp } from './terminal/box.ts';
 import { inAndOut, rateLine } from './terminal/charts.ts';
 import { keyLabel } from './terminal/input.ts';
@@ -46,7 +46,7 @@ function whoAndWhere({ client, connection }: Screen): string {
   return `${truncateName(user, 16)}@${truncateName(contextName, 24)}`;
 }
 
-function healthLine(connection: Connection): Line {
+function healthLine(connection: BrokerConnection): Line {
   const { value, error } = connection.totals();
   const cluster = connection.cluster();
   const all = cluster.value === undefined || cluster.error !== undefined ? [] : clusterProblems(cluster.value);
@@ -61,7 +61,7 @@ function healthLine(connection: Connection): Line {
   return [span(`  ✖ ${state}`, 'danger'), span(`, retrying${age}`, 'warn'), trouble];
 }
 
-function tab(screen: Screen, view: View, index: number, format?: (count: number) => string): Line {
+function tab(screen: Screen, view: ScreenView, index: number, format?: (count: number) => string): Line {
   const totals = screen.connection.totals().value;
   const count = totals && view.count?.(totals);
   const name = view.tab ?? view.name;
@@ -101,10 +101,10 @@ export function tabsLine(screen: Screen): Line {
 }
 
 /** The time at which each report about a missing leader was first drawn. */
-const leaderlessSince = new WeakMap<Report, number>();
+const leaderlessSince = new WeakMap<StatusMessage, number>();
 
 /** Hides a report about a missing leader when all partitions have one again, and the user had time to read it. */
-function unlessHealed(report: Report | undefined, connection: Connection): Report | undefined {
+function unlessHealed(report: StatusMessage | undefined, connection: BrokerConnection): StatusMessage | undefined {
   if (!report?.text.includes('has no leader')) return report;
   if (!leaderlessSince.has(report)) leaderlessSince.set(report, connection.now());
   const isHealed = connection.cluster().value?.partitions.every(({ leader }) => leader !== '');
@@ -118,7 +118,7 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
   const { error } = connection.totals();
   const job = activity.undoable ?? activity.running;
   const typed = waiting ? ` ${counted(waiting, 'key')} typed ahead.` : '';
-  const reports: (Report | undefined | false)[] = [
+  const reports: (StatusMessage | undefined | false)[] = [
     waiting !== undefined && { tone: 'busy', text: `Waiting for the node.${typed} Esc cancels.` },
     activity.undoable === undefined || activity.answer?.tone !== 'ok'
       ? unlessHealed(activity.answer, connection)
@@ -143,7 +143,7 @@ export function statusLines(screen: Screen, waiting: number | undefined): Line[]
   ];
 }
 
-function jobText({ command, dueAt, progress }: Job): string {
+function jobText({ command, dueAt, progress }: BackgroundJob): string {
   if (dueAt !== undefined)
     return `In ${Math.max(1, Math.ceil((dueAt - Date.now()) / 1000))} s, unless you press u: ${command}`;
   if (!progress?.total) return `Running: ${command}`;

@@ -4,7 +4,7 @@ import type { Chasqui } from '../client/client.ts';
 import type { ContextMark } from '../client/internal.ts';
 import { describeError } from '../commands/print/describe-error.ts';
 import { totals } from '../operations/lists-and-totals.ts';
-import { type Fetch, Polls } from './polls.ts';
+import { type PollFetch, Polls } from './polls.ts';
 
 /** A broker that the screen can show. */
 export interface Broker {
@@ -25,7 +25,7 @@ export interface Broker {
 const leaveMs = 5_000;
 
 /** The screen's link to one broker. Switching to another context replaces it, and with it all data. */
-export class Connection {
+export class BrokerConnection {
   readonly broker: Broker;
   readonly polls: Polls;
   /** Work to do before the connection closes, such as releasing leases. */
@@ -72,7 +72,7 @@ export class Connection {
   /** Whether a node was shut down on purpose. Only the events tell, and only admins may read them. */
   #wasStopped(name: string): boolean {
     const { client } = this.broker;
-    const fetch: Fetch<boolean> = async (call) => {
+    const fetch: PollFetch<boolean> = async (call) => {
       const { events } = (await client.users.me(call)).admin ? await client.clusterEvents({}, call) : { events: [] };
       const last = events.findLast(
         ({ code, facts }) => facts.peer === name && /^node_(joined|left|down|back)$/.test(code),

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { textCursorOf } from './frame.ts';
 import { pageOf } from './page.ts';
-import type { View } from './screen.ts';
+import type { ScreenView } from './screen.ts';
 import { type Chart, chartLines } from './terminal/charts.ts';
 import { lineText, sliceLine, span } from './terminal/line.ts';
 import { withScreen } from './test/with-screen.ts';
@@ -23,7 +23,7 @@ test('the text cursor stands behind the typed text in a form, a filter and the p
 
 test('a screen reader hears the names and values of a chart, and no Braille', () => {
   const chart: Chart = { from: 0, stepSeconds: 1, series: [{ name: 'backlog', samples: [1, 9, 7] }], marks: [] };
-  const view: View = {
+  const view: ScreenView = {
     name: 'queues',
     open: () => pageOf({ actions: () => [], draw: (size) => ({ title: [span('A')], lines: chartLines(chart, size) }) }),
   };

@@ -9,12 +9,12 @@ export interface Reading<T> {
 }
 
 /** The options that a poll passes to the SDK. */
-export interface CallOptions {
+export interface PollCall {
   readonly signal: AbortSignal;
   readonly timeoutMs: number;
 }
 
-export type Fetch<T> = (call: CallOptions) => Promise<T>;
+export type PollFetch<T> = (call: PollCall) => Promise<T>;
 
 export interface PollOptions {
   /** The interval between requests. The default is one second. */
@@ -26,7 +26,7 @@ export interface PollOptions {
 }
 
 interface Poll {
-  fetch: Fetch<unknown>;
+  fetch: PollFetch<unknown>;
   options: PollOptions;
   reading: Reading<unknown>;
   isUsed: boolean;
@@ -58,7 +58,7 @@ export class Polls {
   }
 
   /** Returns the latest answer. `key` must contain everything that makes the request a different one. */
-  read<T>(key: string, fetch: Fetch<T>, options: PollOptions = {}): Reading<T> {
+  read<T>(key: string, fetch: PollFetch<T>, options: PollOptions = {}): Reading<T> {
     let poll = this.#polls.get(key);
     if (poll === undefined) {
       poll = { fetch, options, reading: { value: undefined, isLoading: true }, isUsed: true };

@@ -1,9 +1,16 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { describeError } from '../commands/print/describe-error.ts';
-import { type Call, type Field, FieldError, type Outcome, type Progress, type Values } from '../commands/verb.ts';
+import {
+  type Field,
+  FieldError,
+  type PreparedVerb,
+  type Progress,
+  type Values,
+  type VerbOutcome,
+} from '../commands/verb.ts';
 import { type VerbName, verbs } from '../commands/verbs.ts';
 import { optionName } from '../text/option-text.ts';
-import type { Job } from './activity.ts';
+import type { BackgroundJob } from './activity.ts';
 import { errorText } from './connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
 import { nextRuns } from './dialogs/next-runs.ts';
@@ -38,7 +45,7 @@ export interface VerbUse {
   /** Whether the user must type the name. The default is yes for deletions in a protected context. */
   readonly isProtected?: boolean;
   onProgress?(progress: Progress): void;
-  onDone?(outcome: Outcome, values: Values): unknown;
+  onDone?(outcome: VerbOutcome, values: Values): unknown;
 }
 
 /** An action that runs a verb. `:` finds it under the verb's name. */
@@ -116,7 +123,7 @@ const repeatedPassword: Field = formField('repeated', 'Repeat', 'The same passwo
 interface Prepared {
   readonly use: VerbUse;
   readonly values: Values;
-  readonly call: Call;
+  readonly call: PreparedVerb;
   /** The secret that the form has made for a new webhook. */
   readonly secret?: string | undefined;
 }
@@ -185,7 +192,7 @@ async function start(screen: Screen, prepared: Prepared, signal: AbortSignal): P
   started.runs = { verb: use.verb, values };
 }
 
-async function execute(screen: Screen, prepared: Prepared, signal: AbortSignal, job?: Job): Promise<void> {
+async function execute(screen: Screen, prepared: Prepared, signal: AbortSignal, job?: BackgroundJob): Promise<void> {
   const { use, values, call, secret } = prepared;
   const { activity, client, connection } = screen;
   const command = call.shellText;

@@ -2,13 +2,13 @@ import type { Chasqui, Stats } from '../client/client.ts';
 import { hasCode } from '../operations/has-code.ts';
 import type { NamedContext } from '../operations/saved-contexts.ts';
 import { Activity } from './activity.ts';
-import { type Broker, Connection, errorText } from './connection.ts';
+import { type Broker, BrokerConnection, errorText } from './connection.ts';
 import type { Action, Page, Pane, Placed } from './page.ts';
-import type { Fetch, PollOptions, Reading } from './polls.ts';
+import type { PollFetch, PollOptions, Reading } from './polls.ts';
 import type { Area, Size } from './terminal/box.ts';
 
 /** A tab of the screen. */
-export interface View {
+export interface ScreenView {
   /** The name for `--view` and `:`. */
   readonly name: string;
   /** A shorter name for the tab. */
@@ -51,7 +51,7 @@ const copyBytesMax = 512 * 1024;
 
 /** The state that all views share: the connection, the open pages, the focus and the user's activity. */
 export class Screen {
-  readonly views: readonly View[];
+  readonly views: readonly ScreenView[];
   readonly options: ScreenOptions;
   readonly terminal: Terminal;
   readonly activity = new Activity(() => this.redraw());
@@ -60,9 +60,9 @@ export class Screen {
   size: Size = { width: 80, height: 24 };
   /** Whether panes may animate. They do so only in a terminal, and not for a screen reader. */
   hasMotion = false;
-  connection: Connection;
+  connection: BrokerConnection;
   /** The open tab. Without `options.view`, it is undefined until the node's first answer. */
-  view: View | undefined;
+  view: ScreenView | undefined;
   /** The page whose focused pane fills the screen. */
   zoomed: Page | undefined;
   /** The text of the status line until its first message. */
@@ -72,13 +72,13 @@ export class Screen {
   readonly #focus = new WeakMap<Page, Pane>();
   #leaving: Promise<unknown> = Promise.resolve();
 
-  constructor(views: readonly View[], options: ScreenOptions, terminal: Terminal, redraw: Screen['redraw']) {
+  constructor(views: readonly ScreenView[], options: ScreenOptions, terminal: Terminal, redraw: Screen['redraw']) {
     this.views = views;
     this.options = options;
     this.terminal = terminal;
     this.redraw = redraw;
     this.startNote = options.nodeNote;
-    this.connection = new Connection(options, redraw);
+    this.connection = new BrokerConnection(options, redraw);
     this.view = views.find(({ name }) => name === options.view);
   }
 
@@ -87,7 +87,7 @@ export class Screen {
   }
 
   /** Reads data from the node, and keeps it current for as long as each frame reads it. See `Polls`. */
-  read<T>(key: string, fetch: Fetch<T>, options?: PollOptions): Reading<T> {
+  read<T>(key: string, fetch: PollFetch<T>, options?: PollOptions): Reading<T> {
     return this.connection.polls.read(key, fetch, options);
   }
 
@@ -190,7 +190,7 @@ export class Screen {
     const left = this.disconnect(broker.client === this.client);
     this.#kept.clear();
     this.startNote = undefined;
-    this.connection = new Connection(broker, this.redraw);
+    this.connection = new BrokerConnection(broker, this.redraw);
     return left;
   }
 

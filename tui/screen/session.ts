@@ -3,7 +3,7 @@ import { errorText } from './connection.ts';
 import { drawFrame, type Frame } from './frame.ts';
 import { keysOf, noEffectText } from './keys.ts';
 import type { Action, Page } from './page.ts';
-import { Screen, type ScreenOptions, type Terminal, type View } from './screen.ts';
+import { Screen, type ScreenOptions, type ScreenView, type Terminal } from './screen.ts';
 import { contains, isTooSmall } from './terminal/box.ts';
 import type { Input, KeyEvent, MouseEvent } from './terminal/input.ts';
 import { sliceLine } from './terminal/line.ts';
@@ -18,7 +18,7 @@ const frameMs = 250;
 const typedAheadMax = 10_000;
 
 /** Runs a screen: takes input in order, runs actions and draws frames. It needs no terminal. */
-export class Session {
+export class ScreenSession {
   readonly screen: Screen;
   readonly splitKeys = new SplitKeys();
   readonly #onFrame: (frame: Frame) => void;
@@ -38,7 +38,12 @@ export class Session {
   #isWarnedOfLoss = false;
   #isOver = false;
 
-  constructor(views: readonly View[], options: ScreenOptions, terminal: Terminal, onFrame: (frame: Frame) => void) {
+  constructor(
+    views: readonly ScreenView[],
+    options: ScreenOptions,
+    terminal: Terminal,
+    onFrame: (frame: Frame) => void,
+  ) {
     const quit: Terminal['quit'] = (reason) => {
       this.#isOver = true;
       terminal.quit(reason);

@@ -1,7 +1,7 @@
 import { usageError } from '../commands/command-error.ts';
 import type { Frame } from './frame.ts';
 import type { ScreenOptions, Terminal } from './screen.ts';
-import { Session } from './session.ts';
+import { ScreenSession } from './session.ts';
 import { isTooSmall, type Size, smallestSize } from './terminal/box.ts';
 import { plainText, styledText } from './terminal/components/picture-text.tsx';
 import { lookOf } from './terminal/look.ts';
@@ -18,7 +18,7 @@ export async function takeSnapshot(
 ): Promise<string> {
   if (isTooSmall(size)) throw usageError(`The smallest size is ${smallestSize.width}x${smallestSize.height}.`);
   const { promise, resolve, reject } = Promise.withResolvers<Frame>();
-  const session: Session = new Session(views, options, noTerminal, (frame) => {
+  const session: ScreenSession = new ScreenSession(views, options, noTerminal, (frame) => {
     const { connection } = session.screen;
     const { error } = options.view === 'cluster' ? connection.cluster() : connection.totals();
     if (error !== undefined && options.view !== 'contexts') reject(error);

@@ -4,12 +4,12 @@ import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 
-import { type Size, type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { type TerminalSize, type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
 
 const node = process.execPath;
 export const main = join(import.meta.dirname, '../main.js');
-export const narrow: Size = { columns: 80, rows: 24 };
-export const wide: Size = { columns: 120, rows: 40 };
+export const narrow: TerminalSize = { columns: 80, rows: 24 };
+export const wide: TerminalSize = { columns: 120, rows: 40 };
 
 export interface Rig {
   readonly terminal: TmuxTerminal;
@@ -18,7 +18,7 @@ export interface Rig {
 
 /** Runs `chasqui up` in tmux and a temporary folder. Records the terminal's settings before and after. */
 export async function withUp(
-  size: Size,
+  size: TerminalSize,
   body: (rig: Rig) => Promise<void>,
   envIn: (folder: string) => Readonly<Record<string, string>> = () => ({}),
 ): Promise<void> {

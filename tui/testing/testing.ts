@@ -8,7 +8,7 @@ import { type Chasqui, ChasquiError, connect, type Queue } from '../client/clien
 import { pollUntil } from '../commands/up/poll-until.ts';
 
 /** The name of a queue, or the handle of a queue or subscription. */
-type Group = string | Pick<ReturnType<Chasqui['queue' | 'subscription']>, 'name' | 'info' | 'why'>;
+type GroupOrName = string | Pick<ReturnType<Chasqui['queue' | 'subscription']>, 'name' | 'info' | 'why'>;
 
 export interface TestBroker extends AsyncDisposable {
   /** A client that is logged in as admin. */
@@ -22,7 +22,7 @@ export interface TestBroker extends AsyncDisposable {
    * Waits until no message is ready, leased or scheduled, and returns the counts.
    * @throws (rejects with) ChasquiError `timed_out` after `timeoutMs`, by default 30 s. Its message says why.
    */
-  untilEmpty(queue: Group, options?: { readonly timeoutMs?: number }): Promise<Queue['counts']>;
+  untilEmpty(queue: GroupOrName, options?: { readonly timeoutMs?: number }): Promise<Queue['counts']>;
   /** Stops the broker cleanly, and starts it again with the same address and data. */
   restart(): Promise<void>;
   /** Closes `client`, stops the broker and deletes its data. */
@@ -83,7 +83,7 @@ function startKeeper() {
   return { started, restart, stop };
 }
 
-async function untilEmpty(group: Exclude<Group, string>, timeoutMs: number): Promise<Queue['counts']> {
+async function untilEmpty(group: Exclude<GroupOrName, string>, timeoutMs: number): Promise<Queue['counts']> {
   // A signal measures the time, because a test may fake `performance.now()`.
   const late = AbortSignal.timeout(timeoutMs);
   const look = async () => {

@@ -1,16 +1,16 @@
 import { escapeBare } from '../../proto/escape-bare.ts';
 import type { MessageEvent } from '../../proto/http/messages.ts';
 
-type Event = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error' | 'movedTo'>;
+type EventFacts = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error' | 'movedTo'>;
 
 /** Describes an event in a message's history: `attempt 2 failed, given back by ana: no stock`. */
-export function eventText(event: Event): string {
+export function eventText(event: EventFacts): string {
   const { error, movedTo } = event;
   if (movedTo) return `moved to the queue ${movedTo.queue} as ${movedTo.id}`;
   return `${happened(event)}${error === undefined ? '' : `: ${error}`}`;
 }
 
-function happened({ attempts = 0, by, reason, type }: Event): string {
+function happened({ attempts = 0, by, reason, type }: EventFacts): string {
   const why = reason === undefined || reason === 'attempts_exhausted' ? '' : `, ${reasonText(reason)}`;
   const whose = by === undefined ? '' : ` by ${by}`;
   switch (type) {

@@ -13,7 +13,7 @@ export function headerLines(headers: Readonly<Record<string, string>>): string {
     .join('\n');
 }
 
-export type OptionValues = Readonly<Record<string, unknown>>;
+export type ValuesByName = Readonly<Record<string, unknown>>;
 
 export const flagKey = (name: string): string => name.replace(/Ms$|(?<=[hH]eader|^label)s$/, '');
 
@@ -31,7 +31,7 @@ export function typedText(spec: OptionSpec, value: unknown): string {
 }
 
 /** Lists a resource's options as labels and values for the `info` commands. Leaves out unused options. */
-export function optionDetails(table: OptionTable, values: OptionValues): [label: string, text: string][] {
+export function optionDetails(table: OptionTable, values: ValuesByName): [label: string, text: string][] {
   return Object.entries(table).flatMap(([name, spec]) => {
     const value = values[name];
     const isSet = value !== spec.default || (typeof value === 'number' && value > 0);
@@ -43,7 +43,7 @@ export function optionDetails(table: OptionTable, values: OptionValues): [label:
 }
 
 /** Formats a resource's options as labels and values on one line. */
-export function optionSummary(table: OptionTable, values: OptionValues): string {
+export function optionSummary(table: OptionTable, values: ValuesByName): string {
   return optionDetails(table, values)
     .map((detail) => detail.join(' '))
     .join(', ');

@@ -12,10 +12,10 @@ import { webhookHeadersFault } from '../../../proto/webhook-headers.ts';
 import type { Issue } from '../chasqui-error.ts';
 import { canonicalMessage, isExactJson } from './schedule-message.ts';
 import {
+  type DefinitionField,
+  type DefinitionFields,
   type DefinitionSet,
   entriesOf,
-  type Field,
-  type Fields,
   fieldsOf,
   type Item,
   isInEffect,
@@ -76,7 +76,7 @@ function checkList(kind: Kind, list: readonly unknown[], report: Report): Item[]
   return [...items.values()];
 }
 
-function readFields(table: Fields, noun: string, given: Item, report: Report): Record<string, unknown> {
+function readFields(table: DefinitionFields, noun: string, given: Item, report: Report): Record<string, unknown> {
   const fields = new Map(Object.entries(table));
   const item: Record<string, unknown> = {};
   for (const [name, written] of Object.entries(given).filter(([, value]) => value !== undefined)) {
@@ -140,7 +140,7 @@ const numberTypes = {
 };
 
 /** Checks and converts the value of a field. `value` is undefined if it is invalid. `rule` describes a valid one. */
-export function readValue(field: Field, given: unknown): { value: unknown; rule: string } {
+export function readValue(field: DefinitionField, given: unknown): { value: unknown; rule: string } {
   const check = (isValid: boolean, rule: string, value = given) => ({ value: isValid ? value : undefined, rule });
   switch (field.type) {
     case 'text': {
@@ -178,7 +178,7 @@ export function readValue(field: Field, given: unknown): { value: unknown; rule:
 }
 
 /** Whether an error may repeat the field's value. Payloads and headers can contain secrets too. */
-const isShown = ({ secret, type }: Field) => !secret && type !== 'json' && type !== 'headers';
+const isShown = ({ secret, type }: DefinitionField) => !secret && type !== 'json' && type !== 'headers';
 
 function quote(value: unknown): string {
   if (value === null) return 'empty';

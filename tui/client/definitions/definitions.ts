@@ -3,7 +3,7 @@ import { ignoring } from '../resources/create-if-not-exists.ts';
 import { repeatIfLost } from '../transport/repeat-if-lost.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { checkDefinitions } from './check-definitions.ts';
-import { type Api, kindCalls } from './kind-calls.ts';
+import { type DefinitionClients, kindCalls } from './kind-calls.ts';
 import { type BrokerState, type Change, type Existing, planChanges, referencedKeys } from './plan-changes.ts';
 import { Secret } from './secret.ts';
 import { type DefinitionSet, isSameUser, keyOf, kinds, needsAdmin, withoutDefaults } from './sections.ts';
@@ -20,9 +20,9 @@ const batchMax = 32;
 
 /** Exports and applies the definitions of a broker: users, topics, queues, subscriptions, schedules and grants. */
 export class Definitions {
-  readonly #api: Api;
+  readonly #api: DefinitionClients;
 
-  constructor(api: Api) {
+  constructor(api: DefinitionClients) {
     this.#api = api;
   }
 

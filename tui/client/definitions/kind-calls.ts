@@ -21,7 +21,7 @@ import { canonicalMessage, outgoingMessage } from './schedule-message.ts';
 import type { Item, Kind } from './sections.ts';
 
 /** The parts of a client that definitions use. */
-export interface Api {
+export interface DefinitionClients {
   readonly users: Users;
   readonly grants: Grants;
   readonly queues: Queues;
@@ -79,7 +79,7 @@ async function listAll<Page extends { readonly cursor?: string }>(
   return convert(page).concat(page.cursor ? await listAll(source, call, convert, page.cursor) : []);
 }
 
-export function kindCalls(api: Api, call: CallOptions): Record<Kind, KindCalls> {
+export function kindCalls(api: DefinitionClients, call: CallOptions): Record<Kind, KindCalls> {
   const { queues, topics, subscriptions } = api;
   return {
     ...accessCalls(api, call),
@@ -113,7 +113,7 @@ function foundSchedule({ timezone, message, ...rest }: Schedule): Found {
   return { item: { ...rest, ...(timezone !== 'UTC' && { timezone }), message: canonicalMessage(message) } };
 }
 
-function scheduleCalls({ schedules }: Api, call: CallOptions): KindCalls {
+function scheduleCalls({ schedules }: DefinitionClients, call: CallOptions): KindCalls {
   // `cron` and `everyMs` replace each other, so the one that is reset is not sent.
   const toSchedule = ({ cron, everyMs, message, ...rest }: Item) => {
     const timing = { cron: cron || undefined, everyMs: everyMs || undefined };
@@ -136,7 +136,7 @@ function foundGrant({ username, pattern, rights: given, owner }: Grant): Found {
   return { item: { user: username, pattern, rights: rights.filter((right) => given.includes(right)), owner } };
 }
 
-function accessCalls({ users, grants }: Api, call: CallOptions): Record<'user' | 'grant', KindCalls> {
+function accessCalls({ users, grants }: DefinitionClients, call: CallOptions): Record<'user' | 'grant', KindCalls> {
   const split = (name: string) => name.split(/\/(.*)/s, 2) as [user: string, pattern: string];
   const putGrant = (name: string, fields: Item) =>
     grants.put(...split(name), fields.rights as [], { ...call, owner: fields.owner as string | undefined });

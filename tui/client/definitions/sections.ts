@@ -58,7 +58,10 @@ export interface DefinitionSet {
   readonly grants?: readonly GrantDefinition[];
 }
 
-export type Field = (OptionSpec | { readonly type: 'rights' | 'message' | 'json'; readonly default?: never }) & {
+export type DefinitionField = (
+  | OptionSpec
+  | { readonly type: 'rights' | 'message' | 'json'; readonly default?: never }
+) & {
   readonly required?: true;
   readonly fixed?: true;
   readonly secret?: true;
@@ -73,13 +76,13 @@ export type Field = (OptionSpec | { readonly type: 'rights' | 'message' | 'json'
   readonly form?: readonly [pattern: string, rule: string];
 };
 
-const text = (pattern: string, rule: string): Field => ({
+const text = (pattern: string, rule: string): DefinitionField => ({
   type: 'text',
   max: 2 * limits.schedulePayloadBytesMax,
   summary: '',
   form: [pattern, rule],
 });
-const flag: Field = { type: 'boolean', default: false, summary: '' };
+const flag: DefinitionField = { type: 'boolean', default: false, summary: '' };
 const inName = { required: true, inName: true } as const;
 const userRule = '1 to 64 of A-Z a-z 0-9 . _ @ : -';
 const nameRule = '1 to 128 of A-Z a-z 0-9 . _ -';
@@ -88,7 +91,7 @@ const resourceName = text(limits.namePattern, nameRule);
 const owned = {
   name: { ...resourceName, ...inName },
   owner: { ...userName, keptIfAbsent: true },
-} satisfies Fields;
+} satisfies DefinitionFields;
 const level = '(?:[*+#]|[^/*+#\\x00-\\x1f]*)';
 const filter = text(
   `^(?!/|$)${level}(?:/${level})*$`,
@@ -96,7 +99,7 @@ const filter = text(
 );
 
 export type Kind = 'user' | 'topic' | 'queue' | 'subscription' | 'schedule' | 'grant';
-export type Fields = Readonly<Record<string, Field>>;
+export type DefinitionFields = Readonly<Record<string, DefinitionField>>;
 
 /** A webhook that a file leaves out is kept, because no export could restore its secret. An empty text removes it. */
 const groupFields = {
@@ -107,16 +110,16 @@ const groupFields = {
   webhookSecret: { ...groupOptions.webhookSecret, needs: ['webhook'] },
   webhookHeaders: { ...groupOptions.webhookHeaders, needs: ['webhook'] },
   webhookConcurrency: { ...groupOptions.webhookConcurrency, needs: ['webhook'] },
-} satisfies Fields;
+} satisfies DefinitionFields;
 
-export const messageFields: Fields = {
+export const messageFields: DefinitionFields = {
   payload: { type: 'json' },
   payloadBase64: text('^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$', 'base64'),
   ...scheduleMessageOptions,
 };
 
 /** The fields of each kind, in the order in which the kinds are created. */
-export const fieldsOf: Readonly<Record<Kind, Fields>> = {
+export const fieldsOf: Readonly<Record<Kind, DefinitionFields>> = {
   user: {
     name: { ...userName, ...inName },
     admin: flag,
@@ -130,7 +133,7 @@ export const fieldsOf: Readonly<Record<Kind, Fields>> = {
     name: { ...text(limits.topicPattern, nameRule), ...inName },
     ...mapOptions(
       newTopicOptions,
-      (spec, name): Field => (name in changeableTopicOptions ? spec : { ...spec, fixed: true }),
+      (spec, name): DefinitionField => (name in changeableTopicOptions ? spec : { ...spec, fixed: true }),
     ),
   },
   queue: { ...owned, ...groupFields },
@@ -179,7 +182,7 @@ export function keyOf(kind: Kind, item: Item): string {
 }
 
 /** The value of a field that is not set. Sending it resets the field. */
-export function unsetValue(field: Field): unknown {
+export function unsetValue(field: DefinitionField): unknown {
   if (field.default !== undefined) return field.default;
   if (field.type === 'choice') return field.choices[0];
   if (field.type === 'headers') return {};
@@ -187,11 +190,12 @@ export function unsetValue(field: Field): unknown {
 }
 
 /** Whether a field has an effect: `overflow` has none without a limit. */
-export const isInEffect = ({ needs }: Field, item: Item): boolean => needs?.some((other) => item[other]) ?? true;
+export const isInEffect = ({ needs }: DefinitionField, item: Item): boolean =>
+  needs?.some((other) => item[other]) ?? true;
 
 /** Copies the known fields of a definition that differ from their defaults and have an effect. A closed broker needs `private` too. */
 export function withoutDefaults(kind: Kind, item: Item, isClosed = false): Item {
-  const isSet = ([name, field]: [string, Field]) =>
+  const isSet = ([name, field]: [string, DefinitionField]) =>
     item[name] !== undefined &&
     (item[name] !== unsetValue(field) || (isClosed && name === 'private')) &&
     isInEffect(field, item);

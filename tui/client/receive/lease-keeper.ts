@@ -3,7 +3,7 @@ import { after } from '../transport/timers.ts';
 import { ReceivedMessage } from './received-message.ts';
 
 /** A lease that is being kept. Its times are in `performance.now()` ms, because the node's clock may differ from ours. */
-interface Held {
+interface KeptLease {
   readonly message: ReceivedMessage;
   onLost: (error: ChasquiError) => void;
   until: number;
@@ -24,7 +24,7 @@ const lastChanceMs = 1_000;
 export class LeaseKeeper {
   readonly #leaseMs: number;
   /** The leases by the id of their message. */
-  readonly #held = new Map<string, Held>();
+  readonly #held = new Map<string, KeptLease>();
   #cancelTimer: (() => void) | undefined;
 
   constructor(leaseMs: number) {
@@ -68,7 +68,7 @@ export class LeaseKeeper {
     return isHeld;
   }
 
-  #begin(message: ReceivedMessage, onLost: Held['onLost']): void {
+  #begin(message: ReceivedMessage, onLost: KeptLease['onLost']): void {
     const now = performance.now();
     const extendAt = now + this.#leaseMs / 3;
     this.#held.set(message.id, { message, onLost, until: now + this.#leaseMs, extendAt });
@@ -97,7 +97,7 @@ export class LeaseKeeper {
     if (this.#held.size > 0) this.#lookAt(next);
   }
 
-  async #extend(held: Held, asked: number): Promise<void> {
+  async #extend(held: KeptLease, asked: number): Promise<void> {
     held.extendAt = asked + this.#leaseMs / 3;
     if (held.isExtending || held.message.settled) return;
     held.isExtending = true;
@@ -113,17 +113,17 @@ export class LeaseKeeper {
   }
 
   /** Resumes a lease that has run out, if the node allows that. Otherwise throws `error`. */
-  async #extendLate(held: Held, error: unknown): Promise<void> {
+  async #extendLate(held: KeptLease, error: unknown): Promise<void> {
     if (!isStale(error) || !this.#isOpen(held)) throw error;
     await held.message.extend(this.#leaseMs, { late: true }).catch(() => Promise.reject(error));
   }
 
   /** Whether a lease is still wanted: it was not dropped, replaced or settled. */
-  #isOpen(held: Held): boolean {
+  #isOpen(held: KeptLease): boolean {
     return this.#held.get(held.message.id) === held && !held.message.settled;
   }
 
-  #lose(held: Held, error: ChasquiError): void {
+  #lose(held: KeptLease, error: ChasquiError): void {
     if (!this.#isOpen(held)) return;
     this.drop(held.message);
     held.onLost(error);

@@ -57,7 +57,7 @@ class SameObject {
  * Remembers, on a parsed message, where its payload's original text is in the response. It uses private fields, which
  * `JSON.stringify`, comparisons and `console.log` ignore. A WeakMap would add a quarter to the parsing time.
  */
-class Origin extends SameObject {
+class PayloadOrigin extends SameObject {
   readonly #payloads: AnswerPayloads;
   readonly #place: number;
 
@@ -84,12 +84,12 @@ export function keepPayloadText(json: Uint8Array, body: unknown): void {
   if (Array.isArray(messages)) {
     const payloads = new AnswerPayloads(json, ['messages', '*', 'payload']);
     for (const [place, message] of messages.entries())
-      if (isObject(message) && 'payload' in message) new Origin(message, payloads, place);
-  } else if ('payload' in body) new Origin(body, new AnswerPayloads(json, ['payload']), 0);
-  else if (isObject(message)) new Origin(message, new AnswerPayloads(json, ['message', 'payload']), 0);
+      if (isObject(message) && 'payload' in message) new PayloadOrigin(message, payloads, place);
+  } else if ('payload' in body) new PayloadOrigin(body, new AnswerPayloads(json, ['payload']), 0);
+  else if (isObject(message)) new PayloadOrigin(message, new AnswerPayloads(json, ['message', 'payload']), 0);
   else if (Array.isArray(schedules)) {
     const payloads = new AnswerPayloads(json, ['schedules', '*', 'message', 'payload']);
-    for (const [place, schedule] of schedules.entries()) new Origin(schedule.message, payloads, place);
+    for (const [place, schedule] of schedules.entries()) new PayloadOrigin(schedule.message, payloads, place);
   }
 }
 
@@ -102,5 +102,5 @@ export function payloadBytes(message: PayloadJson): Uint8Array {
   if (isRaw(payload)) return payload;
   if (payloadBase64 !== undefined) return decodeBase64(payloadBase64);
   if (payloadText !== undefined) return encodeUtf8(payloadText);
-  return Origin.textOf(message) ?? encodeUtf8(JSON.stringify(payload));
+  return PayloadOrigin.textOf(message) ?? encodeUtf8(JSON.stringify(payload));
 }

@@ -20,7 +20,7 @@ import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { MessageCall } from '../transport/message-call.ts';
-import type { Call, CallOptions } from '../transport/transport.ts';
+import type { CallOptions, RestCall } from '../transport/transport.ts';
 
 export interface SearchOptions extends CallOptions {
   /** State of the messages to search. Default: ready. */
@@ -37,7 +37,7 @@ export type RetryOptions = RetryRequest & CallOptions & { readonly search?: stri
  */
 export const releaseTimeoutMs = 2_000;
 
-type SettleOptions = CallOptions & Pick<Call, 'onSent'>;
+type SettleOptions = CallOptions & Pick<RestCall, 'onSent'>;
 
 const receiveUsage: Usage<CallOptions> = { call: 'receive(name, request, …)', takes: callOptions };
 const settleUsage: Usage<SettleOptions> = { call: 'settle(request, …)', takes: { ...callOptions, onSent: true } };

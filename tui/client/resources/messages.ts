@@ -16,7 +16,7 @@ import { type SendAnswer, sendAnswerOf } from '../send/send-body.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { hasResults } from '../transport/message-call.ts';
 import type { RetryBudgetOptions } from '../transport/retry-budget.ts';
-import type { Call, CallOptions } from '../transport/transport.ts';
+import type { CallOptions, RestCall } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
 import { decodeEnd, type EndedMessage } from './results.ts';
 
@@ -68,7 +68,7 @@ export class Messages extends GroupMessages {
   /** Sends a batch of messages (`POST /v1/messages`) whose request body is already encoded. */
   async sendText(
     body: string | Uint8Array,
-    options: CallOptions & Pick<Call, 'repeatable' | 'headers' | 'place' | 'onSent'>,
+    options: CallOptions & Pick<RestCall, 'repeatable' | 'headers' | 'place' | 'onSent'>,
   ): Promise<SendAnswer> {
     const call = { ...options, method: 'POST', path: messagePaths.all, body, isAnswer: hasResults } as const;
     return sendAnswerOf(await this.#calls.call(call));

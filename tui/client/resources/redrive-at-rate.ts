@@ -65,7 +65,7 @@ async function* redriven(redriving: Redriving): AsyncGenerator<Redriven, void, u
   }
 }
 
-interface Answer {
+interface RedriveBatch {
   readonly messages: readonly { readonly id: string }[];
   readonly cursor?: string | undefined;
   readonly looked?: number | undefined;
@@ -77,7 +77,7 @@ interface Answer {
  */
 export async function* deadLetterPages(
   count: number,
-  read: (page: { readonly limit: number; readonly cursor: string | undefined }) => Promise<Answer>,
+  read: (page: { readonly limit: number; readonly cursor: string | undefined }) => Promise<RedriveBatch>,
   pause: Pause,
 ): AsyncGenerator<LetterPage, void, undefined> {
   let cursor: string | undefined;

@@ -25,7 +25,7 @@ import {
   unknownOutcome,
   waitedTooLong,
 } from './send-errors.ts';
-import { batchSize, digests, forgetPlace, partitionOf, type Route, type Unsent } from './unsent.ts';
+import { batchSize, digests, forgetPlace, partitionOf, type SendRoute, type Unsent } from './unsent.ts';
 
 export type Carrier = Pick<AuthorizedCalls, 'carry'>;
 
@@ -364,7 +364,7 @@ export class SendLane {
     await Promise.all([...routes].map((route) => this.#learnSpread(route, unrouted, signal)));
   }
 
-  async #learnSpread(route: Route, batch: readonly Unsent[], signal: AbortSignal): Promise<void> {
+  async #learnSpread(route: SendRoute, batch: readonly Unsent[], signal: AbortSignal): Promise<void> {
     try {
       const asked = this.#options.spreadOf(route.name, { timeoutMs: this.#msLeft(batch), signal });
       route.spread = await unlessAborted(asked, signal);

@@ -9,7 +9,7 @@ import type { CallOptions } from '../transport/transport.ts';
 import { type EncodedMessage, encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';
 import { notConfirmed } from './send-errors.ts';
 import { type Carrier, SendLane, type SendLaneOptions } from './send-lane.ts';
-import type { Route, Unsent } from './unsent.ts';
+import type { SendRoute, Unsent } from './unsent.ts';
 
 export interface SenderOptions extends Omit<SendLaneOptions, 'onDone'> {
   /** Limit for the bytes of unconfirmed messages. Sends beyond it are refused. */
@@ -32,8 +32,8 @@ export class Sender {
   readonly #calls: Carrier;
   #lane: SendLane | undefined;
   #isLaneUsable = () => false;
-  readonly #queues = new Map<string, Route>();
-  readonly #topics = new Map<string, Route>();
+  readonly #queues = new Map<string, SendRoute>();
+  readonly #topics = new Map<string, SendRoute>();
   #unsentBytes = 0;
   #isClosed = false;
   readonly #capacityWaiters: (() => void)[] = [];
@@ -91,7 +91,7 @@ export class Sender {
     return this.#lane;
   }
 
-  #newRoute(name: string, isTopic: boolean): Route {
+  #newRoute(name: string, isTopic: boolean): SendRoute {
     const noun = isTopic ? 'topic' : 'queue';
     // The reserved topic has one partition, and does not exist before its first message.
     const isReserved = isTopic && name === reservedTopic;
@@ -100,12 +100,18 @@ export class Sender {
     const routes = isTopic ? this.#topics : this.#queues;
     if (routes.size >= routesMax) routes.clear();
     const start = `{"${noun}":${JSON.stringify(name)}`;
-    const route: Route = { name, isTopic, start, spread: isTopic && !isReserved ? undefined : 1, partition: undefined };
+    const route: SendRoute = {
+      name,
+      isTopic,
+      start,
+      spread: isTopic && !isReserved ? undefined : 1,
+      partition: undefined,
+    };
     routes.set(name, route);
     return route;
   }
 
-  #take(route: Route, key: string, message: EncodedMessage, options: CallOptions | undefined): Promise<Receipt> {
+  #take(route: SendRoute, key: string, message: EncodedMessage, options: CallOptions | undefined): Promise<Receipt> {
     if (this.#isClosed) throw closedError();
     if (!this.hasCapacity)
       throw new ChasquiError('limit_reached', {

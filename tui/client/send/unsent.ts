@@ -4,7 +4,7 @@ import { partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
 import type { EncodedMessage } from './outgoing-message.ts';
 
 /** The destination of messages: a queue or a topic. */
-export interface Route {
+export interface SendRoute {
   readonly name: string;
   readonly isTopic: boolean;
   /** The start of each message's JSON, such as `{"queue":"orders"`. */
@@ -17,7 +17,7 @@ export interface Route {
 
 /** An outgoing message that the broker has not confirmed yet. */
 export interface Unsent extends EncodedMessage {
-  readonly route: Route;
+  readonly route: SendRoute;
   /** The key that selects the partition of a topic. */
   readonly key: string;
   /** The size of the payload and the other fields. */
@@ -44,7 +44,7 @@ export interface Unsent extends EncodedMessage {
 /** The digests of the awaited messages, by their receipts. */
 export const digests = new WeakMap<Receipt, string>();
 
-export function forgetPlace(topic: Route): void {
+export function forgetPlace(topic: SendRoute): void {
   topic.spread = undefined;
   topic.partition = undefined;
 }

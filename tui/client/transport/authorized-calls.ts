@@ -3,7 +3,7 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { isReceive, type MessageAnswer, type MessageCall, restCallOf } from './message-call.ts';
 import type { TokenSource } from './token-source.ts';
-import type { Answer, Call, FirstTry, Transport } from './transport.ts';
+import type { Answer, FirstTry, RestCall, Transport } from './transport.ts';
 
 /** Errors that a new token may fix: the token expired, or the user logged in again in another window. */
 const renewable: ReadonlySet<string> = new Set(['token_expired', 'invalid_token']);
@@ -46,7 +46,7 @@ export class AuthorizedCalls {
    * Makes a REST call with the access token. If the token is refused, renews it and retries once.
    * @throws ChasquiError, or the reason of the call's signal.
    */
-  async call(call: Call, first?: FirstTry): Promise<Answer> {
+  async call(call: RestCall, first?: FirstTry): Promise<Answer> {
     const token = first?.token ?? (await this.#tokens.current());
     try {
       return await this.#transport.call(call, token, first);
@@ -64,7 +64,7 @@ export class AuthorizedCalls {
    */
   async poll<T>(
     waitMs: number,
-    callFor: (waitMs: number) => Call,
+    callFor: (waitMs: number) => RestCall,
     isEmpty: (body: T) => boolean,
     first?: FirstTry,
   ): Promise<T> {
@@ -80,7 +80,7 @@ export class AuthorizedCalls {
   }
 
   /** Makes a REST call and returns its parsed body, without checking that it is a `T`. */
-  async ask<T>(call: Call): Promise<T> {
+  async ask<T>(call: RestCall): Promise<T> {
     const { body, bytes } = await this.call(call);
     return withPayloadText<T>(body, bytes);
   }

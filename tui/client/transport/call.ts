@@ -12,7 +12,7 @@ export interface CallOptions {
   readonly requestId?: string | undefined;
 }
 
-export interface Call extends CallOptions {
+export interface RestCall extends CallOptions {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE';
   readonly path: string;
   /** The URL's query parameters. Lists become repeated parameters; `undefined` is left out. */
@@ -38,7 +38,7 @@ export interface Call extends CallOptions {
   readonly isAnswer?: ((body: unknown) => boolean) | undefined;
 }
 
-export const callFields: Record<keyof Call, true> = {
+export const callFields: Record<keyof RestCall, true> = {
   ...callOptions,
   method: true,
   path: true,

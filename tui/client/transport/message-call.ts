@@ -1,7 +1,7 @@
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { packedBatchType } from '../../../proto/packed-batch.ts';
-import type { Answer, Call, CallOptions } from './call.ts';
+import type { Answer, CallOptions, RestCall } from './call.ts';
 import type { ExchangeError, HttpAnswer, HttpRequest } from './http-exchange.ts';
 import type { Pool } from './pool.ts';
 
@@ -9,7 +9,7 @@ import type { Pool } from './pool.ts';
 export type Group = { readonly queue: string } | { readonly subscription: string };
 
 /** A send, receive or settle. Its first try takes the node's socket if one is open. REST carries all other tries. */
-export interface MessageCall extends CallOptions, Pick<Call, 'repeatable' | 'waitMs' | 'place' | 'onSent'> {
+export interface MessageCall extends CallOptions, Pick<RestCall, 'repeatable' | 'waitMs' | 'place' | 'onSent'> {
   /** `send` has a packed batch as its body. The answer to `receive` has raw payloads if it comes on the socket. */
   readonly kind: 'send' | 'sendJson' | 'receive' | 'receiveJson' | 'settle';
   readonly body: string | Uint8Array;
@@ -42,7 +42,7 @@ export interface NodePool extends Pool {
 export const isReceive = ({ kind }: MessageCall): boolean => kind === 'receive' || kind === 'receiveJson';
 
 /** Returns the REST form of a call. `waitMs` shortens the wait of a receive. */
-export function restCallOf({ kind, group, idempotencyKey, ...call }: MessageCall, waitMs = call.waitMs): Call {
+export function restCallOf({ kind, group, idempotencyKey, ...call }: MessageCall, waitMs = call.waitMs): RestCall {
   if (group === undefined) {
     const headers: Record<string, string> = kind === 'send' ? { 'content-type': packedBatchType } : {};
     if (idempotencyKey !== undefined) headers['idempotency-key'] = idempotencyKey;

@@ -2,7 +2,7 @@ import { decodeUtf8 } from '../../../proto/bytes.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
-import { type Answer, type Call, callFields } from './call.ts';
+import { type Answer, callFields, type RestCall } from './call.ts';
 import { checkCall } from './check-call.ts';
 import { exchangePoll } from './exchange-poll.ts';
 import { foreignFailure } from './foreign-answer.ts';
@@ -14,7 +14,7 @@ import { type KnownNodes, NodeList, type ReportedNode } from './node-list.ts';
 import { type Failure, lostRule, retryRules } from './retry-rules.ts';
 import { sleep } from './timers.ts';
 
-export type { Answer, Call, CallOptions } from './call.ts';
+export type { Answer, CallOptions, RestCall } from './call.ts';
 
 /** A failed try, passed to `onRetry` before the next one. */
 export interface Retry {
@@ -144,7 +144,7 @@ export class Transport {
    * that of its first try.
    * @throws ChasquiError, or the reason of `signal`.
    */
-  async call(call: Call, token?: string, first?: FirstTry): Promise<Answer> {
+  async call(call: RestCall, token?: string, first?: FirstTry): Promise<Answer> {
     checkCall(call, callFields);
     const retry: RetryState = {
       deadline: (first?.begun ?? performance.now()) + this.#timeoutMs(call),
@@ -181,12 +181,12 @@ export class Transport {
     await this.#nodes.close();
   }
 
-  #throwIfEnded({ signal }: Call): void {
+  #throwIfEnded({ signal }: RestCall): void {
     signal?.throwIfAborted();
     if (this.#closed) throw closedError();
   }
 
-  #timeoutMs({ timeoutMs, waitMs = 0 }: Call | MessageCall): number {
+  #timeoutMs({ timeoutMs, waitMs = 0 }: RestCall | MessageCall): number {
     return timeoutMs ?? this.#options.timeoutMs + waitMs;
   }
 
@@ -194,7 +194,7 @@ export class Transport {
    * The delay before the next try: 0 if another node may do better, otherwise a growing pause. `undefined` means no
    * retry.
    */
-  #delayMs(node: Node, { error, rule }: Failure, call: Call, retry: RetryState): number | undefined {
+  #delayMs(node: Node, { error, rule }: Failure, call: RestCall, retry: RetryState): number | undefined {
     retry.tried.add(node);
     if (rule === undefined || this.#closed || (rule.done === 'maybe' && !this.#mayRepeat(call, retry)))
       return undefined;
@@ -209,7 +209,7 @@ export class Transport {
     return oneByOne && this.#nodes.count > 1 ? backoff : Math.max(backoff, error.retryAfterMs ?? 0);
   }
 
-  #mayRepeat({ repeatable }: Call, retry: RetryState): boolean {
+  #mayRepeat({ repeatable }: RestCall, retry: RetryState): boolean {
     if (repeatable !== 'once') return repeatable;
     const isFirst = !retry.isRepeated;
     retry.isRepeated = true;
@@ -218,7 +218,7 @@ export class Transport {
 
   async #try(
     node: Node,
-    call: Call,
+    call: RestCall,
     headers: HttpRequest['headers'],
     deadline: number,
     given: FirstTry | undefined,
@@ -251,13 +251,13 @@ export class Transport {
    * Returns the hook that tells a waiting request that its node is frozen. Undefined if failover is impossible: there
    * is no other node, or the call cannot be retried.
    */
-  #onSilence({ silence }: Node, { repeatable, waitMs = 0 }: Call | MessageCall): HttpRequest['onSilence'] {
+  #onSilence({ silence }: Node, { repeatable, waitMs = 0 }: RestCall | MessageCall): HttpRequest['onSilence'] {
     if (this.#nodes.count === 1 || repeatable === false) return undefined;
     const isPoll = waitMs > 0;
     return (callback) => silence.watch(isPoll ? quietMs.poll : quietMs.call, callback);
   }
 
-  #classify(node: Node, call: Call, answer: HttpAnswer, tookMs: number) {
+  #classify(node: Node, call: RestCall, answer: HttpAnswer, tookMs: number) {
     const { status, body: bytes } = answer;
     const body = parse(decodeUtf8(bytes));
     const sentAt = answer.header('date');
@@ -308,7 +308,7 @@ export class Transport {
    * Chooses the error to throw when a call's retries end, from its `last` error and the one `before`. A write that lost
    * a response (`repeated`) gives `outcome_unknown`.
    */
-  #finalError(call: Call, last: ChasquiError, before: ChasquiError | undefined, repeated: boolean): ChasquiError {
+  #finalError(call: RestCall, last: ChasquiError, before: ChasquiError | undefined, repeated: boolean): ChasquiError {
     // If the deadline cut off the last try, the error before it is more informative.
     const error = last.code === 'timed_out' && before !== undefined ? before : last;
     const options = { cause: error, requestId: error.requestId };
@@ -324,11 +324,11 @@ export class Transport {
 }
 
 /** The timeout of one try of a call that has `leftMs` in all. A call that cannot be retried waits until its deadline. */
-function tryTimeoutMs({ repeatable, waitMs = 0 }: Call | MessageCall, leftMs: number): number {
+function tryTimeoutMs({ repeatable, waitMs = 0 }: RestCall | MessageCall, leftMs: number): number {
   return repeatable === true ? Math.min(leftMs, attemptTimeoutMs + waitMs) : leftMs;
 }
 
-function headersOf({ body, headers, requestId }: Call, token: string | undefined): HttpRequest['headers'] {
+function headersOf({ body, headers, requestId }: RestCall, token: string | undefined): HttpRequest['headers'] {
   const all: Record<string, string> = { 'user-agent': userAgent };
   if (body !== undefined) all['content-type'] = 'application/json';
   if (requestId !== undefined) all['x-request-id'] = requestId;
@@ -345,14 +345,14 @@ function isRefusedByUndici(cause: unknown): boolean {
 /**
  * Whether a response is a node's result: a 2xx with JSON or no body, or a body that the call accepts with any status.
  */
-function isSuccess(status: number, body: unknown, call: Call): boolean {
+function isSuccess(status: number, body: unknown, call: RestCall): boolean {
   // A 2xx response with other text comes from another server.
   const fits = call.resultField === undefined ? typeof body !== 'string' : call.resultField in Object(body);
   return (status >= 200 && status < 300 && fits) || call.isAnswer?.(body) === true;
 }
 
 /** Whether a proxy ended a long-poll with status 504 before its wait was over. */
-function isCutPoll({ status }: HttpAnswer, body: unknown, { waitMs = 0 }: Call, tookMs: number): boolean {
+function isCutPoll({ status }: HttpAnswer, body: unknown, { waitMs = 0 }: RestCall, tookMs: number): boolean {
   // Polling again is safe: no message had arrived, and the node sees the connection close.
   return status === 504 && !isProblem(body) && tookMs < waitMs;
 }
@@ -372,7 +372,7 @@ function parse(text: string): unknown {
   return first === '{' || first === '[' ? JSON.parse(text) : text;
 }
 
-function queryText(query: Call['query']): string {
+function queryText(query: RestCall['query']): string {
   if (query === undefined) return '';
   const parameters = new URLSearchParams();
   for (const [name, value] of Object.entries(query)) {

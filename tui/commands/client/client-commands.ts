@@ -16,7 +16,7 @@ const clientArguments = { client: one('The client id') };
 const userOption = { user: textOption('name', 'The user of the client; needed if several users have this client id') };
 const needs = () => ({ action: 'manageOwnClients' }) as const;
 
-type Named = Pick<MqttClient, 'user' | 'client'>;
+type ClientName = Pick<MqttClient, 'user' | 'client'>;
 
 /** Looks up the MQTT client whose id a command was given. Throws if there is none, or several users have that id. */
 async function findClient({
@@ -109,7 +109,7 @@ export const disconnect = defineCommand({
   question: ({ args: { client } }) => `Disconnect client ${client}? It may connect again.`,
   view: () =>
     text(
-      ({ client, disconnected }: Named & { disconnected: boolean }) =>
+      ({ client, disconnected }: ClientName & { disconnected: boolean }) =>
         `Client ${safeText(client)} ${disconnected ? 'is disconnected' : 'was not connected'}.`,
     ),
   async run(invocation) {
@@ -120,7 +120,7 @@ export const disconnect = defineCommand({
 });
 
 const rmArguments = { ...clientArguments, more: { ...any('More client ids'), shellOnly: true } };
-const deletedView = () => text(({ client }: Named) => `Client ${safeText(client)} deleted.`);
+const deletedView = () => text(({ client }: ClientName) => `Client ${safeText(client)} deleted.`);
 
 /** Looks up all clients that `client rm` was given, so that a mistyped id deletes nothing. */
 async function findClients(invocation: Invocation<typeof rmArguments, typeof userOption>): Promise<MqttClient[]> {
@@ -130,7 +130,7 @@ async function findClients(invocation: Invocation<typeof rmArguments, typeof use
   return found;
 }
 
-async function remove({ user, client }: Named, context: CommandContext) {
+async function remove({ user, client }: ClientName, context: CommandContext) {
   await (await context.client()).clients.remove(user, client, context.call);
   return { user, client, deleted: true };
 }

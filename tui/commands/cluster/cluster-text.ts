@@ -2,7 +2,7 @@ import type { Cluster } from '../../client/client.ts';
 import { bytesText, countText } from '../../text/numbers.ts';
 import { details } from '../print/view.ts';
 
-type Node = Cluster['nodes'][number];
+type ClusterNode = Cluster['nodes'][number];
 type Partition = Cluster['partitions'][number];
 
 /** Formats the cluster's status, with one line for each partition that `listed` accepts. */
@@ -42,7 +42,7 @@ function featureLevelText({ featureLevel, nodes }: Cluster): string | undefined 
   return `level ${featureLevel}${isWaiting ? `; level ${highest} waits for ${behind.join(', ')}` : ''}`;
 }
 
-function nodeText({ address, version, startedAt, live, draining, leads, replicas, freeBytes }: Node): string {
+function nodeText({ address, version, startedAt, live, draining, leads, replicas, freeBytes }: ClusterNode): string {
   const load = `leads ${leads} of ${countText(replicas, 'partition')}`;
   if (!live) return `down: it does not answer, ${load}${draining ? ', drains' : ''}`;
   const room = freeBytes === undefined ? '' : `, ${bytesText(freeBytes)} free`;

@@ -7,11 +7,11 @@ import { flag } from '../option.ts';
 import { type TableView, table, text } from '../print/view.ts';
 import { untilAnswered } from './until-answered.ts';
 
-type Event = ClusterEvents['events'][number];
+type ClusterEvent = ClusterEvents['events'][number];
 
 const againMs = 1_000;
 
-const eventTable: TableView<Event> = table('Nothing has happened yet.', [
+const eventTable: TableView<ClusterEvent> = table('Nothing has happened yet.', [
   { title: 'TIME', cell: ({ at }) => at },
   { title: 'NODE', cell: ({ node }) => node },
   { title: 'LEVEL', cell: ({ level }) => level },
@@ -19,7 +19,7 @@ const eventTable: TableView<Event> = table('Nothing has happened yet.', [
 ]);
 
 /** One event as a line. Columns have fixed widths, because later lines are not known yet. */
-const line = ({ at, node, level, text }: Event): string =>
+const line = ({ at, node, level, text }: ClusterEvent): string =>
   `${at}  ${node.padEnd(4)}  ${level.padEnd(5)}  ${safeText(text)}`;
 
 export const events = defineCommand({

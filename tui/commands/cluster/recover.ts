@@ -15,7 +15,7 @@ const waitMs = 20_000;
 const namesMax = 12;
 
 type Plan = ReturnType<typeof planRow>;
-type Row = Plan | { readonly recovered: boolean };
+type RecoveryRow = Plan | { readonly recovered: boolean };
 
 export const recover = defineCommand({
   name: 'cluster recover',
@@ -43,7 +43,7 @@ export const recover = defineCommand({
   client: false,
   question: () => 'Carry out this plan?',
   view: () => text(rowText),
-  async *run({ options, context }): AsyncGenerator<Row> {
+  async *run({ options, context }): AsyncGenerator<RecoveryRow> {
     const { coordinator, secret, copies, minInSync } = clusterAccess(options, context.shell.env);
     const given = { nodes: itemsOf(options.nodes), partitions: itemsOf(options.partition).map(partitionOf) };
     const { openOperatorSession } = await import('../../../broker/offline/operator-session.ts');
@@ -102,7 +102,7 @@ function planRow({ answered, missing, partitions, lacking, change }: RecoveryPla
   };
 }
 
-function rowText(row: Row): string {
+function rowText(row: RecoveryRow): string {
   if ('scope' in row) return planText(row);
   return row.recovered
     ? 'Recovered. The nodes go on by themselves; chasqui cluster status --wait returns when all copies are in sync.'

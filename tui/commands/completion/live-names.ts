@@ -17,9 +17,9 @@ interface NameQuery {
   readonly prefix: string;
   readonly limit: number;
 }
-type List = (client: Chasqui, request: NameQuery, call: CallOptions) => Promise<readonly string[]>;
+type ListNames = (client: Chasqui, request: NameQuery, call: CallOptions) => Promise<readonly string[]>;
 
-const lists: Readonly<Record<Exclude<NamedThing, 'context'>, List>> = {
+const lists: Readonly<Record<Exclude<NamedThing, 'context'>, ListNames>> = {
   queue: async ({ queues }, request, call) => (await queues.list(request, call)).queues.map(({ name }) => name),
   topic: async ({ topics }, request, call) => (await topics.list(request, call)).topics.map(({ name }) => name),
   sub: async ({ subscriptions }, request, call) =>

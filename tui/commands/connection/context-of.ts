@@ -2,10 +2,9 @@ import type { CallOptions, Chasqui, Credentials } from '../../client/client.ts';
 import { type Context, ContextStore, type Contexts, markOf } from '../../client/internal.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommonValues } from '../common-options.ts';
+import type { Env } from '../shell/shell.ts';
 import { defaultUrl } from './default-url.ts';
 import { authorityOf, nodesOf } from './open-client.ts';
-
-type Env = Readonly<Record<string, string | undefined>>;
 
 /**
  * Chooses the saved connection (context) to log in to: --context, CHASQUI_CONTEXT or the current one. It need not exist

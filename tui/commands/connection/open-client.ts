@@ -3,8 +3,8 @@ import { type Context, ContextStore, type Contexts, joinAuthorities, readAuthori
 import { durationText } from '../../text/numbers.ts';
 import { usageError } from '../command-error.ts';
 import type { CommonValues } from '../common-options.ts';
+import type { Env } from '../shell/shell.ts';
 
-type Env = Readonly<Record<string, string | undefined>>;
 type Where = Pick<CommonValues, 'url' | 'ca' | 'token' | 'context'>;
 
 /** How long a command waits for an answer unless --timeout says otherwise. */

@@ -1,8 +1,7 @@
 import { ContextStore } from '../../client/internal.ts';
 import { shellWord } from '../../text/shell-line.ts';
 import type { CommonValues } from '../common-options.ts';
-
-type Env = Readonly<Record<string, string | undefined>>;
+import type { Env } from '../shell/shell.ts';
 
 const probesMax = 10;
 

@@ -20,7 +20,7 @@ export function checkNodeAddress(node: string): void {
   throw usageError(`"${node}" is not the address of a node: write http://HOST:PORT.`);
 }
 
-interface Place {
+interface ContextAddresses {
   readonly nodes: readonly string[];
   /** Path of the nodes' CA certificate. */
   readonly ca: string | undefined;
@@ -31,7 +31,7 @@ interface Place {
  * @throws (rejects with) CommandError `usage`, `context_exists`; ChasquiError `invalid_request` when `ca` is no
  * certificate
  */
-export async function newContext(store: ContextStore, name: string, { nodes, ca }: Place): Promise<Context> {
+export async function newContext(store: ContextStore, name: string, { nodes, ca }: ContextAddresses): Promise<Context> {
   checkContextName(name);
   for (const node of nodes) checkNodeAddress(node);
   const { contexts } = await store.read();

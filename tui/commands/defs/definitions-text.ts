@@ -6,7 +6,7 @@ import { safeText } from '../../text/safe-text.ts';
 import type { Skipped } from './conversion.ts';
 
 /** A line of `defs diff` or `defs apply`. `at` is the `file:line` of its definition. */
-export type Row = (Omit<Change, 'path'> | Omit<Skipped, 'path'>) & { readonly at?: string };
+export type ChangeRow = (Omit<Change, 'path'> | Omit<Skipped, 'path'>) & { readonly at?: string };
 
 function withUnit(kind: Kind, field: string, value: unknown): unknown {
   const { type } = fieldsOf[kind][field]!;
@@ -25,7 +25,7 @@ export function withUnits(definitions: DefinitionSet): Record<string, Item[] | u
 
 const signs = { create: '+', update: '~', delete: '-', keep: '=', conflict: '!', skip: '?' };
 
-export function rowText(row: Row): string {
+export function rowText(row: ChangeRow): string {
   const { action, kind, name, at } = row;
   const fields = row.action === 'skip' ? [] : row.fields;
   const valueText = (field: string, value: unknown) => {

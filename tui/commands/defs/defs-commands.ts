@@ -6,7 +6,7 @@ import { flag, one } from '../option.ts';
 import { describeError } from '../print/describe-error.ts';
 import { plain, text } from '../print/view.ts';
 import type { DefinitionsFile } from './definitions-file.ts';
-import { countsText, type Row, rowText, withUnits } from './definitions-text.ts';
+import { type ChangeRow, countsText, rowText, withUnits } from './definitions-text.ts';
 
 const file = one('A YAML or JSON file, a RabbitMQ export, or a mosquitto.conf or its acl_file; - is stdin');
 
@@ -100,7 +100,7 @@ async function planFile(name: string, prune: boolean, context: CommandContext) {
   };
 }
 
-function toRow(source: DefinitionsFile, { path, ...change }: Change): Row {
+function toRow(source: DefinitionsFile, { path, ...change }: Change): ChangeRow {
   return path === undefined ? change : { ...change, at: source.placeOf(path) };
 }
 

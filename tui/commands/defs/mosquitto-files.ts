@@ -4,12 +4,12 @@ import { basename, dirname, isAbsolute, join } from 'node:path';
 import { invalid } from './conversion.ts';
 
 /** A line that is neither empty nor a comment. `at` is its `file:line`. */
-export interface Line {
+export interface MosquittoLine {
   readonly words: string;
   readonly at: string;
 }
 
-export interface Setting {
+export interface MosquittoSetting {
   readonly key: string;
   readonly value: string;
   readonly at: string;
@@ -19,9 +19,9 @@ export interface MosquittoFiles {
   /** The `file:line` of the notes that concern everything. */
   readonly start: string;
   /** Undefined if only an ACL file was given. */
-  readonly settings?: readonly Setting[];
-  readonly acl?: readonly Line[] | undefined;
-  readonly passwords?: readonly Line[] | undefined;
+  readonly settings?: readonly MosquittoSetting[];
+  readonly acl?: readonly MosquittoLine[] | undefined;
+  readonly passwords?: readonly MosquittoLine[] | undefined;
 }
 
 type ReadText = (file: string) => Promise<string>;
@@ -36,7 +36,7 @@ const passwordFile =
 export const isAclFile = (text: string): boolean =>
   /^[ \t]*(?:user|topic|pattern)\s/m.test(text) && !yamlField.test(text);
 
-export function linesOf(file: string, text: string): Line[] {
+export function linesOf(file: string, text: string): MosquittoLine[] {
   const lines = text.split('\n').map((words, index) => ({ words: words.trim(), at: `${file}:${index + 1}` }));
   return lines.filter(({ words }) => /^[^#]/.test(words));
 }
@@ -47,7 +47,7 @@ export async function readMosquitto(file: string, text: string, read: ReadText):
   const lines = linesOf(file, text);
   if (/^[^"']+:\$\w+\$/.test(lines[0]?.words ?? '')) throw invalid(file, passwordFile);
   if (!usualSetting.test(text) || yamlField.test(text)) return isAclFile(text) ? { start, acl: lines } : undefined;
-  const settings: Setting[] = [];
+  const settings: MosquittoSetting[] = [];
   for (const setting of settingsOf(file, text)) {
     if (setting.key !== 'include_dir') settings.push(setting);
     else for (const other of filesIn(setting, file)) settings.push(...settingsOf(other, await read(other)));
@@ -62,7 +62,7 @@ export async function readMosquitto(file: string, text: string, read: ReadText):
   return { start, settings, acl: await linesNamedBy('acl_file'), passwords: await linesNamedBy('password_file') };
 }
 
-function settingsOf(file: string, text: string): Setting[] {
+function settingsOf(file: string, text: string): MosquittoSetting[] {
   return linesOf(file, text).map(({ words, at }) => {
     // Mosquitto 2.1 also takes the two files as options of its own plugins.
     const [, key, value = ''] = /^(?:plugin_opt_(?=(?:acl|password)_file))?([\w.-]+)\s+(.+)$/.exec(words) ?? [];
@@ -75,14 +75,14 @@ function settingsOf(file: string, text: string): Setting[] {
  * Finds the path that a setting names. A relative one is tried beside `mosquitto.conf`, then in the working folder. Last
  * comes its name alone beside `mosquitto.conf`, for the paths of a container or another machine.
  */
-function locate({ key, value, at }: Setting, conf: string): string {
+function locate({ key, value, at }: MosquittoSetting, conf: string): string {
   const beside = join(dirname(conf), basename(value));
   const found = [isAbsolute(value) ? value : join(dirname(conf), value), value, beside].find(existsSync);
   if (found === undefined) throw invalid(at, `There is no ${key} ${value}. Correct the path, or copy it to ${beside}.`);
   return found;
 }
 
-function filesIn(setting: Setting, conf: string): string[] {
+function filesIn(setting: MosquittoSetting, conf: string): string[] {
   const folder = locate(setting, conf);
   try {
     const names = readdirSync(folder).filter((name) => name.endsWith('.conf'));

@@ -1,6 +1,6 @@
 // Explains the settings of `mosquitto.conf`. Definitions cannot change how nodes listen, so these become notes.
 import type { Skipped } from './conversion.ts';
-import type { Setting } from './mosquitto-files.ts';
+import type { MosquittoSetting } from './mosquitto-files.ts';
 
 /** The user who stands for clients without a user name. */
 export const anonymous = 'mqtt-anonymous';
@@ -19,21 +19,22 @@ const reasons: Readonly<Record<string, string>> = {
 const unlisted =
   /^(?:listener|port|bind_address|protocol|(?:ca|cert|key)file|allow_anonymous|per_listener_settings|(?:acl|password|pid)_file|user|(?:log|persistence|autosave).*)$/;
 
-const lastValue = (settings: readonly Setting[], key: string) => settings.findLast((one) => one.key === key)?.value;
-const isListener = ({ key }: Setting) => key === 'listener' || key === 'port';
+const lastValue = (settings: readonly MosquittoSetting[], key: string) =>
+  settings.findLast((one) => one.key === key)?.value;
+const isListener = ({ key }: MosquittoSetting) => key === 'listener' || key === 'port';
 
-export const hasPlugin = (settings: readonly Setting[]) => settings.some(({ key }) => reasons[key] === plugin);
+export const hasPlugin = (settings: readonly MosquittoSetting[]) => settings.some(({ key }) => reasons[key] === plugin);
 
 /** Whether any listener lets anonymous clients in. Mosquitto does so by default only without a listener. */
-export function allowsAnonymous(settings: readonly Setting[]): boolean {
+export function allowsAnonymous(settings: readonly MosquittoSetting[]): boolean {
   if (lastValue(settings, 'per_listener_settings') === 'true')
     return settings.some(({ key, value }) => key === 'allow_anonymous' && value === 'true');
   return (lastValue(settings, 'allow_anonymous') ?? String(!settings.some(isListener))) === 'true';
 }
 
 /** Lists the listeners, and the settings without an equivalent. It repeats no value that may be a password. */
-export function notesOn(settings: readonly Setting[]): Skipped[] {
-  const note = ({ key, at }: Setting, name: string, reason: string): Skipped => ({
+export function notesOn(settings: readonly MosquittoSetting[]): Skipped[] {
+  const note = ({ key, at }: MosquittoSetting, name: string, reason: string): Skipped => ({
     action: 'skip',
     kind: key,
     name,
@@ -51,8 +52,8 @@ export function notesOn(settings: readonly Setting[]): Skipped[] {
 }
 
 /** Groups the settings by listener. Those before the first `listener` line belong to `port`. */
-function listenersOf(settings: readonly Setting[]): { start: Setting; own: Setting[] }[] {
-  const groups: Setting[][] = [[]];
+function listenersOf(settings: readonly MosquittoSetting[]): { start: MosquittoSetting; own: MosquittoSetting[] }[] {
+  const groups: MosquittoSetting[][] = [[]];
   for (const setting of settings) {
     if (setting.key === 'listener') groups.push([]);
     groups.at(-1)!.push(setting);
@@ -60,7 +61,7 @@ function listenersOf(settings: readonly Setting[]): { start: Setting; own: Setti
   return groups.flatMap((own) => own.filter(isListener).map((start) => ({ start, own })));
 }
 
-function listenAdvice({ value }: Setting, own: readonly Setting[]): string {
+function listenAdvice({ value }: MosquittoSetting, own: readonly MosquittoSetting[]): string {
   const [port, host = lastValue(own, 'bind_address') ?? '0.0.0.0'] = value.split(/\s+/);
   if (port === '0') return 'Chasqui does not listen on Unix sockets.';
   const cert = lastValue(own, 'certfile');

@@ -4,7 +4,7 @@ import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/mosquitt
 import type { DefinitionSet } from '../../client/client.ts';
 import { type Item, itemsOf, type Kind, keyOf } from '../../client/internal.ts';
 import { Conversion } from './conversion.ts';
-import type { Line, MosquittoFiles, Setting } from './mosquitto-files.ts';
+import type { MosquittoFiles, MosquittoLine, MosquittoSetting } from './mosquitto-files.ts';
 import { allowsAnonymous, anonymous, hasPlugin, notesOn } from './mosquitto-settings.ts';
 
 /** A `topic` or `pattern` line. */
@@ -76,7 +76,7 @@ class MosquittoConversion extends Conversion {
   }
 
   /** Defines the users of a password file. No note repeats a line, because it may hold a password. */
-  #convertPasswords(lines: readonly Line[]): void {
+  #convertPasswords(lines: readonly MosquittoLine[]): void {
     const kept: string[] = [];
     for (const { words, at } of lines) {
       const [, name, hash = ''] = /^(.+):(\$\w+\$.+\$.+)$/.exec(words) ?? /^(.+?):(.*)$/.exec(words) ?? [];
@@ -95,7 +95,7 @@ class MosquittoConversion extends Conversion {
     this.skip('file', 'password_file', start, reasons.shortPassword);
   }
 
-  #convertSettings(settings: readonly Setting[]): void {
+  #convertSettings(settings: readonly MosquittoSetting[]): void {
     const { start, acl, passwords } = this.#files;
     this.skipped.push(...notesOn(settings));
     if (allowsAnonymous(settings)) {
@@ -109,7 +109,7 @@ class MosquittoConversion extends Conversion {
     for (const user of this.#userNames()) this.#grant({ user, access: 'readwrite', filter: '#', at: start });
   }
 
-  #convertAcl(lines: readonly Line[]): void {
+  #convertAcl(lines: readonly MosquittoLine[]): void {
     const rules = this.#read(lines);
     const denials = Map.groupBy(
       rules.filter(({ access }) => access === 'deny'),
@@ -123,7 +123,7 @@ class MosquittoConversion extends Conversion {
   }
 
   /** Parses the lines of an ACL file, and defines their users. */
-  #read(lines: readonly Line[]): Rule[] {
+  #read(lines: readonly MosquittoLine[]): Rule[] {
     const rules: Rule[] = [];
     const { settings } = this.#files;
     let user = settings === undefined || allowsAnonymous(settings) ? anonymous : undefined;

@@ -4,7 +4,7 @@ import { type Item, isMapping, type Kind } from '../../client/internal.ts';
 import { Conversion } from './conversion.ts';
 import { grantPatterns, patternOf, policiesFor, queueOptions } from './rabbitmq-rules.ts';
 
-interface Entry {
+interface ConvertedItem {
   readonly item: Item;
   readonly path: string;
   readonly vhost: string;
@@ -38,13 +38,13 @@ export function isRabbitMq(value: unknown): value is Item {
 export const fromRabbitMq = (file: Item): Conversion => new RabbitMqConversion(file);
 
 class RabbitMqConversion extends Conversion {
-  readonly #sections = new Map<string, Entry[]>();
+  readonly #sections = new Map<string, ConvertedItem[]>();
   /** The definitions whose name differs from the one that RabbitMQ's permissions match. */
   readonly #renamed: { readonly original: string; readonly name: string }[] = [];
   /** The topic of each exchange, by `vhost/exchange`. */
   readonly #topics = new Map<string, { readonly name: string | undefined; readonly type: unknown }>();
   /** The bindings of the queues that are not converted yet, by `vhost/queue`. */
-  readonly #bindings = new Map<string, (Entry & { readonly filter: string })[]>();
+  readonly #bindings = new Map<string, (ConvertedItem & { readonly filter: string })[]>();
   readonly #hasSeveralHosts: boolean;
   /** RabbitMQ denies access by default. So if the file has permissions, everything in it is private. */
   readonly #privacy: Item;
@@ -83,11 +83,11 @@ class RabbitMqConversion extends Conversion {
     this.#sections.set(section, entries);
   }
 
-  #all(section: string): readonly Entry[] {
+  #all(section: string): readonly ConvertedItem[] {
     return this.#sections.get(section) ?? [];
   }
 
-  #skip(kind: string, { item, path }: Entry, reason: string): void {
+  #skip(kind: string, { item, path }: ConvertedItem, reason: string): void {
     const name = item.source === undefined ? (item.name ?? item.user ?? '') : `${item.source} → ${item.destination}`;
     this.skip(kind, String(name), path, reason);
   }
@@ -98,7 +98,7 @@ class RabbitMqConversion extends Conversion {
   }
 
   /** Defines a topic, queue or subscription under a valid name. Returns that name, or undefined if it is taken. */
-  #defineNamed(kind: Kind, entry: Entry, given: string, fields: Item): string | undefined {
+  #defineNamed(kind: Kind, entry: ConvertedItem, given: string, fields: Item): string | undefined {
     const word = kind === 'topic' ? 'exchange' : 'queue';
     const name = (this.#prefixOf(entry.vhost) + validName(given)).slice(0, limits.nameLengthMax);
     if (!this.define(kind, { name, ...fields, ...this.#privacy }, entry.path)) {
@@ -111,7 +111,7 @@ class RabbitMqConversion extends Conversion {
     return name;
   }
 
-  #convertUser(entry: Entry): void {
+  #convertUser(entry: ConvertedItem): void {
     const { name, tags, limits: userLimits } = entry.item;
     const admin = /(?:^|,)\s*administrator\s*(?:,|$)/.test(String(tags));
     if (this.defineUser({ name, admin }, entry.path) && isMapping(userLimits) && Object.keys(userLimits).length > 0)
@@ -119,7 +119,7 @@ class RabbitMqConversion extends Conversion {
   }
 
   /** Defines a topic for an exchange. */
-  #convertExchange(entry: Entry, given: string, type: unknown): void {
+  #convertExchange(entry: ConvertedItem, given: string, type: unknown): void {
     const isKnown = [...builtInExchanges.values()].includes(String(type));
     if (!isKnown) this.#skip('exchange', entry, `The type ${type} has no equivalent. Filters match only addresses.`);
     const name = isKnown ? this.#defineNamed('topic', entry, given, {}) : undefined;
@@ -130,7 +130,7 @@ class RabbitMqConversion extends Conversion {
   }
 
   /** Converts a binding to a filter, and stores it for `#convertQueue`. */
-  #convertBinding(entry: Entry): void {
+  #convertBinding(entry: ConvertedItem): void {
     const { source, destination, destination_type: target, routing_key: key = '' } = entry.item;
     const exchange = `${entry.vhost}/${source}`;
     const queue = `${entry.vhost}/${destination}`;
@@ -147,12 +147,12 @@ class RabbitMqConversion extends Conversion {
       this.#bindings.set(queue, [...known, { ...entry, filter }]);
   }
 
-  #policies({ vhost }: Entry): Item[] {
+  #policies({ vhost }: ConvertedItem): Item[] {
     return this.#all('policies').flatMap((policy) => (policy.vhost === vhost ? [policy.item] : []));
   }
 
   /** Defines a queue or, if it has bindings, a subscription for each. */
-  #convertQueue(entry: Entry): void {
+  #convertQueue(entry: ConvertedItem): void {
     const name = String(entry.item.name);
     const bindings = this.#bindings.get(`${entry.vhost}/${name}`) ?? [];
     this.#bindings.delete(`${entry.vhost}/${name}`);
@@ -182,7 +182,7 @@ class RabbitMqConversion extends Conversion {
   }
 
   /** The grant patterns for one field of a permission, and the new names of the things that it matched. */
-  #withRenamed(entry: Entry, field: string): string[] {
+  #withRenamed(entry: ConvertedItem, field: string): string[] {
     const patterns = this.#patternsOf(entry, field);
     const covers = (name: string) =>
       patterns.some((pattern) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern));
@@ -195,7 +195,7 @@ class RabbitMqConversion extends Conversion {
   }
 
   /** The grant patterns for one regular expression of a permission. */
-  #patternsOf(entry: Entry, field: string): string[] {
+  #patternsOf(entry: ConvertedItem, field: string): string[] {
     const expression = String(entry.item[field] ?? '');
     const patterns = grantPatterns(expression);
     if (patterns === undefined)

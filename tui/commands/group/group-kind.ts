@@ -7,7 +7,7 @@ import { ackTimeText, ageText, bytesText, countText, rateText } from '../../text
 import { optionDetails } from '../../text/option-text.ts';
 import { flag } from '../option.ts';
 import { optionColumns } from '../option-flags.ts';
-import { type Column, details, table } from '../print/view.ts';
+import { details, type TableColumn, table } from '../print/view.ts';
 import type { ResourceKind } from '../resource-commands.ts';
 
 /** Describes queues or subscriptions, so that a command that both have, such as `purge`, is defined only once. */
@@ -29,14 +29,17 @@ export const groupList = (noun: GroupKind['noun']): GroupKind['ls'] => ({
 
 export const groupContent = (view: GroupView): string => countText(waitingIn(view) + view.counts.dead, 'message');
 
-const countColumn = (state: keyof GroupView['counts']): Column<GroupView> => ({
+const countColumn = (state: keyof GroupView['counts']): TableColumn<GroupView> => ({
   title: state.toUpperCase(),
   align: 'right',
   cell: ({ counts }) => String(counts[state]),
 });
 
 /** The output of `ls`. `own` are the columns that differ between queues and subscriptions. */
-export function groupTable<View extends GroupView>(empty: string, own: readonly Column<View>[]): GroupKind['table'] {
+export function groupTable<View extends GroupView>(
+  empty: string,
+  own: readonly TableColumn<View>[],
+): GroupKind['table'] {
   return (options) =>
     table<View>(empty, [
       { title: 'NAME', cell: ({ name }) => name },
@@ -54,7 +57,10 @@ export function groupTable<View extends GroupView>(empty: string, own: readonly 
     ]);
 }
 
-const whyColumn: Column<GroupView> = { title: 'WHY', cell: ({ why }) => why?.[0]?.cause.replaceAll('_', ' ') ?? '' };
+const whyColumn: TableColumn<GroupView> = {
+  title: 'WHY',
+  cell: ({ why }) => why?.[0]?.cause.replaceAll('_', ' ') ?? '',
+};
 
 const states = ['ready', 'leased', 'scheduled', 'dead', 'acked', 'expired', 'dropped', 'accepted'] as const;
 

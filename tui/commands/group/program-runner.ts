@@ -173,7 +173,7 @@ export class ProgramRunner {
   }
 }
 
-interface Program {
+interface ProgramRun {
   readonly command: string;
   readonly args: readonly string[];
   readonly stdin: Uint8Array;
@@ -205,7 +205,7 @@ const reasons: Readonly<Record<string, string>> = {
  * it.
  * @throws CommandError `failure` when it cannot be started
  */
-async function runProgram(program: Program): Promise<ProgramEnd> {
+async function runProgram(program: ProgramRun): Promise<ProgramEnd> {
   const { command, args, stdin, env, keepsOutput, stop, killsLate, kill } = program;
   const child = spawn(command, args, {
     stdio: ['pipe', keepsOutput ? 'pipe' : 'inherit', 'inherit'],

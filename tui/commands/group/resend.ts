@@ -22,7 +22,7 @@ import { right } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
 import { deadLetter } from './manage-commands.ts';
 
-type Message = Omit<MessageStatus, 'groups'>;
+type OriginalMessage = Omit<MessageStatus, 'groups'>;
 type Resent = Receipt & { readonly deadLetter: string; readonly deleted: boolean };
 
 const { key, delayMs, ttlMs, headers, contentType } = messageOptions;
@@ -31,7 +31,7 @@ const changeable = { key, delayMs, ttlMs, headers, contentType };
 const detectedTypes = ['application/json', 'text/plain; charset=utf-8'];
 
 /** Converts a message to the values that prefill the terminal UI's resend form. A binary payload is left empty. */
-export function messageValues(message: Partial<Message>): TypedValues {
+export function messageValues(message: Partial<OriginalMessage>): TypedValues {
   const payload = utf8Of(payloadBytes(message)) ?? '';
   const isDetected = detectedTypes[isJson(payload) ? 0 : 1] === message.contentType;
   return {
@@ -44,7 +44,7 @@ export function messageValues(message: Partial<Message>): TypedValues {
 }
 
 /** The key, priority and retry options that a copy of a message keeps. */
-export const keptFields = (message: Partial<Message>) =>
+export const keptFields = (message: Partial<OriginalMessage>) =>
   defined({ ...deliveryOptionsOf(message), key: message.key || undefined });
 
 export const resend = (kind: GroupKind) =>

@@ -48,18 +48,18 @@ function hasJsonPayload(row: unknown): row is PayloadJson {
   return payload !== undefined && typeof id === 'string' && !/^text\//i.test(String(contentType));
 }
 
-interface Row {
+interface PayloadRow {
   readonly payloadBase64?: unknown;
   readonly contentType?: unknown;
 }
 
 /** Replaces `payloadBase64` of a text message with a readable `payload`. Returns other results unchanged. */
 function withTextPayload(row: unknown): unknown {
-  const { payloadBase64, contentType } = (row ?? {}) as Row;
+  const { payloadBase64, contentType } = (row ?? {}) as PayloadRow;
   if (typeof payloadBase64 !== 'string' || !/^text\//i.test(String(contentType))) return row;
   const text = utf8Of(Buffer.from(payloadBase64, 'base64'));
   if (text === undefined) return row;
-  const fields = Object.entries(row as Row);
+  const fields = Object.entries(row as PayloadRow);
   return Object.fromEntries(
     fields.map(([name, value]) => (name === 'payloadBase64' ? ['payload', text] : [name, value])),
   );

@@ -1,7 +1,7 @@
 import { styleText } from 'node:util';
 import stringWidth from 'string-width';
 import { safeText } from '../../text/safe-text.ts';
-import type { Column } from './view.ts';
+import type { TableColumn } from './view.ts';
 
 const gap = '  ';
 const ellipsis = '…';
@@ -57,11 +57,11 @@ interface TableOptions {
 
 /** Formats a table. The first rows set the column widths. A wider cell in a later row shifts the rest of that row. */
 export class TableText<Row> {
-  readonly #columns: readonly Column<Row>[];
+  readonly #columns: readonly TableColumn<Row>[];
   readonly #options: TableOptions;
   #widths: readonly number[] | undefined;
 
-  constructor(columns: readonly Column<Row>[], options: TableOptions) {
+  constructor(columns: readonly TableColumn<Row>[], options: TableOptions) {
     // Optional columns go last, where an empty one leaves no gap.
     this.#columns = columns.toSorted((a, b) => Number(a.isOptional ?? false) - Number(b.isOptional ?? false));
     this.#options = options;

@@ -1,7 +1,7 @@
 /** Describes how a command's results are shown. The printer escapes all text, so a view may include untrusted text. */
 export type View<Row> = TableView<Row> | TextView<Row> | PlainView<Row>;
 
-export interface Column<Row> {
+export interface TableColumn<Row> {
   readonly title: string;
   readonly align?: 'right';
   /** Marks a table column whose title is hidden while its cells are empty. Such columns come last. */
@@ -15,7 +15,7 @@ export interface Column<Row> {
 
 export interface TableView<Row> {
   readonly kind: 'table';
-  readonly columns: readonly Column<Row>[];
+  readonly columns: readonly TableColumn<Row>[];
   /** The sentence to print instead of a table if the command has no results. */
   readonly empty: string;
 }
@@ -32,7 +32,7 @@ export interface PlainView<Row> {
   readonly show: (row: Row) => string | Uint8Array;
 }
 
-export const table = <Row>(empty: string, columns: readonly Column<Row>[]): TableView<Row> => ({
+export const table = <Row>(empty: string, columns: readonly TableColumn<Row>[]): TableView<Row> => ({
   kind: 'table',
   columns,
   empty,

@@ -5,10 +5,10 @@ import { payloadText } from '../../text/payload-text.ts';
 import { safeText } from '../../text/safe-text.ts';
 import { details } from '../print/view.ts';
 
-type Shown = Delivery | BrowsedMessage | MessageStatus;
+type ShownMessage = Delivery | BrowsedMessage | MessageStatus;
 
 /** The labelled fields that every view of a message shows. */
-export const messageDetails = (message: Shown): (readonly [string, string | undefined])[] => [
+export const messageDetails = (message: ShownMessage): (readonly [string, string | undefined])[] => [
   ['published', `${message.publishedAt} by ${message.publishedBy}`],
   ['address', message.address],
   ['key', message.key],

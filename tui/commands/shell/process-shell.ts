@@ -107,14 +107,14 @@ export function onceWithin(ms: number, action: () => void, now: () => number = (
   };
 }
 
-interface Question {
+interface TerminalQuestion {
   readonly question: string;
   readonly signal: AbortSignal;
   readonly echo: boolean;
   readonly interrupt: () => void;
 }
 
-function askTerminal({ question, signal, echo, interrupt }: Question): Promise<string | undefined> {
+function askTerminal({ question, signal, echo, interrupt }: TerminalQuestion): Promise<string | undefined> {
   signal.throwIfAborted();
   const { promise, resolve, reject } = Promise.withResolvers<string | undefined>();
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
@@ -148,17 +148,17 @@ function isInForeground(): boolean {
   }
 }
 
-type Groups = readonly (number | undefined)[];
+type ProcessGroups = readonly (number | undefined)[];
 
 /** Reads our process group and the terminal's foreground group from /proc/self/stat. */
-function groupsFromProc(): Groups {
+function groupsFromProc(): ProcessGroups {
   // The file's second field is the program's name, which may contain spaces and parentheses.
   const stat = readFileSync('/proc/self/stat', 'utf8');
   const [, , group, , , foregroundGroup] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return [Number(group), Number(foregroundGroup)];
 }
 
-function groupsFromPs(): Groups {
+function groupsFromPs(): ProcessGroups {
   const fields = execFileSync('ps', ['-o', 'pgid=,tpgid=', '-p', String(process.pid)], { encoding: 'utf8' });
   return fields.trim().split(/\s+/).map(Number);
 }

@@ -10,9 +10,12 @@ export class ClosedPipe extends Error {
 
 export type Interrupt = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
+/** The environment variables. */
+export type Env = Readonly<Record<string, string | undefined>>;
+
 /** A command's access to streams, environment and signals. Tests replace it. */
 export interface Shell {
-  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly env: Env;
   readonly stdin: Readable;
   readonly terminal: {
     readonly stdin: boolean;

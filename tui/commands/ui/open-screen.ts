@@ -3,10 +3,10 @@ import { flag } from '../option.ts';
 
 /** Ink and React are imported only here, because loading them takes a second. */
 const load = () => import('../../screen/terminal/run-screen.tsx');
-type ScreenOptions = Parameters<Awaited<ReturnType<typeof load>>['runScreen']>[0];
+type OpenScreenOptions = Parameters<Awaited<ReturnType<typeof load>>['runScreen']>[0];
 
 /** Runs the screen until the user quits. Returns whether the local broker should keep running. */
-export async function openScreen(options: ScreenOptions): Promise<{ readonly isKept: boolean }> {
+export async function openScreen(options: OpenScreenOptions): Promise<{ readonly isKept: boolean }> {
   const mark = await markOfContext(options.contextName);
   const { runScreen } = await load();
   return { isKept: (await runScreen({ ...options, mark })) === 'keep' };
@@ -15,4 +15,4 @@ export async function openScreen(options: ScreenOptions): Promise<{ readonly isK
 export const noMouse = flag('Leave the mouse to the terminal: no clicks and no wheel on the screen');
 
 /** The terminal UI's settings that come from command-line flags. */
-export type Shown = Pick<ScreenOptions, 'view' | 'isReadOnly' | 'noMouse'>;
+export type ScreenFlags = Pick<OpenScreenOptions, 'view' | 'isReadOnly' | 'noMouse'>;

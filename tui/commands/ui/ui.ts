@@ -11,7 +11,7 @@ import { hasScreen } from '../shell/shell.ts';
 import { isRunning, localContext, ownerOf } from '../up/local-context.ts';
 import { type NodePlan, planNode } from '../up/plan-node.ts';
 import { upOnScreen } from '../up/up-on-screen.ts';
-import { noMouse, openScreen, type Shown } from './open-screen.ts';
+import { noMouse, openScreen, type ScreenFlags } from './open-screen.ts';
 import { sizeOption, snapshot } from './snapshot.ts';
 import { views } from './views.ts';
 
@@ -54,7 +54,7 @@ export const ui = defineCommand({
 });
 
 /** Opens the terminal UI on the selected connection. The UI asks for a login if needed. */
-async function openOnContext(context: CommandContext, shown: Shown): Promise<void> {
+async function openOnContext(context: CommandContext, shown: ScreenFlags): Promise<void> {
   const { common, note, shell } = context;
   const unsaved = await contextOf(common, shell.env, new ContextStore());
   const logInAsOwner = await ownerHere(unsaved, context);
@@ -77,7 +77,7 @@ async function ownerHere(saved: NamedContext, context: CommandContext): Promise<
 }
 
 /** Opens the terminal UI on the list of saved connections, where the user can choose or add a broker. */
-async function openOnContexts({ common, note, shell }: CommandContext, shown: Shown): Promise<void> {
+async function openOnContexts({ common, note, shell }: CommandContext, shown: ScreenFlags): Promise<void> {
   const unsaved = await contextOf(common, shell.env, new ContextStore());
   await using client = await openAnonymousClient(unsaved.context, common, note);
   await openScreen({ client, contextName: unsaved.name, unsaved, note, ...shown, view: 'contexts' });

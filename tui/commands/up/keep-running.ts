@@ -8,7 +8,7 @@ interface Running {
   stop(): Promise<void>;
 }
 
-interface Keeping<R extends Running> {
+interface RestartHooks<R extends Running> {
   /** Restarts the server at its old address. Rejects on failure or abort. */
   readonly startAgain: (signal: AbortSignal) => Promise<R>;
   readonly hasEnded: (why: string) => void;
@@ -38,7 +38,7 @@ function requireRestartable(ended: Running, soon: number): void {
 }
 
 /** Restarts a process whenever it exits unexpectedly. */
-export function keepRunning<R extends Running>(first: R, keeping: Keeping<R>): Kept<R> {
+export function keepRunning<R extends Running>(first: R, keeping: RestartHooks<R>): Kept<R> {
   const { hasEnded, isGivenUp, now = () => performance.now(), servesAgain, startAgain } = keeping;
   const stopping = new AbortController();
   let running = first;

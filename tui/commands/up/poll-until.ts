@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
-interface PollOptions {
+interface PollUntilOptions {
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
 }
@@ -11,7 +11,10 @@ const everyMs = 50;
  * Polls until `find` returns a value, or returns `undefined` at the deadline. Used for other processes, which send no
  * notification.
  */
-export async function pollUntil<T>(find: () => Promise<T | undefined>, options: PollOptions): Promise<T | undefined> {
+export async function pollUntil<T>(
+  find: () => Promise<T | undefined>,
+  options: PollUntilOptions,
+): Promise<T | undefined> {
   const deadline = performance.now() + options.deadlineMs;
   for (;;) {
     options.signal.throwIfAborted();

@@ -25,7 +25,7 @@ export interface ChildNode {
   wasStopped(): boolean;
 }
 
-interface StartOptions {
+interface StartChildOptions {
   readonly signal: AbortSignal;
   /** Called as soon as the process exists, even if it then fails to start. */
   readonly spawned?: (pid: number) => void;
@@ -43,7 +43,7 @@ export const stopMs = 15_000;
  */
 export async function startChild(
   settings: ServeSettings,
-  { signal, spawned, waits }: StartOptions,
+  { signal, spawned, waits }: StartChildOptions,
 ): Promise<ChildNode> {
   const log = new NodeLog(settings.data);
   const program = join(import.meta.dirname, '..', '..', `main${extname(import.meta.filename)}`);

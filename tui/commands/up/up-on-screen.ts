@@ -3,7 +3,7 @@ import { shellWord } from '../../text/shell-line.ts';
 import type { CommandContext } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
-import { openScreen, type Shown } from '../ui/open-screen.ts';
+import { openScreen, type ScreenFlags } from '../ui/open-screen.ts';
 import { keepRunning } from './keep-running.ts';
 import { contextForUp, saveLocalContext, shellsNote } from './local-context.ts';
 import { findLocalNode, type LocalNode } from './local-node.ts';
@@ -14,7 +14,7 @@ import { type ChildNode, startChild } from './start-child.ts';
  * Opens the terminal UI on the node of this data folder. Starts one if there is none, and stops it afterwards unless
  * the user wants to keep it.
  */
-export async function upOnScreen(plan: NodePlan, context: CommandContext, shown: Shown): Promise<void> {
+export async function upOnScreen(plan: NodePlan, context: CommandContext, shown: ScreenFlags): Promise<void> {
   const { shell, common, note } = context;
   const { data } = plan.settings;
   const node = await attachOrStart(plan, context);

@@ -30,12 +30,12 @@ const devices = Object.entries<(n: number) => unknown>({
 /** Whether the demo's incident is under way, this long after its start. */
 const isIncident = (ms: number): boolean => ms % 90_000 >= 15_000 && ms % 90_000 < 35_000;
 
-interface Source {
+interface TrafficSource {
   readonly perSecond: number;
   readonly send: (client: Chasqui, n: number, mqtt?: Awaited<ReturnType<typeof connectDevices>>) => Promise<unknown>;
 }
 
-const sources: readonly Source[] = [
+const sources: readonly TrafficSource[] = [
   {
     perSecond: 12,
     send: (client, n) => client.queue('demo.orders').send(n % 50 === 0 ? { ...order(n), delayMs: 60_000 } : order(n)),

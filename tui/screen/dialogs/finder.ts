@@ -13,7 +13,7 @@ import { editField, emptyField, fieldKeys, fieldLine, fieldOf, oneLine } from '.
 import { formVerbs, namesOf, placeActions } from './command-names.ts';
 import { groupedKeys } from './key-groups.ts';
 
-interface Entry {
+interface FinderEntry {
   readonly name: string;
   readonly keys: string;
   readonly about: string;
@@ -24,8 +24,8 @@ interface Entry {
 interface Finder {
   readonly title: string;
   readonly hint: string;
-  readonly columns: readonly Column<Entry>[];
-  entries(typed: string): readonly Entry[];
+  readonly columns: readonly Column<FinderEntry>[];
+  entries(typed: string): readonly FinderEntry[];
   /** The content while there are no entries. */
   empty(typed: string, size: Size): readonly Line[];
 }
@@ -42,7 +42,7 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
     if (edited.value.length <= 300) field = edited;
     chosen = 0;
   };
-  const rows = (all: readonly Entry[], { width, height }: Size): Line[] => {
+  const rows = (all: readonly FinderEntry[], { width, height }: Size): Line[] => {
     const top = Math.max(0, chosen - height + 1);
     const [, ...lines] = tableLines(columns, all.slice(top, top + height), width - 3, { search: field.value });
     return lines.map((cells, row) => {
@@ -90,8 +90,8 @@ function openFinder(screen: Screen, { title, hint, columns, entries, empty }: Fi
 }
 
 const keysText = ({ key }: Pick<Action, 'key'>): string => keysOf(key).map(keyLabel).join(' ');
-const dimIfRefused = ({ refusal }: Entry) => (refusal === undefined ? undefined : 'muted');
-const keysColumn: Column<Entry> = {
+const dimIfRefused = ({ refusal }: FinderEntry) => (refusal === undefined ? undefined : 'muted');
+const keysColumn: Column<FinderEntry> = {
   title: '',
   text: ({ keys }) => keys,
   token: (entry) => dimIfRefused(entry) ?? 'key',
@@ -109,7 +109,7 @@ const webhookAction = (screen: Screen): Action =>
   });
 
 /** Everything that has a name: the actions of this page, then those of all views, the remaining verbs, and options. */
-function namedEntries(screen: Screen, here: readonly Action[], typed: string): Entry[] {
+function namedEntries(screen: Screen, here: readonly Action[], typed: string): FinderEntry[] {
   const actions = [
     ...here.filter(({ key }) => !moveKeys.has(key)),
     ...screen.views.flatMap((view) => view.commands?.(screen, typed) ?? []),
@@ -129,7 +129,7 @@ function namedEntries(screen: Screen, here: readonly Action[], typed: string): E
 }
 
 /** How well typed text fits a name. 0 is best, and -1 is no match. */
-function rank(typed: string, { name, about }: Entry): number {
+function rank(typed: string, { name, about }: FinderEntry): number {
   const wanted = typed.toLowerCase();
   const text = name.toLowerCase();
   const matches = matcher(typed);
@@ -153,8 +153,8 @@ function rank(typed: string, { name, about }: Entry): number {
 
 export function openPalette(screen: Screen, here: () => readonly Action[]): void {
   const recent = screen.keep(recentCommands);
-  const recency = ({ name }: Entry): number => (recent.includes(name) ? recent.indexOf(name) : recent.length);
-  const remembered = (entry: Entry): Entry => ({
+  const recency = ({ name }: FinderEntry): number => (recent.includes(name) ? recent.indexOf(name) : recent.length);
+  const remembered = (entry: FinderEntry): FinderEntry => ({
     ...entry,
     run: (signal) => {
       remember(recent, entry.name);
@@ -184,7 +184,7 @@ export function openPalette(screen: Screen, here: () => readonly Action[]): void
 }
 
 export function openHelp(screen: Screen, here: () => readonly Action[]): void {
-  const all = (): Entry[] => {
+  const all = (): FinderEntry[] => {
     const actions = here();
     const elsewhere = { name: '', refusal: 'This key does nothing here.', run: () => {} };
     const ofKeys = Object.entries(keyTable).map(([key, { keys, meaning }]) => {
@@ -210,7 +210,7 @@ export function openHelp(screen: Screen, here: () => readonly Action[]): void {
     hint: 'type to search all keys and commands',
     columns: [keysColumn, { title: '', cut: 'end', text: ({ about }) => about, token: dimIfRefused }],
     entries: (typed) => {
-      const isKey = ({ keys }: Entry) => Number(keys.split(' ').includes(typed));
+      const isKey = ({ keys }: FinderEntry) => Number(keys.split(' ').includes(typed));
       const matches = matcher(typed);
       return typed === ''
         ? []

@@ -1,7 +1,7 @@
 import type { Values } from '../../commands/verb.ts';
 import { parseDuration } from '../../commands/verbs.ts';
 import { defined } from '../../operations/defined.ts';
-import type { CallOptions, Reading } from '../polls.ts';
+import type { PollCall, Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 
 /** Asks the node for the next runs of the schedule in a form, and formats them in the schedule's time zone. */
@@ -14,7 +14,7 @@ export function nextRuns(screen: Screen, typed: Values, before: Values): Reading
   const timezone = read('timezone', 'every');
   const every = read('every', 'cron');
   if (!cron && !every) return { value: 'Fill in Cron or Every to see the next runs.' };
-  const fetch = async (call: CallOptions) => {
+  const fetch = async (call: PollCall) => {
     const timing = defined({ cron, timezone, everyMs: every ? parseDuration(every) : undefined });
     const { nextTimes } = await screen.client.schedules.times(timing, call);
     const timeZone = timezone ?? 'UTC';

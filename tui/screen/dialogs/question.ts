@@ -3,7 +3,7 @@ import type { Screen } from '../screen.ts';
 import { centered, clamp } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, span } from '../terminal/line.ts';
 
-export interface Answer {
+export interface Choice {
   readonly label: string;
   /** Replaces the question's text while the cursor is on this answer. */
   readonly text?: string;
@@ -15,7 +15,7 @@ export interface Answer {
 export interface Question {
   readonly title: string;
   readonly text?: string;
-  readonly answers: readonly Answer[];
+  readonly answers: readonly Choice[];
   /** The index of the answer on which the cursor starts. */
   readonly chosen?: number;
   /** Whether only the first answer is harmless. Pasted text then cannot move the cursor away from it. */
@@ -23,7 +23,7 @@ export interface Question {
 }
 
 /** The answer that changes nothing. It drops the keys that were typed ahead, because they may be pasted text. */
-export const declining = ({ activity }: Screen, label: string): Answer => ({
+export const declining = ({ activity }: Screen, label: string): Choice => ({
   label,
   note: 'Changes nothing. ↓ goes to the next answer.',
   run: async () => {
@@ -38,13 +38,13 @@ export function ask(screen: Screen, { title, text, answers, chosen: first = 0, i
   const move = (by: number): void => {
     chosen = clamp(chosen + by, 0, answers.length - 1);
   };
-  const answerLine = ({ label }: Answer, index: number, width: number): Line => {
+  const answerLine = ({ label }: Choice, index: number, width: number): Line => {
     const token = index === chosen ? 'selected' : undefined;
     return clickable(fitLine([span(` ${token ? '▸' : ' '} ${label}`, token)], width, token), () =>
       move(index - chosen),
     );
   };
-  const linesFor = (answer: Answer, width: number, height = Infinity): Line[] => {
+  const linesFor = (answer: Choice, width: number, height = Infinity): Line[] => {
     const asked = answer.text ?? text;
     const above = asked === undefined ? [] : [...paragraph(asked, width).slice(0, height - 2), []];
     const top = Math.max(0, above.length + chosen + 1 - height);

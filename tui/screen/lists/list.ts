@@ -3,7 +3,7 @@ import { thousandsText } from '../../text/numbers.ts';
 import { errorText, isLoggedOut } from '../connection.ts';
 import { ask } from '../dialogs/question.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
-import type { CallOptions, Reading } from '../polls.ts';
+import type { PollCall, Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Box, clamp, type Size } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, type Span, span } from '../terminal/line.ts';
@@ -11,7 +11,7 @@ import { truncateText } from '../terminal/text.ts';
 import { type Column, nothing, tableLines } from './columns.ts';
 import { matcher, openPrompt } from './search.ts';
 
-export interface WindowQuery {
+export interface RowsQuery {
   readonly search: string;
   /** The `sort` of the chosen column. Undefined for the list's own order. */
   readonly sort: string | undefined;
@@ -20,7 +20,7 @@ export interface WindowQuery {
 }
 
 /** The source of a list's rows. */
-type Source<Row> =
+type ListSource<Row> =
   | {
       /** All rows, usually from `screen.read`. A source that loads page by page must supply `wanted` rows. */
       rows(query: { readonly search: string; readonly wanted: number }): Reading<readonly Row[]>;
@@ -29,10 +29,10 @@ type Source<Row> =
     }
   | {
       /** Fetches the rows near the cursor from a node that searches and sorts. */
-      window(query: WindowQuery, call: CallOptions): Promise<ListWindow<Row>>;
+      window(query: RowsQuery, call: PollCall): Promise<ListWindow<Row>>;
     };
 
-export type ListSpec<Row> = Source<Row> & {
+export type ListSpec<Row> = ListSource<Row> & {
   readonly title: string | ((width: number) => Line);
   /** The word for one row, as in "No queue matches the filter." */
   readonly noun: string;
@@ -83,7 +83,7 @@ export class List<Row> implements Pane {
   /** Identifies the poll of a window. A new number fetches the window again. */
   #request = ++requestCount;
   /** The row to select when the next answer arrives. */
-  #target: WindowQuery['at'] | undefined = 'first';
+  #target: RowsQuery['at'] | undefined = 'first';
   /** The cursor, as an index into the window's items. */
   #index = 0;
   /** The first visible row, as a position in the whole list. */
@@ -332,14 +332,14 @@ export class List<Row> implements Pane {
     for (const mark of this.#marks) if (!indexes.has(mark)) this.#marks.delete(mark);
   }
 
-  #reload(target: WindowQuery['at']): void {
+  #reload(target: RowsQuery['at']): void {
     this.#target = target;
     this.#isHeld = target !== 'first';
     this.#answer = undefined;
     this.#request = ++requestCount;
   }
 
-  #here(): WindowQuery['at'] {
+  #here(): RowsQuery['at'] {
     const row = this.#window.items[this.#index];
     return row === undefined ? 'first' : { around: this.#spec.id(row) };
   }

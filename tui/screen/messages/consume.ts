@@ -8,7 +8,7 @@ import type { Action } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { span } from '../terminal/line.ts';
 import { type Leases, leasesOf } from './leases.ts';
-import type { Group, Message } from './message.ts';
+import type { GroupName, Message } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 
 /** The most messages that wait for the user's ack. */
@@ -19,7 +19,12 @@ const ackedMax = 100;
 const waitMs = 1_000;
 
 /** Asks how to ack, and then consumes until the page is closed. */
-export async function askToConsume(screen: Screen, group: Group, leaseMs: number, signal: AbortSignal): Promise<void> {
+export async function askToConsume(
+  screen: Screen,
+  group: GroupName,
+  leaseMs: number,
+  signal: AbortSignal,
+): Promise<void> {
   const kind = group.noun === 'sub' ? 'subscription' : 'queue';
   const { actions } = await screen.client.users.rights({ kind, name: group.name }, { signal });
   if (!actions.includes('receive')) throw new Error(`You lack the consume right to ${group.name}. Ask its owner.`);
@@ -40,7 +45,7 @@ export async function askToConsume(screen: Screen, group: Group, leaseMs: number
 
 class Consumer {
   readonly #screen: Screen;
-  readonly #group: Group;
+  readonly #group: GroupName;
   readonly #acksAll: boolean;
   readonly #leases: Leases;
   #acked: Message[] = [];
@@ -48,7 +53,7 @@ class Consumer {
   #error: string | undefined;
   #isStopped = false;
 
-  constructor(screen: Screen, group: Group, acksAll: boolean) {
+  constructor(screen: Screen, group: GroupName, acksAll: boolean) {
     this.#screen = screen;
     this.#group = group;
     this.#acksAll = acksAll;

@@ -4,20 +4,20 @@ import { type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, clamp, type Size, splitRows } from '../terminal/box.ts';
 import { clickable, span } from '../terminal/line.ts';
-import { Loader, loadedMax } from './loader.ts';
-import { causeOf, type Group, groupClient, type Message } from './message.ts';
+import { loadedMax, MessageLoader } from './loader.ts';
+import { causeOf, type GroupName, groupClient, type Message } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 import { idsOf, redriveMany, repairActions, selectionOf } from './repair.ts';
 
-export function openDeadLetters(screen: Screen, noun: Group['noun'], name: string): void {
+export function openDeadLetters(screen: Screen, noun: GroupName['noun'], name: string): void {
   screen.open(new DeadLetters(screen, { noun, name }));
 }
 
 /** The dead letters of a queue or subscription: their causes, and below them the letters of the chosen cause. */
 class DeadLetters implements Page {
   readonly #screen: Screen;
-  readonly #group: Group;
-  readonly #loader: Loader;
+  readonly #group: GroupName;
+  readonly #loader: MessageLoader;
   readonly #list: MessageList;
   /** The loaded letters by cause, the most frequent cause first. The key `undefined` has all letters. */
   #byCause = new Map<string | undefined, readonly Message[]>([[undefined, []]]);
@@ -25,10 +25,10 @@ class DeadLetters implements Page {
   /** The number of dead letters on the node. */
   #count = 0;
 
-  constructor(screen: Screen, group: Group) {
+  constructor(screen: Screen, group: GroupName) {
     this.#screen = screen;
     this.#group = group;
-    this.#loader = new Loader(screen);
+    this.#loader = new MessageLoader(screen);
     const { age, attempts, cause } = messageColumns(screen);
     this.#list = new MessageList(screen, {
       title: () => [span(this.#cause ?? 'All causes', 'title')],

@@ -11,13 +11,13 @@ import { type Message, messageMatcher, toMessage } from './message.ts';
 import { MessageList, messageColumns, skippedText } from './message-list.ts';
 import { sendCopyAction } from './repair.ts';
 
-type Source = { readonly queue: string } | { readonly filter: string };
+type FeedSource = { readonly queue: string } | { readonly filter: string };
 
-export function openFeed(screen: Screen, source: Source): void {
+export function openFeed(screen: Screen, source: FeedSource): void {
   screen.open(new Feed(screen, source));
 }
 
-export function feedAction(screen: Screen, source: Source): Action {
+export function feedAction(screen: Screen, source: FeedSource): Action {
   return { key: 'feed', label: 'live feed', inFooter: true, run: () => openFeed(screen, source) };
 }
 
@@ -56,7 +56,7 @@ class Feed implements Page {
   /** The last search: the rows that it examined, and those that matched. */
   #found = { search: '', among: this.#rows, rows: this.#rows };
 
-  constructor(screen: Screen, source: Source) {
+  constructor(screen: Screen, source: FeedSource) {
     this.#screen = screen;
     const name = 'queue' in source ? source.queue : source.filter;
     const address =
@@ -112,7 +112,7 @@ class Feed implements Page {
     }
   }
 
-  async #follow(source: Source): Promise<void> {
+  async #follow(source: FeedSource): Promise<void> {
     const { client, connection, redraw } = this.#screen;
     let skipped = 0;
     const options = {
@@ -140,7 +140,7 @@ class Feed implements Page {
   }
 
   /** Puts the messages from before the feed opened above the new ones. */
-  async #showLatest(source: Source): Promise<void> {
+  async #showLatest(source: FeedSource): Promise<void> {
     const latest = await latestOf(this.#screen, source, this.#closing.signal);
     this.#rows = withoutRepeats([...latest.reverse(), ...this.#rows]);
     this.#screen.redraw();
@@ -189,7 +189,7 @@ class Feed implements Page {
 const spansTopics = (filter: string): boolean => /^[*+#]/.test(filter);
 
 /** Fetches the latest messages of a source, newest first. */
-async function latestOf({ client, connection }: Screen, source: Source, signal: AbortSignal): Promise<Message[]> {
+async function latestOf({ client, connection }: Screen, source: FeedSource, signal: AbortSignal): Promise<Message[]> {
   const limit = latestMax;
   if ('queue' in source) return (await client.latestMessages({ ...source, limit }, { signal })).messages.map(toMessage);
   const { filter } = source;

@@ -7,15 +7,15 @@ import { openDeadLetters } from './dead-letters.ts';
 import { feedAction } from './feed.ts';
 import { type Leases, leasesOf } from './leases.ts';
 import { preciseTime } from './life.ts';
-import { Loader } from './loader.ts';
-import { delayedIn, type Group, groupClient, isLeaderless, type Message } from './message.ts';
+import { MessageLoader } from './loader.ts';
+import { delayedIn, type GroupName, groupClient, isLeaderless, type Message } from './message.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
-import { isFlowing, Passing } from './passing.ts';
+import { FlowingMessages, isFlowing } from './passing.ts';
 import { idsOf, redriveMany, repairActions, sendCopyAction } from './repair.ts';
 
 /** A state of messages, or `live` for the messages that pass through. */
-type Tab = BrowseState | 'retrying' | 'live';
-type Counts = Partial<Record<Tab, number | undefined>>;
+type GroupTab = BrowseState | 'retrying' | 'live';
+type Counts = Partial<Record<GroupTab, number | undefined>>;
 
 const noMessages = { value: [] };
 
@@ -23,25 +23,25 @@ const noMessages = { value: [] };
 export class GroupBrowser {
   readonly pane: MessageList;
   readonly #screen: Screen;
-  readonly #noun: Group['noun'];
+  readonly #noun: GroupName['noun'];
   readonly #parent: ParentList<Queue | Subscription>;
   readonly #leases: Leases;
-  readonly #loader: Loader;
+  readonly #loader: MessageLoader;
   /** The user's choice of tab. `received` is the leased tab for as long as the user holds a lease. */
-  #choice: { readonly name: string; readonly tab: Tab | 'received' } | undefined;
+  #choice: { readonly name: string; readonly tab: GroupTab | 'received' } | undefined;
   /** The tab that is open while the user has chosen none. */
-  #suggested: { readonly name: string; readonly tab: Tab } | undefined;
-  readonly #passing: Passing;
+  #suggested: { readonly name: string; readonly tab: GroupTab } | undefined;
+  readonly #passing: FlowingMessages;
   /** Whether the user has moved the cursor from the newest row, which stops the live tab. */
   #hasMoved = false;
 
-  constructor(screen: Screen, noun: Group['noun'], parent: ParentList<Queue | Subscription>) {
+  constructor(screen: Screen, noun: GroupName['noun'], parent: ParentList<Queue | Subscription>) {
     this.#screen = screen;
     this.#noun = noun;
     this.#parent = parent;
     this.#leases = screen.keep(leasesOf);
-    this.#loader = new Loader(screen);
-    this.#passing = new Passing(screen);
+    this.#loader = new MessageLoader(screen);
+    this.#passing = new FlowingMessages(screen);
     const { age, left, consumer, due, cause, error, attempts, address } = messageColumns(screen);
     const columns = {
       live: [{ title: `time${zoneSuffix()}`, text: ({ publishedAt }: Message) => preciseTime(publishedAt) }],
@@ -97,7 +97,7 @@ export class GroupBrowser {
     return selected === undefined ? actions.map((action) => ({ ...action, refusal })) : actions;
   }
 
-  get #group(): Group {
+  get #group(): GroupName {
     return { noun: this.#noun, name: this.#parent.selected?.name ?? '' };
   }
 
@@ -143,7 +143,7 @@ export class GroupBrowser {
   }
 
   /** The tab that tells most. It never changes while the user is in the list, or has searched or marked rows. */
-  #suggest(): Tab {
+  #suggest(): GroupTab {
     const { selected } = this.#parent;
     if (selected === undefined) return 'ready';
     const { name, why = [], retrying } = selected;
@@ -156,7 +156,7 @@ export class GroupBrowser {
     return tab;
   }
 
-  get #tab(): Tab {
+  get #tab(): GroupTab {
     const group = this.#group;
     if (this.#choice?.name !== group.name) this.#choice = undefined;
     const tab = this.#choice?.tab ?? this.#suggest();
@@ -167,7 +167,7 @@ export class GroupBrowser {
   #tabs() {
     const { selected } = this.#parent;
     const hasLive = this.#tab === 'live' || (selected !== undefined && isFlowing(selected, 5));
-    return messageTabs<Tab>({ ...(hasLive && { live: undefined }), ...this.#counts }, this.#tab, (tab) => {
+    return messageTabs<GroupTab>({ ...(hasLive && { live: undefined }), ...this.#counts }, this.#tab, (tab) => {
       this.#choice = { name: this.#group.name, tab };
     });
   }
@@ -208,7 +208,7 @@ export class GroupBrowser {
   }
 }
 
-export function sendAction(screen: Screen, { noun, name }: Group): Action {
+export function sendAction(screen: Screen, { noun, name }: GroupName): Action {
   return verbAction(screen, {
     verb: 'queue send',
     ...(noun === 'sub' && {
@@ -226,7 +226,7 @@ export function sendAction(screen: Screen, { noun, name }: Group): Action {
 /** The actions that lead to a group's dead letters and to its feed. */
 export function watchActions(
   screen: Screen,
-  noun: Group['noun'],
+  noun: GroupName['noun'],
   selected: Queue | Subscription | undefined,
 ): Action[] {
   const name = selected?.name ?? '';
@@ -248,7 +248,7 @@ export function watchActions(
   ];
 }
 
-function emptyTexts(group: Queue | Subscription | undefined, tab: Tab, counts: Counts): string[] {
+function emptyTexts(group: Queue | Subscription | undefined, tab: GroupTab, counts: Counts): string[] {
   if (group === undefined) return ['The messages of the selected row appear here.'];
   const { options } = group;
   const texts = {

@@ -3,12 +3,12 @@ import { limits } from '../../../proto/limits.ts';
 import type { CallOptions, Queue, Settled, Subscription } from '../../client/client.ts';
 import { counted, thousandsText, timeLeftText } from '../../text/numbers.ts';
 import { shellLine } from '../../text/shell-line.ts';
-import type { Connection } from '../connection.ts';
+import type { BrokerConnection } from '../connection.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { truncateText } from '../terminal/text.ts';
-import { type Group, groupClient, type Message, toMessage } from './message.ts';
+import { type GroupName, groupClient, type Message, toMessage } from './message.ts';
 import { summaryOf } from './payload.ts';
 
 /** The screen's name in the list of consumers. */
@@ -17,8 +17,8 @@ const consumer = 'ui';
 /** The ways to settle a lease, each with the title of its form if it has one. */
 const settlements = { ack: '', nack: 'Nack', reject: 'Reject', extend: 'Extend the lease of', release: '' };
 
-interface Held {
-  readonly group: Group;
+interface HeldMessage {
+  readonly group: GroupName;
   readonly message: Message;
   readonly expiry: NodeJS.Timeout;
 }
@@ -44,9 +44,9 @@ export const leasesOf = (screen: Screen): Leases => new Leases(screen);
 export class Leases {
   readonly #screen: Screen;
   /** The connection that holds the leases. The screen may have gone on to another. */
-  readonly #connection: Connection;
+  readonly #connection: BrokerConnection;
   /** The received messages by lease token, oldest first. */
-  readonly #held = new Map<string, Held>();
+  readonly #held = new Map<string, HeldMessage>();
 
   constructor(screen: Screen) {
     this.#screen = screen;
@@ -57,12 +57,12 @@ export class Leases {
   }
 
   /** The received messages of a queue or subscription, newest first. */
-  of({ name }: Group): Message[] {
+  of({ name }: GroupName): Message[] {
     return [...this.#held.values()].flatMap(({ group, message }) => (group.name === name ? [message] : [])).reverse();
   }
 
   /** Leases messages, and holds them. */
-  async take(group: Group, request: { max: number; waitMs?: number }, call: CallOptions = {}): Promise<Message[]> {
+  async take(group: GroupName, request: { max: number; waitMs?: number }, call: CallOptions = {}): Promise<Message[]> {
     const { client } = this.#connection.broker;
     const { messages } = group.noun === 'queue' ? client.queues : client.subscriptions;
     return (await messages.receive(group.name, { ...request, consumer }, call)).map((delivery) => {
@@ -76,7 +76,7 @@ export class Leases {
   }
 
   /** Receives one message, and returns its id. `showsPayload` is for a view without a list of messages. */
-  async receive(group: Group, signal: AbortSignal, showsPayload = false): Promise<string | undefined> {
+  async receive(group: GroupName, signal: AbortSignal, showsPayload = false): Promise<string | undefined> {
     const { activity, client, connection } = this.#screen;
     const { noun, name } = group;
     const requestId = randomUUID();
@@ -93,7 +93,7 @@ export class Leases {
   }
 
   /** Acks or releases messages, and returns the ones whose lease was still valid. */
-  async settle(group: Group, how: 'ack' | 'release', messages: readonly Message[]): Promise<Message[]> {
+  async settle(group: GroupName, how: 'ack' | 'release', messages: readonly Message[]): Promise<Message[]> {
     if (messages.length === 0) return [];
     const leases = messages.map(({ lease }) => lease!);
     // After a release that fails, the leases end by themselves.
@@ -104,11 +104,11 @@ export class Leases {
   }
 
   /** Gives back the held messages of a group without counting an attempt. Returns their number. */
-  async releaseAll(group: Group): Promise<number> {
+  async releaseAll(group: GroupName): Promise<number> {
     return (await this.settle(group, 'release', this.of(group).slice(0, limits.settleMax))).length;
   }
 
-  async extendAll(group: Group, leaseMs: number): Promise<void> {
+  async extendAll(group: GroupName, leaseMs: number): Promise<void> {
     const extend = this.of(group).map(({ lease }) => ({ lease: lease!, leaseMs }));
     if (extend.length === 0) return;
     const results = await groupClient(this.#connection.broker, group).settle({ extend }, { timeoutMs: leaseMs });
@@ -116,7 +116,7 @@ export class Leases {
   }
 
   /** Puts the user's messages at the start of the node's list of leases. A complete list also shows which are lost. */
-  merge(group: Group, listed: readonly Message[], isComplete: boolean): Message[] {
+  merge(group: GroupName, listed: readonly Message[], isComplete: boolean): Message[] {
     const own = this.of(group).filter(({ id }) => {
       const row = listed.find((each) => each.id === id);
       return row === undefined ? !isComplete : row.consumer === consumer;
@@ -126,7 +126,7 @@ export class Leases {
 
   /** The actions that settle the user's own leases among `messages`. */
   actions(
-    group: Group,
+    group: GroupName,
     messages: readonly Message[],
     onDone?: () => void,
     ifNotHeld = 'Receive a message first: press r.',
@@ -160,7 +160,7 @@ export class Leases {
     }
   }
 
-  #hold(group: Group, message: Message): void {
+  #hold(group: GroupName, message: Message): void {
     const { activity } = this.#screen;
     const { id, lease = '', leaseUntil = '' } = message;
     const expire = (): void => {

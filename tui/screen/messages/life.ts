@@ -5,7 +5,7 @@ import { eventText, progressText, reasonText } from '../../text/event-text.ts';
 import { shortDurationText, timeLeftText, timeOfDayText, zoneSuffix } from '../../text/numbers.ts';
 import { resultText } from '../../text/payload-text.ts';
 import { errorText } from '../connection.ts';
-import type { CallOptions } from '../polls.ts';
+import type { PollCall } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { hanging } from '../terminal/facts.ts';
 import { type Line, span } from '../terminal/line.ts';
@@ -70,7 +70,7 @@ function eventLines({ events = [], eventsMissing }: Delivery, day: string, stem:
 
 /** The MQTT clients that get the messages of an address, or of `TOPIC/#`. An older node answers with an `error`. */
 export function mqttReceivers(screen: Screen, receives: string, limit: number) {
-  const fetch = (call: CallOptions) => screen.client.clients.list({ receives, limit, part: 'first' }, call);
+  const fetch = (call: PollCall) => screen.client.clients.list({ receives, limit, part: 'first' }, call);
   const { value, error } = screen.read(`receivers ${limit} ${receives}`, fetch, { everyMs: 3_000, delayMs: 100 });
   if (value === undefined) return error === undefined ? undefined : { clients: [], more: 0, error };
   return { clients: value.clients, more: Math.max(0, (value.total ?? 0) - limit) };
@@ -93,7 +93,7 @@ function clientTexts(screen: Screen, { address, publishedAt }: Message, limit: n
 
 /** Polls the state of an address's newest message. The poll outlives the message, so the pane does not flicker. */
 function readLatest(screen: Screen, { id, address }: Message) {
-  const fetch = async (call: CallOptions) => (await screen.client.messages.status(id, call)).groups;
+  const fetch = async (call: PollCall) => (await screen.client.messages.status(id, call)).groups;
   const { value, error } = screen.read(`latest ${address}`, fetch, { delayMs: 100 });
   return { deliveries: value, result: undefined, error };
 }

@@ -34,7 +34,7 @@ interface MessageRequest {
 }
 
 /** Loads a list of messages page by page, and keeps it current. A long search shows its matches as they come. */
-export class Loader {
+export class MessageLoader {
   /** Whether the node has messages, or matches, that are not loaded. */
   hasMore = false;
   hasFailed = false;

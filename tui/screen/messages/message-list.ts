@@ -18,7 +18,7 @@ import { clickable, type Line, lineText, lineWidth, span } from '../terminal/lin
 import type { Token } from '../terminal/theme.ts';
 import { headLines, type MessageActions, openInspector, payloadActions } from './inspector.ts';
 import { lifeLines } from './life.ts';
-import type { Loader } from './loader.ts';
+import type { MessageLoader } from './loader.ts';
 import { attemptsOf, errorOf, keyOrderText, type Message } from './message.ts';
 import { previewLines } from './payload.ts';
 import { PayloadColumns } from './payload-columns.ts';
@@ -27,7 +27,7 @@ import { PayloadColumns } from './payload-columns.ts';
 export type ParentList<Row> = Pick<List<Row>, 'selected' | 'isLoading'>;
 
 interface MessageListSpec extends Omit<Extract<ListSpec<Message>, { rows: unknown }>, 'id' | 'columns' | 'actions'> {
-  readonly loader?: Loader;
+  readonly loader?: MessageLoader;
   readonly parent?: ParentList<unknown>;
   /** The columns between the id and the key. */
   columns(): readonly Column<Message>[];

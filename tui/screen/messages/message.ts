@@ -23,12 +23,12 @@ export function toMessage(json: MessageJson): Message {
 }
 
 /** A queue or subscription, as the commands name it. */
-export interface Group {
+export interface GroupName {
   readonly noun: 'queue' | 'sub';
   readonly name: string;
 }
 
-export const groupClient = ({ client }: Pick<Screen, 'client'>, { noun, name }: Group) =>
+export const groupClient = ({ client }: Pick<Screen, 'client'>, { noun, name }: GroupName) =>
   noun === 'queue' ? client.queue(name) : client.subscription(name);
 
 /** Whether a partition of a queue or subscription has no leader. Its counts are unknown then. */

@@ -3,7 +3,7 @@ import { sleep } from '../../client/internal.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
-import { type Group, groupClient, type Message, messageMatcher, toMessage } from './message.ts';
+import { type GroupName, groupClient, type Message, messageMatcher, toMessage } from './message.ts';
 
 const rowsMax = 100;
 /** The number of messages in one second after which the rest is skipped. A message counts once more for each 10 kB. */
@@ -19,7 +19,7 @@ export function isFlowing(group: Queue | Subscription, seconds: number): boolean
 }
 
 /** The newest messages that pass through a queue or subscription. They come from its feed, which takes none. */
-export class Passing {
+export class FlowingMessages {
   /** Whether messages were skipped, because there were too many. */
   isSample = false;
   /** The last queue or subscription that the user was not allowed to watch. */
@@ -36,7 +36,7 @@ export class Passing {
   }
 
   /** Returns the messages, newest first. The feed stays open for as long as each frame reads it. */
-  read(group: Group, perSecond: number, search: string, isPaused: boolean): Reading<readonly Message[]> {
+  read(group: GroupName, perSecond: number, search: string, isPaused: boolean): Reading<readonly Message[]> {
     if (group.name !== this.#name) {
       this.#name = group.name;
       this.#rows = [];
@@ -72,7 +72,7 @@ export class Passing {
   }
 
   /** A busy feed is closed after each share of messages. The next one starts at the newest, so none is fetched in vain. */
-  async #follow(group: Group, perSecond: number, options: { signal: AbortSignal; onOpen(): void }): Promise<void> {
+  async #follow(group: GroupName, perSecond: number, options: { signal: AbortSignal; onOpen(): void }): Promise<void> {
     const pauseMs = Math.min(500, (500 * perSecondMax) / perSecond);
     while (!options.signal.aborted) {
       let weight = 0;

@@ -50,14 +50,14 @@ function firstTokens(json: Buffer, length: number): string[] {
 }
 
 /** The values of a payload by their paths, such as `ENERGY.Power`. A payload that is no JSON object has the path ''. */
-type Fields = ReadonlyMap<string, string>;
+type PayloadFields = ReadonlyMap<string, string>;
 
 const fieldsMax = 24;
 const tokensMax = 2_000;
 const valueLengthMax = 600;
-const knownFields = new WeakMap<Buffer, Fields>();
+const knownFields = new WeakMap<Buffer, PayloadFields>();
 
-export function fieldsOf(message: Message): Fields {
+export function fieldsOf(message: Message): PayloadFields {
   const { bytes } = message;
   if (knownFields.has(bytes)) return knownFields.get(bytes)!;
   const [format] = formatsOf(message);

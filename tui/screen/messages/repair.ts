@@ -6,7 +6,7 @@ import { counted } from '../../text/numbers.ts';
 import type { Action } from '../page.ts';
 import { runVerb, type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import type { Group, Message } from './message.ts';
+import type { GroupName, Message } from './message.ts';
 import { formatsOf } from './payload.ts';
 
 export const idsOf = (messages: readonly Message[]): string => messages.map(({ id }) => id).join('\n');
@@ -18,7 +18,7 @@ export const selectionOf = (messages: readonly Message[]): Values => ({
 });
 
 /** A redrive of several dead letters. It asks for a rate, and runs in the background. */
-export function redriveMany({ noun, name }: Group, what: string, values: Values = {}, note = ''): VerbUse {
+export function redriveMany({ noun, name }: GroupName, what: string, values: Values = {}, note = ''): VerbUse {
   const form = { title: 'Redrive', text: `Redrive ${what} of ${name}?${note && `\n${note}`}`, fields: ['rate'] };
   return {
     verb: `${noun} redrive`,
@@ -33,7 +33,7 @@ export function redriveMany({ noun, name }: Group, what: string, values: Values 
 /** The actions on messages of a queue or subscription. `alternatives` are further answers to "Delete?". */
 export function repairActions(
   screen: Screen,
-  group: Group,
+  group: GroupName,
   messages: readonly Message[],
   { onDone = () => {}, alternatives = [] }: { onDone?: (() => void) | undefined; alternatives?: readonly VerbUse[] },
 ): Action[] {

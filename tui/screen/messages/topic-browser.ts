@@ -4,12 +4,12 @@ import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { feedAction, pathColumn } from './feed.ts';
-import { Loader } from './loader.ts';
+import { MessageLoader } from './loader.ts';
 import { messageMatcher, toMessage } from './message.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { sendCopyAction } from './repair.ts';
 
-type Tab = 'newest' | 'oldest' | 'retained' | `from ${string}`;
+type TopicTab = 'newest' | 'oldest' | 'retained' | `from ${string}`;
 
 const noMessages = { value: [] };
 
@@ -23,13 +23,13 @@ export class TopicBrowser {
   readonly pane: MessageList;
   readonly #screen: Screen;
   readonly #parent: ParentList<Topic>;
-  readonly #loader: Loader;
-  #choice: { readonly name: string; readonly tab: Tab } | undefined;
+  readonly #loader: MessageLoader;
+  #choice: { readonly name: string; readonly tab: TopicTab } | undefined;
 
   constructor(screen: Screen, parent: ParentList<Topic>) {
     this.#screen = screen;
     this.#parent = parent;
-    this.#loader = new Loader(screen);
+    this.#loader = new MessageLoader(screen);
     this.pane = new MessageList(screen, {
       title: (width) => this.#tabs().title(width),
       noun: 'message',
@@ -63,7 +63,7 @@ export class TopicBrowser {
     return this.#parent.selected?.name ?? '';
   }
 
-  get #tab(): Tab {
+  get #tab(): TopicTab {
     if (this.#choice?.name !== this.#name) this.#choice = undefined;
     return this.#choice?.tab ?? 'newest';
   }
@@ -77,7 +77,7 @@ export class TopicBrowser {
     // The node searches only from the oldest message on.
     const open = this.#tab === 'newest' && this.pane.search !== '' ? 'oldest' : this.#tab;
     const counts = { newest: undefined, oldest: undefined, [open]: undefined, ...(retained ? { retained } : {}) };
-    return messageTabs<Tab>(counts, open, (tab) => {
+    return messageTabs<TopicTab>(counts, open, (tab) => {
       this.pane.search = '';
       this.#choice = { name: this.#name, tab };
     });

@@ -9,7 +9,7 @@ import { textWidth, truncateText } from './text.ts';
 export type Samples = readonly (number | null)[];
 
 /** One direction of traffic. */
-interface Series {
+interface ChartSeries {
   readonly name: 'in' | 'out';
   readonly perSecond: number;
   readonly samples: Samples;
@@ -19,7 +19,7 @@ const highest = (samples: Samples): number => Math.max(0, ...samples.map((sample
 const lastOf = (samples: Samples, count: number): Samples =>
   Array.from({ length: count }, (_, index) => samples[samples.length - count + index] ?? null);
 
-const topOf = (series: readonly Series[], seconds: number): number =>
+const topOf = (series: readonly ChartSeries[], seconds: number): number =>
   highest(series.flatMap(({ samples }) => lastOf(samples, seconds)));
 
 /** The height of a sample, from 0 to `highestLevel`. Only zero is at the bottom, so that any traffic shows. */
@@ -39,7 +39,7 @@ export function minuteSparkline(samples: Samples): string {
 }
 
 /** Rates in one row, each with a chart of `seconds` bars. The charts share one scale. */
-export function rateLine(series: readonly Series[], seconds: number): Line {
+export function rateLine(series: readonly ChartSeries[], seconds: number): Line {
   const top = topOf(series, seconds);
   return series.flatMap(({ name, perSecond, samples }) => [
     span(`  ${name} `, 'muted'),
@@ -200,7 +200,7 @@ interface Rates {
   readonly outPerSecond: number;
 }
 
-export const inAndOut = (rates: Rates, traffic: Record<'in' | 'out', Samples> | undefined): Series[] => [
+export const inAndOut = (rates: Rates, traffic: Record<'in' | 'out', Samples> | undefined): ChartSeries[] => [
   { name: 'in', perSecond: rates.inPerSecond, samples: traffic?.in ?? [] },
   { name: 'out', perSecond: rates.outPerSecond, samples: traffic?.out ?? [] },
 ];

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from 'react';
 import { CommandError } from '../../commands/command-error.ts';
 import type { Frame } from '../frame.ts';
 import type { ScreenOptions, Terminal } from '../screen.ts';
-import { Session } from '../session.ts';
+import { ScreenSession } from '../session.ts';
 import { views } from '../views/views.ts';
 import { copyToClipboard } from './clipboard.ts';
 import { FullScreen } from './components/full-screen.tsx';
@@ -12,7 +12,7 @@ import { mouseEvents, splitKeys } from './input.ts';
 import { InterruptMute } from './interrupt-mute.ts';
 import { backgroundQuery, lookOf, withoutAnswer } from './look.ts';
 
-export interface RunOptions extends ScreenOptions {
+export interface RunScreenOptions extends ScreenOptions {
   readonly noMouse?: boolean | undefined;
   /** Prints a sentence after the screen has closed. */
   readonly note: (sentence: string) => void;
@@ -27,7 +27,7 @@ interface InkLink {
 }
 
 /** Runs the screen until the user quits. The terminal is restored however the screen ends. */
-export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
+export async function runScreen(options: RunScreenOptions): Promise<'quit' | 'keep'> {
   const ending = Promise.withResolvers<'quit' | 'keep'>();
   const ink: InkLink = { show: () => {}, suspend: (work) => work() };
   const mute = new InterruptMute();
@@ -36,7 +36,7 @@ export async function runScreen(options: RunOptions): Promise<'quit' | 'keep'> {
     copy: (bytes) => copyToClipboard(bytes, stdout, process.env),
     lend: (work) => ink.suspend(() => lend(modes, mute, work)),
   };
-  const session = new Session(
+  const session = new ScreenSession(
     views,
     options,
     terminal,
@@ -94,7 +94,7 @@ function soon(show: (frame: Frame) => void): (frame: Frame) => void {
 }
 
 interface AppProps {
-  readonly session: Session;
+  readonly session: ScreenSession;
   readonly ink: InkLink;
   readonly mute: InterruptMute;
 }
@@ -132,7 +132,7 @@ function App({ session, ink, mute }: AppProps) {
   );
 }
 
-function resize(session: Session): void {
+function resize(session: ScreenSession): void {
   session.screen.size = { width: stdout.columns || 80, height: stdout.rows || 24 };
   session.update();
 }
@@ -141,7 +141,7 @@ function resize(session: Session): void {
  * Switches the modes that Ink does not know. Line wrap is off, so that a character of unexpected width cannot shift the
  * rows below. Mouse reports are read here, because Ink drops them.
  */
-function terminalModes(session: Session, hasMouse: boolean) {
+function terminalModes(session: ScreenSession, hasMouse: boolean) {
   const onData = (data: Buffer | string): void => {
     session.splitKeys.noteBytes(String(data));
     const events = mouseEvents(String(data));
@@ -180,7 +180,7 @@ async function lend(
 }
 
 /** Listens for signals, resizing, a closed terminal and uncaught errors. Returns a function that stops listening. */
-function listen(session: Session, fail: (error: unknown) => void): () => void {
+function listen(session: ScreenSession, fail: (error: unknown) => void): () => void {
   const signalled = (signal: string) => fail(new CommandError('interrupted', `${signal} ended the screen.`));
   const gone = (error?: Error) =>
     fail(new CommandError('failure', `The terminal has gone: ${error?.message ?? 'its input has ended'}.`));
@@ -203,7 +203,7 @@ function listen(session: Session, fail: (error: unknown) => void): () => void {
 }
 
 /** Shows this process's stderr in the status line and the log, because it would tear the screen. Returns the undo. */
-function holdStderr({ screen: { activity } }: Session): () => void {
+function holdStderr({ screen: { activity } }: ScreenSession): () => void {
   if (!stderr.isTTY) return () => {};
   const { write } = stderr;
   stderr.write = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {

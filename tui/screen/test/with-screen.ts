@@ -5,8 +5,8 @@ import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { Chasqui } from '../../client/client.ts';
 import { type NodeUnderTest, withNodeAndClient } from '../../client/test/with-node.ts';
 import type { Frame } from '../frame.ts';
-import type { Screen, ScreenOptions, View } from '../screen.ts';
-import { Session } from '../session.ts';
+import type { Screen, ScreenOptions, ScreenView } from '../screen.ts';
+import { ScreenSession } from '../session.ts';
 import { plainText, styledText } from '../terminal/components/picture-text.tsx';
 import type { KeyEvent } from '../terminal/input.ts';
 import { lineText, lineWidth } from '../terminal/line.ts';
@@ -14,7 +14,7 @@ import { views } from '../views/views.ts';
 import { inTimeZone } from './in-time-zone.ts';
 
 export interface Setup extends Partial<ScreenOptions> {
-  readonly views?: readonly View[];
+  readonly views?: readonly ScreenView[];
   /** Replaces times, rates and ports in the node's answers with fixed ones, for recorded frames. */
   readonly isSteady?: boolean;
 }
@@ -29,7 +29,7 @@ export const clickableText = ({ rows }: Frame): string => rows.map((line) => lin
 
 /** A screen of 120×40 without a terminal. */
 export class TestScreen implements AsyncDisposable {
-  readonly session: Session;
+  readonly session: ScreenSession;
   readonly screen: Screen;
   readonly copied: string[] = [];
   quitReason: string | undefined;
@@ -46,7 +46,7 @@ export class TestScreen implements AsyncDisposable {
       },
     };
     const options = { client, contextName: 'local', undoMs: 1, ...setup };
-    this.session = new Session(setup.views ?? views, options, terminal, (frame) => {
+    this.session = new ScreenSession(setup.views ?? views, options, terminal, (frame) => {
       this.frame = frame;
     });
     this.screen = this.session.screen;

@@ -5,11 +5,11 @@ import { type Listed, type ListWindow, listWindow } from '../../operations/lists
 import { bytesText } from '../../text/numbers.ts';
 import { isCommandName } from '../dialogs/command-names.ts';
 import { type Column, nameColumn, nothing } from '../lists/columns.ts';
-import type { List, WindowQuery } from '../lists/list.ts';
+import type { List, RowsQuery } from '../lists/list.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import type { MessageList } from '../messages/message-list.ts';
 import type { Action, Page, Placed } from '../page.ts';
-import type { CallOptions } from '../polls.ts';
+import type { PollCall } from '../polls.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, clamp, splitColumns, splitRows } from '../terminal/box.ts';
@@ -19,7 +19,7 @@ import { type Details, detailsBox } from './queues/details.ts';
 export type { Details };
 
 export type Noun = keyof Listed;
-type Resource = Listed[Noun];
+type ListedResource = Listed[Noun];
 
 export const words = { queue: 'queue', sub: 'subscription', topic: 'topic' } as const;
 
@@ -30,8 +30,8 @@ export const showResource = (screen: Screen, noun: Noun, name: string | undefine
 export async function fetchWindow<N extends Noun>(
   screen: Screen,
   noun: N,
-  query: WindowQuery,
-  call: CallOptions,
+  query: RowsQuery,
+  call: PollCall,
 ): Promise<ListWindow<Listed[N]>> {
   const { problem } = parseListSearch(query.search);
   if (problem) throw new Error(problem);
@@ -45,7 +45,7 @@ export async function fetchWindow<N extends Noun>(
 const lowered = (bars: string): string => bars.replace(/[▃-█]/g, (bar) => '▂▃▄▄▅▅'[bar.charCodeAt(0) - 0x2583]!);
 
 export const resourceColumns = {
-  name: nameColumn<Resource>(({ name }) => name, { sort: 'name' }),
+  name: nameColumn<ListedResource>(({ name }) => name, { sort: 'name' }),
   bytes: {
     title: 'bytes',
     align: 'right',
@@ -69,7 +69,7 @@ export const resourceColumns = {
     text: ({ options }) => options.description ?? '',
     token: () => 'muted',
   },
-} satisfies Record<string, Column<Resource>>;
+} satisfies Record<string, Column<ListedResource>>;
 
 export const createAction = (screen: Screen, noun: Noun, values = {}): Action =>
   verbAction(screen, {
@@ -87,7 +87,7 @@ export const createAction = (screen: Screen, noun: Noun, values = {}): Action =>
 export function namesFor(screen: Screen, noun: Noun, typed: string): readonly string[] {
   const search = typed.replace(new RegExp(`^(${noun}|${words[noun]}) +`), '');
   if (!/^[\w. -]+$/.test(search)) return [];
-  const find = async (call: CallOptions): Promise<string[]> => {
+  const find = async (call: PollCall): Promise<string[]> => {
     const { items, total } = await listWindow(screen.client, noun, { search, sort: 'name', limit: 20 }, call);
     const exact =
       total > items.length
@@ -110,7 +110,7 @@ export const resourceCommands = (screen: Screen, noun: Noun, typed: string): Act
 ];
 
 /** A list above the details and the messages of its selected row. */
-export function resourcePage<Row extends Resource>(
+export function resourcePage<Row extends ListedResource>(
   screen: Screen,
   parts: {
     list: List<Row>;

@@ -1,4 +1,4 @@
-import type { View } from '../screen.ts';
+import type { ScreenView } from '../screen.ts';
 import { clientsView } from './clients/clients.ts';
 import { clusterView } from './cluster/cluster.ts';
 import { contextsView } from './contexts/contexts.ts';
@@ -10,7 +10,7 @@ import { topicsView } from './topics/topics.ts';
 import { usersView } from './users/users.ts';
 
 /** The tabs. A view's position is its key. `--view` has its own list of their names, in tui/commands/ui/views.ts. */
-export const views: readonly View[] = [
+export const views: readonly ScreenView[] = [
   homeView,
   queuesView,
   topicsView,

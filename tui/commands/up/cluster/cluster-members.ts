@@ -5,7 +5,7 @@ import { secretVariable } from '../../serve/cluster-options.ts';
 import type { ServeSettings } from '../../serve/node-options.ts';
 import { serveArguments } from '../serve-command.ts';
 import { type ChildNode, startChild } from '../start-child.ts';
-import type { Secret } from './plan-cluster.ts';
+import type { ClusterSecret } from './plan-cluster.ts';
 
 export interface Member {
   readonly settings: ServeSettings;
@@ -13,7 +13,7 @@ export interface Member {
 }
 
 interface MembersOptions {
-  readonly secret: Secret;
+  readonly secret: ClusterSecret;
   /** Reports to the user that a node of the local cluster exited unexpectedly. */
   readonly lost: (...sentences: readonly string[]) => void;
   /** Records the process id of a restarted node as soon as it is spawned, before it is ready. */
@@ -131,7 +131,7 @@ function atOldAddresses({ settings, node: { addresses } }: Member): ServeSetting
 }
 
 /** The command line that starts a node with these settings. */
-function restartCommand(settings: ServeSettings, secret: Secret): string {
+function restartCommand(settings: ServeSettings, secret: ClusterSecret): string {
   const words = ['chasqui', ...serveArguments(settings)];
   if ('file' in secret) return [...words, `--cluster-secret-file=${secret.file}`].map(shellWord).join(' ');
   return [`${secretVariable}=…`, ...words.map(shellWord)].join(' ');

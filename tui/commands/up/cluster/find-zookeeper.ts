@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import type { CommandContext } from '../../command.ts';
 import { CommandError, usageError } from '../../command-error.ts';
+import type { Env } from '../../shell/shell.ts';
 import {
   type DebianMachine,
   installDebianPackages,
@@ -16,8 +17,6 @@ export interface ZooKeeperProgram {
   readonly java: string;
   readonly classPath: string;
 }
-
-type Env = CommandContext['shell']['env'];
 
 interface Machine extends DebianMachine {
   readonly canInstall: boolean;

@@ -1,13 +1,12 @@
 import { join } from 'node:path';
 import { optionName } from '../../../text/option-text.ts';
-import type { CommandContext } from '../../command.ts';
 import { usageError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';
 import { type NodeOptions, nodeOptions, nodeSettings, type ServeSettings } from '../../serve/node-options.ts';
 import { variableName } from '../../serve/node-variables.ts';
+import type { Env } from '../../shell/shell.ts';
 import { localMqttAddress, localSqsAddresses } from '../plan-node.ts';
 
-type Env = CommandContext['shell']['env'];
 type Key = keyof NodeOptions;
 
 /** The nodes that `up --nodes` starts. */
@@ -21,11 +20,11 @@ export interface ClusterPlan {
   readonly secret: string | undefined;
   /** Environment variables that are ignored because they apply to a single node. */
   readonly unused: readonly string[];
-  settings(name: string, coordinator: string, secret: Secret): ServeSettings;
+  settings(name: string, coordinator: string, secret: ClusterSecret): ServeSettings;
 }
 
 /** The cluster secret, as a file path or a value. */
-export type Secret = { readonly file: string } | { readonly value: string };
+export type ClusterSecret = { readonly file: string } | { readonly value: string };
 
 export const nodesMax = 7;
 

@@ -12,7 +12,7 @@ import { startChild } from '../start-child.ts';
 import { ClusterMembers, type Member } from './cluster-members.ts';
 import type { ClusterClaim, NodePlace, ServingCluster } from './cluster-note.ts';
 import { provideZooKeeper } from './find-zookeeper.ts';
-import type { ClusterPlan, Secret } from './plan-cluster.ts';
+import type { ClusterPlan, ClusterSecret } from './plan-cluster.ts';
 import { keepZooKeeper, type LocalZooKeeper, startZooKeeper } from './start-zookeeper.ts';
 
 /** Timeout for starting all nodes, long enough for a busy machine. */
@@ -28,7 +28,7 @@ export interface LocalCluster {
   release(): Promise<void>;
 }
 
-interface StartOptions {
+interface StartClusterOptions {
   readonly plan: ClusterPlan;
   readonly claim: ClusterClaim;
   readonly context: CommandContext;
@@ -40,7 +40,7 @@ interface StartOptions {
  * Starts the cluster and waits until all nodes are ready. On failure it stops every process again.
  * @throws CommandError, or the reason of the signal
  */
-export async function startCluster(options: StartOptions): Promise<LocalCluster> {
+export async function startCluster(options: StartClusterOptions): Promise<LocalCluster> {
   const { plan, context } = options;
   const secret = await secretOf(plan);
   const zookeeper = plan.coordinator === undefined ? await startOwnZooKeeper(options) : undefined;
@@ -59,12 +59,12 @@ export async function startCluster(options: StartOptions): Promise<LocalCluster>
   }
 }
 
-async function secretOf({ secret, secretFile, data }: ClusterPlan): Promise<Secret> {
+async function secretOf({ secret, secretFile, data }: ClusterPlan): Promise<ClusterSecret> {
   if (secretFile === undefined && secret !== undefined) return { value: secret };
   return { file: secretFile ?? (await ensureClusterSecret(data)) };
 }
 
-async function startOwnZooKeeper({ plan, claim, context }: StartOptions): Promise<LocalZooKeeper> {
+async function startOwnZooKeeper({ plan, claim, context }: StartClusterOptions): Promise<LocalZooKeeper> {
   const program = provideZooKeeper(context);
   context.note('waiting for ZooKeeper');
   const zookeeper = await startZooKeeper({
@@ -79,7 +79,7 @@ async function startOwnZooKeeper({ plan, claim, context }: StartOptions): Promis
 
 function startingAgain(
   first: LocalZooKeeper,
-  { claim, context, lost }: StartOptions,
+  { claim, context, lost }: StartClusterOptions,
 ): Parameters<typeof keepZooKeeper>[1] {
   return {
     tell: lost,
@@ -99,8 +99,8 @@ function startingAgain(
  */
 async function startNodes(
   all: readonly ServeSettings[],
-  secret: Secret,
-  { claim, context }: StartOptions,
+  secret: ClusterSecret,
+  { claim, context }: StartClusterOptions,
 ): Promise<Member[]> {
   const givingUp = new AbortController();
   const late = setTimeout(() => givingUp.abort(tooLate(all)), startMs);
@@ -163,14 +163,14 @@ function describe(coordinator: string, members: readonly Member[], zookeeper?: L
 
 interface Processes {
   readonly members: readonly Member[];
-  readonly secret: Secret;
+  readonly secret: ClusterSecret;
   readonly zookeeper: ReturnType<typeof keepZooKeeper> | undefined;
 }
 
 function keepAll(
   serving: ServingCluster,
   { members: first, secret, zookeeper }: Processes,
-  { claim, lost }: StartOptions,
+  { claim, lost }: StartClusterOptions,
 ): LocalCluster {
   const members = new ClusterMembers(first, {
     secret,

@@ -126,14 +126,14 @@ async function ask(port: number): Promise<string> {
   return answer;
 }
 
-interface Keeping {
+interface ZooKeeperHooks {
   /** Restarts ZooKeeper at the same address, the only one that the nodes know. Rejects on failure or abort. */
   readonly startAgain: (signal: AbortSignal) => Promise<LocalZooKeeper>;
   readonly tell: (sentence: string) => void;
 }
 
 /** Restarts ZooKeeper whenever it exits. Without it, a failed node's partitions get no new leaders. */
-export function keepZooKeeper(first: LocalZooKeeper, { startAgain, tell }: Keeping) {
+export function keepZooKeeper(first: LocalZooKeeper, { startAgain, tell }: ZooKeeperHooks) {
   return keepRunning(first, {
     startAgain,
     hasEnded: (why) => tell(`ZooKeeper is down and will restart; the nodes continue: ${why}`),

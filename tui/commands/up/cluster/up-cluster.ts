@@ -7,7 +7,7 @@ import type { CommandContext } from '../../command.ts';
 import { openClient } from '../../connection/open-client.ts';
 import { noteServing } from '../../serve/serving-text.ts';
 import { hasScreen } from '../../shell/shell.ts';
-import { openScreen, type Shown } from '../../ui/open-screen.ts';
+import { openScreen, type ScreenFlags } from '../../ui/open-screen.ts';
 import { localContextFor, saveLocalContext, shellsNote } from '../local-context.ts';
 import { isReady, readNote } from '../local-node.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
@@ -19,7 +19,7 @@ import { type LocalCluster, startCluster } from './start-cluster.ts';
 type Rows = AsyncGenerator<ClusterRow, void, undefined>;
 
 /** Starts a local cluster or attaches to a running one. Opens the terminal UI if there is a terminal. */
-export async function* upCluster(plan: ClusterPlan, context: CommandContext, shown: Shown): Rows {
+export async function* upCluster(plan: ClusterPlan, context: CommandContext, shown: ScreenFlags): Rows {
   for (const name of plan.unused) context.note(`${name} is for one node: it is not used here`);
   const found = await attachOrClaim(plan.data, context);
   if (found instanceof ClusterClaim) yield* upOwnCluster(plan, found, context, shown);
@@ -31,7 +31,7 @@ export async function* upAttached(
   held: HeldCluster,
   { data, names }: { readonly data: string; readonly names?: readonly string[] },
   context: CommandContext,
-  shown: Shown,
+  shown: ScreenFlags,
 ): Rows {
   context.note(`A cluster runs on this data folder already, started by process ${held.pid}.`);
   if (names !== undefined && names.length !== held.nodes.length) {
@@ -42,7 +42,12 @@ export async function* upAttached(
   else yield* announced(row, context);
 }
 
-async function* upOwnCluster(plan: ClusterPlan, claim: ClusterClaim, context: CommandContext, shown: Shown): Rows {
+async function* upOwnCluster(
+  plan: ClusterPlan,
+  claim: ClusterClaim,
+  context: CommandContext,
+  shown: ScreenFlags,
+): Rows {
   const { data } = plan;
   const onScreen = hasScreen(context.shell);
   const losses: string[] = [];
@@ -108,7 +113,7 @@ async function saveContext(row: ClusterRow, context: CommandContext): Promise<Cl
 /** Runs the screen. Returns whether the user wants the cluster to keep running. */
 async function showScreen(
   row: ClusterRow,
-  shown: Shown & { readonly nodeNote: string; readonly nodesHere?: NodesHere; readonly startedHere?: 'cluster' },
+  shown: ScreenFlags & { readonly nodeNote: string; readonly nodesHere?: NodesHere; readonly startedHere?: 'cluster' },
   context: CommandContext,
 ): Promise<boolean> {
   const { shell, common, note } = context;

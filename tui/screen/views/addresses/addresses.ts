@@ -5,13 +5,13 @@ import { hasCode } from '../../../operations/has-code.ts';
 import { paceText, shortDurationText, thousandsText } from '../../../text/numbers.ts';
 import { incompleteText } from '../../../text/route-text.ts';
 import { type Column, nothing, plainTable } from '../../lists/columns.ts';
-import { List, type WindowQuery } from '../../lists/list.ts';
+import { List, type RowsQuery } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { feedAction } from '../../messages/feed.ts';
 import { lifeLines } from '../../messages/life.ts';
 import { summaryLine, summaryOf } from '../../messages/payload.ts';
 import { type Action, type Page, type Placed, withSpare } from '../../page.ts';
-import type { CallOptions } from '../../polls.ts';
+import type { PollCall } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 import { type Area, type Box, type Size, splitColumns, splitRows } from '../../terminal/box.ts';
@@ -65,7 +65,7 @@ function columnsOf({ connection }: Screen, earlier: readonly AddressRow[] = []):
 }
 
 function readRows(screen: Screen, query: AddressesQuery): readonly AddressRow[] {
-  const fetch = async (call: CallOptions, tries = 1): Promise<AddressPage> => {
+  const fetch = async (call: PollCall, tries = 1): Promise<AddressPage> => {
     const page = await screen.client.topics.addresses(query, call);
     return page.total === 0 && page.incomplete === 'reading' && tries < 50 ? fetch(call, tries + 1) : page;
   };
@@ -162,7 +162,7 @@ export class AddressesPage implements Page {
   }
 
   /** The query fields that say which rows the tree has. When a search ends, the branches above the cursor open. */
-  #shape(search: string, at: WindowQuery['at']) {
+  #shape(search: string, at: RowsQuery['at']) {
     const levels = this.#wasSearch && search === '' && typeof at === 'object' ? at.around.split('/') : [];
     for (let depth = 1; depth < levels.length; depth++) this.#choose(levels.slice(0, depth).join('/'), true);
     this.#wasSearch = search !== '';

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { lineText } from '../../terminal/line.ts';
 import { inTimeZone } from '../../test/in-time-zone.ts';
-import { type Value, valueLines } from './values.ts';
+import { type AddressValue, valueLines } from './values.ts';
 
 const noon = Date.parse('2030-01-01T12:00:00Z');
 
@@ -12,7 +12,7 @@ function draw(height: number, ...payloads: [second: number, payload: object][]):
   const values = payloads.map(([second, payload]) => {
     const bytes = Buffer.from(JSON.stringify(payload));
     const publishedAt = new Date(noon + 1_000 * second).toISOString();
-    return { publishedAt, bytes, size: bytes.length, contentType: '', isJson: false } as Value;
+    return { publishedAt, bytes, size: bytes.length, contentType: '', isJson: false } as AddressValue;
   });
   return valueLines(values.reverse(), { width: 60, height }).map((line) => lineText(line).trimEnd());
 }

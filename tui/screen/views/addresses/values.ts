@@ -8,14 +8,14 @@ import { type Line, span } from '../../terminal/line.ts';
 import { fitText, textWidth } from '../../terminal/text.ts';
 
 /** A message of an address. If `size` is more than its bytes, the node has cut the payload. */
-export type Value = Message & { readonly size: number };
+export type AddressValue = Message & { readonly size: number };
 
-const decoded = new WeakMap<AddressRow, Value[]>();
+const decoded = new WeakMap<AddressRow, AddressValue[]>();
 
 /** The latest messages of a row, newest first. */
-export function valuesOf(row: AddressRow): Value[] {
+export function valuesOf(row: AddressRow): AddressValue[] {
   const { address, values } = row;
-  const decode = ({ payloadBase64, ...fields }: (typeof values)[number]): Value => ({
+  const decode = ({ payloadBase64, ...fields }: (typeof values)[number]): AddressValue => ({
     ...fields,
     address,
     contentType: '',
@@ -27,10 +27,10 @@ export function valuesOf(row: AddressRow): Value[] {
 }
 
 const fieldsMax = 200;
-const knownFields = new WeakMap<Value, Map<string, string>>();
+const knownFields = new WeakMap<AddressValue, Map<string, string>>();
 
 /** The first fields of a JSON payload by their paths, such as `ENERGY.Power`. Another payload is the field `value`. */
-function fieldsOf(value: Value): Map<string, string> {
+function fieldsOf(value: AddressValue): Map<string, string> {
   if (knownFields.has(value)) return knownFields.get(value)!;
   const fields = new Map<string, string>();
   const add = (part: unknown, path: string): void => {
@@ -47,14 +47,14 @@ function fieldsOf(value: Value): Map<string, string> {
 const numberOf = (text = ''): number => (/^-?\d+(\.\d+)?(e[-+]?\d{1,2})?$/i.test(text) ? Number(text) : Number.NaN);
 
 /** A number of a payload in each of the messages, oldest first. */
-interface Series {
+interface FieldSeries {
   readonly numbers: readonly number[];
   readonly low: number;
   readonly high: number;
 }
 
 /** Draws a line through numbers at their `places`, which count dots from the left. A missing number is a gap. */
-function plot({ numbers, low, high }: Series, places: readonly number[], height: number): string[] {
+function plot({ numbers, low, high }: FieldSeries, places: readonly number[], height: number): string[] {
   // The highest dots stay empty, as a gap to the plot above.
   const levels = numbers.map((number) => (high > low ? ((4 * height - 2) * (number - low)) / (high - low) : 1));
   const strokes = new Array<Stroke>(places.at(-1)! + 1).fill(null);
@@ -74,7 +74,7 @@ function plot({ numbers, low, high }: Series, places: readonly number[], height:
 }
 
 /** The numbers of the latest payload, each with its earlier values. */
-function seriesOf(values: readonly Value[]) {
+function seriesOf(values: readonly AddressValue[]) {
   return [...fieldsOf(values[0]!)].flatMap(([name, text]) => {
     const numbers = values.map((value) => numberOf(fieldsOf(value).get(name))).reverse();
     const known = numbers.filter(Number.isFinite);
@@ -86,7 +86,7 @@ function seriesOf(values: readonly Value[]) {
 }
 
 /** Draws each number of the latest payload with its plot and scale, above one time axis. The plots grow with the space. */
-function plotLines(values: readonly Value[], { width, height }: Size): Line[] {
+function plotLines(values: readonly AddressValue[], { width, height }: Size): Line[] {
   const series = seriesOf(values);
   if (series.length === 0) return [];
   const [nameWidth = 0, textWide = 0, rangeWidth = 0] = (['name', 'text', 'range'] as const).map((field) =>
@@ -122,7 +122,7 @@ function plotLines(values: readonly Value[], { width, height }: Size): Line[] {
 }
 
 /** Says what a message changed: `temperature 21.4 → 23.1`. */
-function changeText(value: Value, before: Value | undefined): string {
+function changeText(value: AddressValue, before: AddressValue | undefined): string {
   if (before === undefined || value.bytes.length === 0) return summaryOf(value) || '(empty)';
   const changes = [...fieldsOf(value)].filter(([name, text]) => text !== fieldsOf(before).get(name));
   return (
@@ -131,7 +131,7 @@ function changeText(value: Value, before: Value | undefined): string {
 }
 
 /** Draws the values of an address: the plots, the latest payload, and the changes, newest first. */
-export function valueLines(values: readonly Value[], { width, height }: Size): Line[] {
+export function valueLines(values: readonly AddressValue[], { width, height }: Size): Line[] {
   const latest = values[0]!;
   const { size, bytes } = latest;
   const plots = plotLines(values, { width, height: Math.floor(0.55 * height) });

@@ -6,11 +6,11 @@ import { detailsPage } from '../../lists/details-page.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
 import { type Action, type Page, type Pane, withSpare } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
-import type { Screen, View } from '../../screen.ts';
+import type { Screen, ScreenView } from '../../screen.ts';
 import { clickable, type Line, span } from '../../terminal/line.ts';
 import { AddressesPage } from '../addresses/addresses.ts';
 
-export const clientsView: View = {
+export const clientsView: ScreenView = {
   name: 'clients',
   tab: 'mqtt',
   open: mqttPage,

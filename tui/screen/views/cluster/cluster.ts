@@ -4,7 +4,7 @@ import { ask } from '../../dialogs/question.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { type Action, type Page, pageOf, place, withSpare } from '../../page.ts';
 import { runVerb, verbAction } from '../../run-verb.ts';
-import type { Screen, View } from '../../screen.ts';
+import type { Screen, ScreenView } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
 import { type Facts, factLines } from '../../terminal/facts.ts';
 import { span } from '../../terminal/line.ts';
@@ -14,7 +14,7 @@ import { type ClusterNode, isStandalone, type Partition, possibleLeaders } from 
 import { NodeMap } from './node-map.ts';
 import { leaderChanges, PartitionPane } from './partition-pane.ts';
 
-export const clusterView: View = {
+export const clusterView: ScreenView = {
   name: 'cluster',
   open: clusterPage,
   watch(screen) {

@@ -9,10 +9,10 @@ import { nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { type Action, type Page, withSpare } from '../../page.ts';
 import { verbAction } from '../../run-verb.ts';
-import type { Screen, View } from '../../screen.ts';
+import type { Screen, ScreenView } from '../../screen.ts';
 import { overviewPane } from '../home/overview.ts';
 
-export const contextsView: View = {
+export const contextsView: ScreenView = {
   name: 'contexts',
   open: (screen) => {
     const list = contextList(screen);

@@ -3,16 +3,16 @@ import type { ClusterEvents } from '../../../client/client.ts';
 import { shortDurationText, timeOfDayText, zoneSuffix } from '../../../text/numbers.ts';
 import { List } from '../../lists/list.ts';
 import { type Page, type Pane, withSpare } from '../../page.ts';
-import type { Fetch } from '../../polls.ts';
-import type { Screen, View } from '../../screen.ts';
+import type { PollFetch } from '../../polls.ts';
+import type { Screen, ScreenView } from '../../screen.ts';
 import { clamp, splitRows } from '../../terminal/box.ts';
 import { paragraph, span } from '../../terminal/line.ts';
 import type { Token } from '../../terminal/theme.ts';
 import { overviewPane } from '../home/overview.ts';
 
-type Event = ClusterEvents['events'][number];
+type ClusterEvent = ClusterEvents['events'][number];
 
-export const eventsView: View = { name: 'events', open: eventsPage };
+export const eventsView: ScreenView = { name: 'events', open: eventsPage };
 
 const dayMs = 24 * 3_600_000;
 const levels: Readonly<Record<string, { sign: string; token: Token }>> = {
@@ -21,12 +21,12 @@ const levels: Readonly<Record<string, { sign: string; token: Token }>> = {
 };
 
 function eventsPage(screen: Screen): Page {
-  const ageOf = ({ at }: Event): number => screen.connection.now() - Date.parse(at);
-  const fetchEvents: Fetch<Event[]> = async (call) => {
+  const ageOf = ({ at }: ClusterEvent): number => screen.connection.now() - Date.parse(at);
+  const fetchEvents: PollFetch<ClusterEvent[]> = async (call) => {
     const { events } = await screen.client.clusterEvents({}, call);
     return events.filter((event) => ageOf(event) < dayMs).reverse();
   };
-  const list = new List<Event>(screen, {
+  const list = new List<ClusterEvent>(screen, {
     title: 'Events of the last day',
     noun: 'event',
     order: 'time',

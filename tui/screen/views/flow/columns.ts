@@ -4,7 +4,7 @@ import type { Lane } from './lanes.ts';
 import { webhookText } from './parts.ts';
 
 /** The columns from `left` up to, but without, `right`. */
-export type Range = readonly [left: number, right: number];
+export type ColumnRange = readonly [left: number, right: number];
 
 /** The widths of the fixed parts, for a map of at least `from` columns. `edge` is the shortest edge. */
 const widths = [
@@ -50,9 +50,9 @@ export function columnsOf(lanes: readonly Lane[], width: number, laneRows: numbe
   return {
     bar,
     margin,
-    senders: [0, fixed.senders] as Range,
-    first: [left, left + first] as Range,
-    second: [left + first + edge, left + first + edge + second] as Range,
-    receivers: [width - receivers, width] as Range,
+    senders: [0, fixed.senders] as ColumnRange,
+    first: [left, left + first] as ColumnRange,
+    second: [left + first + edge, left + first + edge + second] as ColumnRange,
+    receivers: [width - receivers, width] as ColumnRange,
   };
 }

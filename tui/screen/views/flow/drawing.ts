@@ -2,9 +2,9 @@ import { counted, shortText } from '../../../text/numbers.ts';
 import { clickable, fitLine, type Line, lineWidth, overlayLine, type Span, span } from '../../terminal/line.ts';
 import { textWidth, truncateName } from '../../terminal/text.ts';
 import type { Token } from '../../terminal/theme.ts';
-import type { Group } from '../queues/queues.ts';
+import type { ListedGroup } from '../queues/queues.ts';
 import { lookOf } from '../queues/verdict.ts';
-import { columnsOf, type Range } from './columns.ts';
+import { type ColumnRange, columnsOf } from './columns.ts';
 import { everyTopic, type Lane } from './lanes.ts';
 import type { Neighbours } from './neighbours.ts';
 import {
@@ -90,7 +90,7 @@ export class Drawing {
   }
 
   /** Draws a line into the columns, and cuts it if they are too few. */
-  #put(row: number, [left, right]: Range, line: Line): void {
+  #put(row: number, [left, right]: ColumnRange, line: Line): void {
     const width = Math.min(lineWidth(line), right - left);
     if (width > 0) this.lines[row] = overlayLine(this.lines[row]!, left, fitLine(line, width));
   }
@@ -109,7 +109,7 @@ export class Drawing {
   }
 
   /** Draws an edge, and its rate from the column `rateAt` on. */
-  #edge(row: number, [left, right]: Range, rateAt: number, edge: Edge): void {
+  #edge(row: number, [left, right]: ColumnRange, rateAt: number, edge: Edge): void {
     const label = rateLabel(edge);
     this.isMoving ||= flows(edge.rate);
     // Each row has another phase, so that the dots do not march in columns.
@@ -146,7 +146,7 @@ export class Drawing {
   }
 
   /** Draws a queue, topic or subscription. Returns the column at which its edge out begins. */
-  #station(lane: Lane, row: number, range: Range, { stop, name, border, figures }: Station): number {
+  #station(lane: Lane, row: number, range: ColumnRange, { stop, name, border, figures }: Station): number {
     const { bar, margin } = this.#columns;
     const [left, right] = range;
     const width = right - left;
@@ -199,7 +199,7 @@ export class Drawing {
       this.#put(row + below, [column, column + 1], [span(below === 0 ? sign : '│', 'border')]);
   }
 
-  #group(lane: DrawnLane, group: Group, row: number): void {
+  #group(lane: DrawnLane, group: ListedGroup, row: number): void {
     const { first, second } = this.#columns;
     const troubles = troublesByEdge(lane);
     const token = troubles.worst && lookOf(troubles.worst).token;
@@ -220,7 +220,7 @@ export class Drawing {
   }
 
   /** Draws the edge to the receivers from the column `start`, with its trouble and its dead letters from `left` on. */
-  #exit(lane: Lane, group: Group, row: number, [start, left]: Range, edge: Edge): void {
+  #exit(lane: Lane, group: ListedGroup, row: number, [start, left]: ColumnRange, edge: Edge): void {
     const { receivers } = this.#columns;
     const { width } = this.#scene;
     const { worst, dead } = troublesByEdge(lane);
@@ -238,7 +238,7 @@ export class Drawing {
   }
 
   /** Draws the edge out of a lane of one row. Its trouble stands on the edge if it fits, and otherwise at its end. */
-  #flatExit(lane: Lane, group: Group, row: number, [start, left]: Range, edge: Edge): void {
+  #flatExit(lane: Lane, group: ListedGroup, row: number, [start, left]: ColumnRange, edge: Edge): void {
     const { receivers } = this.#columns;
     const { width } = this.#scene;
     const noteAt = Math.min(left + rateWidth + 2, receivers[0]);
@@ -251,7 +251,7 @@ export class Drawing {
   }
 
   /** The worst trouble, or the dead letters if they are the only trouble or have the cursor. */
-  #flatNote(lane: Lane, group: Group, width: number): Line {
+  #flatNote(lane: Lane, group: ListedGroup, width: number): Line {
     const { worst, dead } = troublesByEdge(lane);
     const isAtDead = this.#isAt(lane, 'dead');
     if (worst && !isAtDead) return [span(' '), troubleLabel(worst, width)];

@@ -20,7 +20,7 @@ import {
   everyTopic,
   type Lane,
   lanesMax,
-  type Survey,
+  type MapContent,
   survey,
   troublesOf,
   urgencyOf,
@@ -148,14 +148,14 @@ class FlowMap implements Pane {
     return stopsOf(lane, this.#width).includes(this.#cursor.stop) ? this.#cursor.stop : lane.group ? 'group' : 'topic';
   }
 
-  #read(): Reading<Survey> {
+  #read(): Reading<MapContent> {
     const { client } = this.#screen;
     const everyMs = this.#size > 5_000 ? 3_000 : 1_000;
     return this.#screen.read('flow', (call) => survey(client, this.#lanes, call), { everyMs });
   }
 
   /** Chooses the lanes of a frame. A cursor whose lane has gone moves to the worst one. */
-  #choose({ lanes, totals }: Survey, count: number, isFocused: boolean): void {
+  #choose({ lanes, totals }: MapContent, count: number, isFocused: boolean): void {
     const chosen = chooseLanes(lanes, this.#lanes, count, isFocused && this.#isHeld ? this.#cursor.id : undefined);
     this.#lanes = chosen.map((lane) => ({ ...lane, ...readNeighbours(this.#screen, lane) }));
     this.#size = totals.queue + totals.topic + totals.sub;
@@ -176,7 +176,7 @@ class FlowMap implements Pane {
   }
 }
 
-function emptyLines({ value, error }: Reading<Survey>, width: number): Line[] {
+function emptyLines({ value, error }: Reading<MapContent>, width: number): Line[] {
   if (error !== undefined) return paragraph(errorText(error), width, 'danger');
   if (value === undefined) return paragraph('Loading …', width, 'muted');
   return [
@@ -216,7 +216,7 @@ const verdictLines = (lane: Lane, width: number): Line[] =>
   );
 
 /** Counts the things that are not on the map. */
-function restText({ totals }: Survey, lanes: readonly Lane[]): string {
+function restText({ totals }: MapContent, lanes: readonly Lane[]): string {
   const count = (kind: Noun) => lanes.filter(({ noun }) => noun === kind).length;
   const topics = new Set(lanes.flatMap(({ topic }) => topic?.name ?? [])).size;
   const rest = [

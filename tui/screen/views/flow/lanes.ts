@@ -4,8 +4,8 @@ import { causes, type Reason, rankOf } from '../../../../proto/verdict.ts';
 import type { Chasqui, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { type Listed, listWindow } from '../../../operations/lists-and-totals.ts';
-import type { CallOptions } from '../../polls.ts';
-import { type Group, nounOf } from '../queues/queues.ts';
+import type { PollCall } from '../../polls.ts';
+import { type ListedGroup, nounOf } from '../queues/queues.ts';
 import { troublesIn } from '../queues/verdict.ts';
 import type { Noun } from '../resources.ts';
 
@@ -17,11 +17,11 @@ export interface Lane {
   /** The name of the topic, or `*` for a filter that reads all topics. Undefined for a queue. */
   readonly topicName?: string;
   readonly topic?: Topic | undefined;
-  readonly group?: Group;
+  readonly group?: ListedGroup;
 }
 
 /** The lanes that the map can choose from, and the size of the whole broker. */
-export interface Survey {
+export interface MapContent {
   readonly lanes: readonly Lane[];
   readonly totals: Readonly<Record<Noun, number>>;
   /** Whether a topic without a lane of a subscription has no subscription that the user may see. */
@@ -33,7 +33,7 @@ export const everyTopic = '*';
 export const lanesMax = 40;
 
 /** Fetches the troubled and the busiest of each kind, and the `shown` lanes even if they are neither. */
-export async function survey(client: Chasqui, shown: readonly Lane[], call: CallOptions): Promise<Survey> {
+export async function survey(client: Chasqui, shown: readonly Lane[], call: PollCall): Promise<MapContent> {
   const namesOf = (noun: Noun) => shown.filter((lane) => lane.noun === noun).map(({ name }) => name);
   const topicNames = shown.flatMap(({ topicName = everyTopic }) => (topicName === everyTopic ? [] : topicName));
   const [queues, subs, topics] = await Promise.all([
@@ -59,7 +59,7 @@ export async function survey(client: Chasqui, shown: readonly Lane[], call: Call
 
 const identity = (noun: Noun, name: string) => ({ id: `${noun} ${name}`, noun, name });
 
-async function fetchKind<N extends Noun>(client: Chasqui, noun: N, shown: readonly string[], call: CallOptions) {
+async function fetchKind<N extends Noun>(client: Chasqui, noun: N, shown: readonly string[], call: PollCall) {
   const list = (sort: ListSort) => listWindow(client, noun, { sort, order: 'desc', limit: lanesMax, seconds: 5 }, call);
   const { items: first, total } = await list(noun === 'topic' ? 'in' : 'trouble');
   const isCut = total > first.length;
@@ -72,7 +72,7 @@ async function fetchKind<N extends Noun>(client: Chasqui, noun: N, shown: readon
   return { items, total };
 }
 
-async function fetchOne(client: Chasqui, noun: Noun, name: string, call: CallOptions): Promise<Listed[Noun]> {
+async function fetchOne(client: Chasqui, noun: Noun, name: string, call: PollCall): Promise<Listed[Noun]> {
   if (noun === 'topic') return await client.topics.info(name, call);
   const groups = noun === 'queue' ? client.queues : client.subscriptions;
   const [info, why] = await Promise.all([groups.info(name, call), groups.why(name, call)]);

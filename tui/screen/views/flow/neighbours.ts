@@ -1,7 +1,7 @@
 // The things outside the broker that the node knows of: schedules, MQTT devices and MQTT subscribers.
 import { topicOfMqttFilter } from '../../../../proto/mqtt-names.ts';
 import type { Schedule, Topic } from '../../../client/client.ts';
-import type { CallOptions } from '../../polls.ts';
+import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import type { Lane } from './lanes.ts';
 
@@ -32,7 +32,7 @@ const sampleMax = { messages: 30, bytes: 100_000 };
 /** Reads the neighbours of a lane. A call that the user may not make, or that the node lacks, finds none. */
 export function readNeighbours(screen: Screen, { name, group, topic, noun }: Lane): Neighbours {
   if (noun === 'queue') {
-    const fetch = (call: CallOptions) => screen.client.schedules.list({ limit: 200 }, call);
+    const fetch = (call: PollCall) => screen.client.schedules.list({ limit: 200 }, call);
     const all = screen.read('flow schedules', fetch, { everyMs }).value?.schedules ?? [];
     const schedules = all.filter(({ queue }) => queue === name);
     // The schedules' counts are older than the queue's, so each may have sent a few more.
@@ -49,7 +49,7 @@ export function readNeighbours(screen: Screen, { name, group, topic, noun }: Lan
 function readPublishers(screen: Screen, { name, kept, bytes, accepted }: Topic): (string | undefined)[] {
   const limit = Math.min(sampleMax.messages, Math.floor((sampleMax.bytes * kept) / bytes));
   if (!(limit > 0)) return [];
-  const fetch = async (call: CallOptions) =>
+  const fetch = async (call: PollCall) =>
     (await screen.client.topics.read(name, { order: 'newest', limit }, call)).messages.map(({ client }) => client);
   const { value = [], error } = screen.read(`flow devices ${name}`, fetch, { everyMs, version: String(accepted) });
   return error === undefined ? value : [];
@@ -58,7 +58,7 @@ function readPublishers(screen: Screen, { name, kept, bytes, accepted }: Topic):
 /** Reads a topic's MQTT subscribers. Their counters give the rate only if all of them read this topic alone. */
 function readListeners(screen: Screen, { name }: Topic): Listeners {
   const query = { receives: `${name}/#`, connected: true, part: 'first', limit: 50 } as const;
-  const fetch = async (call: CallOptions) => {
+  const fetch = async (call: PollCall) => {
     const { clients, total = 0 } = await screen.client.clients.list(query, call);
     const counters = new Map(clients.map((each) => [`${each.name} ${each.connectedAt}`, each.sent ?? 0]));
     const at = performance.now();

@@ -7,7 +7,7 @@ import { clamp } from '../../terminal/box.ts';
 import { type Line, type Span, span } from '../../terminal/line.ts';
 import { textWidth, truncateText } from '../../terminal/text.ts';
 import type { Token } from '../../terminal/theme.ts';
-import type { Group } from '../queues/queues.ts';
+import type { ListedGroup } from '../queues/queues.ts';
 import { lookOf } from '../queues/verdict.ts';
 import { type Lane, troublesOf } from './lanes.ts';
 import type { Neighbours } from './neighbours.ts';
@@ -54,7 +54,7 @@ export function rateLabel({ rate, token, trouble }: Edge): Span {
 const fullBacklog = 10_000;
 
 /** Draws the backlog as a bar and a count. */
-export function backlogLine(group: Group, width: number, token: Token): Line {
+export function backlogLine(group: ListedGroup, width: number, token: Token): Line {
   const waiting = waitingIn(group);
   const limit = group.options.maxLength * ('filter' in group ? group.partitions.length : 1);
   const share = limit > 0 ? waiting / limit : Math.log(1 + waiting) / Math.log(fullBacklog);
@@ -109,16 +109,16 @@ export function sendersOf({ schedules, devices }: Neighbours): { known: string; 
 export const webhookText = (url: string): string => `webhook ${URL.parse(url)?.hostname ?? ''}`;
 
 /** The receivers of a queue or subscription. A worker that polls is not counted between its calls. */
-export function receiverLabel({ options: { webhook }, consumers, rates }: Group, width: number): Span {
+export function receiverLabel({ options: { webhook }, consumers, rates }: ListedGroup, width: number): Span {
   if (webhook) return span(fitting([webhookText(webhook), 'webhook'], width));
   if (consumers > 0) return span(fitting([counted(consumers, 'worker'), 'workers'], width));
   return flows(rates.outPerSecond) ? span('workers') : span('no workers', 'muted');
 }
 
-export const hasDeadBranch = ({ counts, options }: Group): boolean => counts.dead > 0 || !!options.deadTo;
+export const hasDeadBranch = ({ counts, options }: ListedGroup): boolean => counts.dead > 0 || !!options.deadTo;
 
 /** The dead letters with their latest error, or the queue that they move to. Undefined if there is neither. */
-export function deadLabel(group: Group, trouble: Reason | undefined, width: number): Span | undefined {
+export function deadLabel(group: ListedGroup, trouble: Reason | undefined, width: number): Span | undefined {
   if (!hasDeadBranch(group)) return undefined;
   const { dead } = group.counts;
   const { deadTo } = group.options;

@@ -6,20 +6,20 @@ import { feedAction } from '../../messages/feed.ts';
 import { isLeaderless } from '../../messages/message.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import type { Action, Page, Pane, Placed } from '../../page.ts';
-import type { Screen, View } from '../../screen.ts';
+import type { Screen, ScreenView } from '../../screen.ts';
 import { type Area, clamp, splitColumns, splitRows } from '../../terminal/box.ts';
 import { span } from '../../terminal/line.ts';
 import { flowPane } from '../flow/flow.ts';
-import { deleteActions, type Group, groupActions, groupColumns, nounOf, searchHint } from '../queues/queues.ts';
+import { deleteActions, groupActions, groupColumns, type ListedGroup, nounOf, searchHint } from '../queues/queues.ts';
 import { troublesIn } from '../queues/verdict.ts';
 import { createAction, fetchWindow, showResource } from '../resources.ts';
 import { topicActions } from '../topics/topics.ts';
-import { LatestFeed, type Subject } from './latest.ts';
+import { type FeedSubject, LatestFeed } from './latest.ts';
 import { overviewPane, welcomePane } from './overview.ts';
 import { type TreeRow, topicTree } from './topic-tree.ts';
 import { TroubleList } from './trouble.ts';
 
-export const homeView: View = { name: 'home', open: (screen) => new Home(screen) };
+export const homeView: ScreenView = { name: 'home', open: (screen) => new Home(screen) };
 
 /** The width from which the feed stands beside the lists, and the chart beside the trouble. */
 const wideMin = 110;
@@ -29,10 +29,10 @@ const mapHeightMin = 32;
 const splitWide = (area: Area) => splitColumns(area, Math.min(Math.round(0.46 * area.width), 84));
 
 /** The columns of the view of queues, with one count for all messages that wait. */
-function queueColumns(screen: Screen): Column<Group>[] {
+function queueColumns(screen: Screen): Column<ListedGroup>[] {
   const all = groupColumns(screen, false);
   const named = (title: string) => all.find((column) => column.title === title)!;
-  const text = (queue: Group) => (isLeaderless(queue) ? '?' : countText(waitingIn(queue)));
+  const text = (queue: ListedGroup) => (isLeaderless(queue) ? '?' : countText(waitingIn(queue)));
   return [
     ...['', 'name'].map(named),
     { ...named('ready'), title: 'waiting', minWidth: 7, sort: 'depth', text },
@@ -53,7 +53,7 @@ class Home implements Page {
     'receive',
   ] as const;
   readonly #screen: Screen;
-  readonly #queues: List<Group>;
+  readonly #queues: List<ListedGroup>;
   readonly #topics: List<TreeRow>;
   readonly #trouble: TroubleList;
   readonly #feed: LatestFeed;
@@ -73,7 +73,7 @@ class Home implements Page {
       this.#isNarrowed = true;
     };
     this.#screen = screen;
-    this.#queues = new List<Group>(screen, {
+    this.#queues = new List<ListedGroup>(screen, {
       title: 'Queues',
       noun: 'queue',
       isRanking: true,
@@ -177,23 +177,23 @@ class Home implements Page {
   }
 
   /** The selected queue, subscription or topic of the chosen list. */
-  get #subject(): Subject | undefined {
+  get #subject(): FeedSubject | undefined {
     const row = this.#chosen === this.#topics ? this.#topics.selected : undefined;
     if (row !== undefined && row.sub === undefined) return { noun: 'topic', name: row.topic.name };
     const group = this.#chosen === this.#queues ? this.#queues.selected : (row?.sub ?? this.#troubled);
     return group && { noun: nounOf(group), name: group.name };
   }
 
-  get #troubled(): Group | undefined {
+  get #troubled(): ListedGroup | undefined {
     const of = this.#chosen === this.#trouble ? this.#trouble.selected?.of : undefined;
     return typeof of === 'function' ? undefined : of;
   }
 
-  #goThere(group: Group): Action {
+  #goThere(group: ListedGroup): Action {
     return { key: 'open', label: 'go there', run: () => showResource(this.#screen, nounOf(group), group.name) };
   }
 
-  #rowActions(group: Group): Action[] {
+  #rowActions(group: ListedGroup): Action[] {
     const screen = this.#screen;
     const noun = nounOf(group);
     return [this.#goThere(group), ...groupActions(screen, noun, group), ...deleteActions(screen, noun, group, true)];

@@ -3,14 +3,14 @@ import { timeOfDayText } from '../../../text/numbers.ts';
 import { type Message, messageMatcher, toMessage } from '../../messages/message.ts';
 import { MessageList } from '../../messages/message-list.ts';
 import { sendCopyAction } from '../../messages/repair.ts';
-import type { CallOptions, Reading } from '../../polls.ts';
+import type { PollCall, Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
 import { truncateName } from '../../terminal/text.ts';
 import { type Noun, words } from '../resources.ts';
 
 /** A queue, subscription or topic to which the feed is narrowed. */
-export interface Subject {
+export interface FeedSubject {
   readonly noun: Noun;
   readonly name: string;
 }
@@ -24,19 +24,19 @@ const wholeEveryMs = 5_000;
 const overlapMs = 2_000;
 
 const sourceOf = (message: Message): string => message.address ?? (message as Pick<FeedMessageJson, 'queue'>).queue!;
-const keyOf = (subject: Subject | undefined): string => (subject ? `${words[subject.noun]} ${subject.name}` : '');
+const keyOf = (subject: FeedSubject | undefined): string => (subject ? `${words[subject.noun]} ${subject.name}` : '');
 
 /** The feed of home: the latest messages of all queues and topics, or of one, newest first. Moving the cursor pauses it. */
 export class LatestFeed {
   readonly pane: MessageList;
   readonly #screen: Screen;
-  readonly #subject: () => Subject | undefined;
+  readonly #subject: () => FeedSubject | undefined;
   /** The rows of the last poll, its subject and its time. */
   #known = { key: '', at: 0, rows: [] as readonly Message[] };
   /** The rows that stay while the user reads them. */
   #paused: readonly Message[] | undefined;
 
-  constructor(screen: Screen, subject: () => Subject | undefined) {
+  constructor(screen: Screen, subject: () => FeedSubject | undefined) {
     this.#screen = screen;
     this.#subject = subject;
     this.pane = new MessageList(screen, {
@@ -83,7 +83,7 @@ export class LatestFeed {
   }
 
   /** Fetches the messages since the last poll, and adds the older ones that are known. */
-  async #fetch(subject: Subject | undefined, call: CallOptions): Promise<readonly Message[]> {
+  async #fetch(subject: FeedSubject | undefined, call: PollCall): Promise<readonly Message[]> {
     const { client, connection } = this.#screen;
     const key = keyOf(subject);
     const known = this.#known;

@@ -4,14 +4,14 @@ import { countText, nameColumn, rateColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
-import type { Group } from '../queues/queues.ts';
+import type { ListedGroup } from '../queues/queues.ts';
 import { lookOf, troublesIn } from '../queues/verdict.ts';
 import { fetchWindow, resourceColumns } from '../resources.ts';
 
 /** A topic, or one of the subscriptions below it. */
 export interface TreeRow {
   readonly topic: Topic;
-  readonly sub?: Group;
+  readonly sub?: ListedGroup;
 }
 
 /** The most subscriptions that a broker may have for them to stand below their topics. */

@@ -4,13 +4,13 @@ import type { ListWindow } from '../../../operations/lists-and-totals.ts';
 import { thousandsText } from '../../../text/numbers.ts';
 import { List } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';
-import type { CallOptions, Reading } from '../../polls.ts';
+import type { PollCall, Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import type { Box, Size } from '../../terminal/box.ts';
 import { clickable, fitLine, type Line, span } from '../../terminal/line.ts';
 import { textWidth, truncateName, wrapWords } from '../../terminal/text.ts';
 import { clusterProblems } from '../cluster/problems.ts';
-import { type Group, type GroupNoun, nounOf } from '../queues/queues.ts';
+import { type GroupNoun, type ListedGroup, nounOf } from '../queues/queues.ts';
 import { reasonText, severityLooks, troublesIn } from '../queues/verdict.ts';
 import { fetchWindow } from '../resources.ts';
 
@@ -23,26 +23,26 @@ interface Problem {
   readonly about: string;
   readonly text: string;
   /** The queue or subscription, or else a function that opens the problem's row in another view. */
-  readonly of: Group | (() => void);
+  readonly of: ListedGroup | (() => void);
 }
 
 /** The most queues, and the most subscriptions, that are examined for trouble. */
 const groupsMax = 50;
-const none: Reading<ListWindow<Group>> = { value: { items: [], start: 0, total: 0 } };
+const none: Reading<ListWindow<ListedGroup>> = { value: { items: [], start: 0, total: 0 } };
 
 /** The queues or subscriptions with the worst trouble. */
-function worstGroups(screen: Screen, noun: GroupNoun): Reading<ListWindow<Group>> {
+function worstGroups(screen: Screen, noun: GroupNoun): Reading<ListWindow<ListedGroup>> {
   const totals = screen.connection.totals().value;
   if (totals?.[noun === 'queue' ? 'queues' : 'subscriptions'] === 0) return none;
   const query = { search: '', sort: 'trouble', at: 'first', limit: groupsMax } as const;
-  return screen.read(`worst ${noun}`, (call: CallOptions) => fetchWindow(screen, noun, query, call));
+  return screen.read(`worst ${noun}`, (call: PollCall) => fetchWindow(screen, noun, query, call));
 }
 
 /** The problems of the cluster and of its queues and subscriptions, worst first. Their sentences are wrapped, not cut. */
 export class TroubleList extends List<Problem> {
   readonly #screen: Screen;
 
-  constructor(screen: Screen, actionsOn: (group: Group) => readonly Action[], onMove: () => void) {
+  constructor(screen: Screen, actionsOn: (group: ListedGroup) => readonly Action[], onMove: () => void) {
     super(screen, {
       title: 'Needs attention',
       noun: 'problem',
@@ -159,7 +159,7 @@ function problemsOfPublishers(screen: Screen): Problem[] {
  * The worst cause, besides a quota that is listed already. Dead letters get their own row, because fixing another cause
  * does not repair them.
  */
-const problemsOfGroup = (group: Group, quotas: readonly Problem[]): Problem[] =>
+const problemsOfGroup = (group: ListedGroup, quotas: readonly Problem[]): Problem[] =>
   troublesIn(group.why)
     .filter(({ cause, facts }) => cause !== 'quota_full' || !quotas.some(({ about }) => about === facts.user))
     .filter(({ cause }, index) => index === 0 || cause === 'dead_letters')

@@ -4,7 +4,7 @@ import type { History, Traffic } from '../../../client/client.ts';
 import { hasCode } from '../../../operations/has-code.ts';
 import { shortText, timeOfDayText } from '../../../text/numbers.ts';
 import type { Action, Pane } from '../../page.ts';
-import type { CallOptions } from '../../polls.ts';
+import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { type Chart, chartLines } from '../../terminal/charts.ts';
 import { type Line, lineWidth, paragraph, span, spread } from '../../terminal/line.ts';
@@ -32,7 +32,7 @@ export function spanTabs(screen: Screen): Line {
   return [span('H ', 'key'), ...tabs];
 }
 
-interface Subject {
+interface HistorySubject {
   readonly kind: 'queue' | 'subscription' | 'topic';
   readonly name: string;
 }
@@ -41,11 +41,11 @@ interface Subject {
 export function readHistory(
   screen: Screen,
   traffic: Traffic | undefined,
-  of?: Subject,
+  of?: HistorySubject,
 ): Chart & Pick<History, 'errors'> {
   const query = { ...screen.keep(chosen) };
   const key = `history ${query.span} ${of?.kind} ${of?.name}`;
-  const fetch = async (call: CallOptions): Promise<History | null> => {
+  const fetch = async (call: PollCall): Promise<History | null> => {
     const asked = of ? screen.client[`${of.kind}s`].history(of.name, query, call) : screen.client.history(query, call);
     return asked.then(
       (next) => withEarlier(next, value),
@@ -80,7 +80,7 @@ export function readHistory(
 }
 
 /** A pane with the chart of a queue or topic, for a view that is about something else. */
-export const historyPane = (screen: Screen, of: Subject): Pane => ({
+export const historyPane = (screen: Screen, of: HistorySubject): Pane => ({
   draw: (size) => ({
     title: [span(`${of.kind[0]!.toUpperCase()}${of.kind.slice(1)} `, 'title'), span(of.name, 'accent')],
     lines: chartLines(readHistory(screen, undefined, of), size),

@@ -29,7 +29,7 @@ import { leasesOf } from '../../messages/leases.ts';
 import { delayedIn, isLeaderless } from '../../messages/message.ts';
 import type { Action, Page } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
-import type { Screen, View } from '../../screen.ts';
+import type { Screen, ScreenView } from '../../screen.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
 import { wrapWords } from '../../terminal/text.ts';
 import {
@@ -44,12 +44,12 @@ import {
 import { lookOf, reasonText, troublesIn } from './verdict.ts';
 
 export type GroupNoun = 'queue' | 'sub';
-export type Group = Listed[GroupNoun];
+export type ListedGroup = Listed[GroupNoun];
 
-export const nounOf = (group: Group): GroupNoun => ('filter' in group ? 'sub' : 'queue');
+export const nounOf = (group: ListedGroup): GroupNoun => ('filter' in group ? 'sub' : 'queue');
 export const searchHint = 'words, !word, is:dead is:paused is:full no:consumers';
 
-export const queuesView: View = {
+export const queuesView: ScreenView = {
   name: 'queues',
   count: ({ queues }) => queues,
   commands: (screen, typed) => resourceCommands(screen, 'queue', typed),
@@ -67,7 +67,7 @@ export const queuesView: View = {
     ]),
 };
 
-export const subscriptionsView: View = {
+export const subscriptionsView: ScreenView = {
   name: 'subscriptions',
   tab: 'subs',
   count: ({ subscriptions }) => subscriptions,
@@ -83,7 +83,7 @@ export const subscriptionsView: View = {
 };
 
 function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readonly string[]): Page {
-  const list = new List<Group>(screen, {
+  const list = new List<ListedGroup>(screen, {
     title,
     noun: words[noun],
     order: 'trouble, then backlog',
@@ -108,26 +108,26 @@ function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readon
   });
 }
 
-const isFull = ({ why }: Group): boolean => why.some(({ cause }) => cause === 'full');
+const isFull = ({ why }: ListedGroup): boolean => why.some(({ cause }) => cause === 'full');
 
 /** The sign and colour of a group's worst trouble, if it has any. */
-function troubleLook({ why }: Group) {
+function troubleLook({ why }: ListedGroup) {
   const [worst] = troublesIn(why);
   return worst && lookOf(worst);
 }
 
-export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[] {
-  const filter: Column<Group> = {
+export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedGroup>[] {
+  const filter: Column<ListedGroup> = {
     title: 'filter',
     cut: 'end',
     drop: 2,
     text: (group) => ('filter' in group ? group.filter : ''),
   };
-  const ready = (group: Group): string =>
+  const ready = (group: ListedGroup): string =>
     isFull(group) && group.options.maxLength > 0
       ? `${shortText(waitingIn(group))} of ${shortText(group.options.maxLength)}`
       : countText(group.counts.ready);
-  const columns: Column<Group>[] = [
+  const columns: Column<ListedGroup>[] = [
     {
       title: '',
       minWidth: 1,
@@ -140,7 +140,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
     { title: 'ready', align: 'right', minWidth: 6, sort: 'ready', text: ready },
     countColumn('leased', ({ counts }) => counts.leased, { sort: 'leased', drop: 2 }),
     { title: 'retry', align: 'right', minWidth: 5, drop: 1, text: ({ retrying = 0 }) => countText(retrying) },
-    countColumn<Group>('sched', delayedIn, { sort: 'scheduled', drop: 2 }),
+    countColumn<ListedGroup>('sched', delayedIn, { sort: 'scheduled', drop: 2 }),
     countColumn('dead', ({ counts }) => counts.dead, { sort: 'dead', drop: 1 }),
     rateColumn('in/s', ({ rates }) => rates.inPerSecond, { sort: 'in', drop: 3 }),
     rateColumn('out/s', ({ rates }) => rates.outPerSecond, { sort: 'out', drop: 4 }),
@@ -165,7 +165,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<Group>[
 }
 
 /** The actions on a group for a view without its list of messages, such as home or the map. */
-export function groupActions(screen: Screen, noun: GroupNoun, group: Group | undefined): Action[] {
+export function groupActions(screen: Screen, noun: GroupNoun, group: ListedGroup | undefined): Action[] {
   const leases = screen.keep(leasesOf);
   const named = { noun, name: group?.name ?? '' };
   return [
@@ -192,7 +192,7 @@ export function groupActions(screen: Screen, noun: GroupNoun, group: Group | und
   ];
 }
 
-function manageActions(screen: Screen, noun: GroupNoun, group: Group | undefined): Action[] {
+function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | undefined): Action[] {
   const { name = '', paused, options } = group ?? {};
   const refusal = group === undefined && `No ${words[noun]} is selected.`;
   const values = { name };
@@ -236,7 +236,12 @@ function manageActions(screen: Screen, noun: GroupNoun, group: Group | undefined
 }
 
 /** Deleting and purging. `d` deletes the group only in its list, and never as a fallback for `d` on a message. */
-export function deleteActions(screen: Screen, noun: GroupNoun, group: Group | undefined, hasKey: boolean): Action[] {
+export function deleteActions(
+  screen: Screen,
+  noun: GroupNoun,
+  group: ListedGroup | undefined,
+  hasKey: boolean,
+): Action[] {
   const name = group?.name ?? '';
   const refusal = group === undefined && `No ${words[noun]} is selected.`;
   const purge = (scope: string, count: number, what: string): VerbUse[] =>
@@ -267,7 +272,7 @@ export function deleteActions(screen: Screen, noun: GroupNoun, group: Group | un
   ];
 }
 
-function groupDetails(screen: Screen, group: Group, width: number): Details {
+function groupDetails(screen: Screen, group: ListedGroup, width: number): Details {
   const { why, counts, options, bytes, owner, sendToAck } = group;
   const { ready, leased, dead, acked, expired, dropped, accepted } = counts;
   const later = { ...(group.retrying !== undefined && { retrying: group.retrying }), scheduled: delayedIn(group) };
@@ -291,7 +296,7 @@ function groupDetails(screen: Screen, group: Group, width: number): Details {
   };
 }
 
-function consumerLines(screen: Screen, group: Group, width: number): Line[] {
+function consumerLines(screen: Screen, group: ListedGroup, width: number): Line[] {
   if (group.consumers + group.counts.leased === 0) return paragraph('No consumer is connected.', width, 'muted');
   const noun = nounOf(group);
   const { value = [] } = screen.read(

@@ -2,22 +2,22 @@ import { type Cause, type Reason, rankOf, type Severity, severityOf } from '../.
 import { keysOf, type Meaning } from '../../keys.ts';
 import type { Token } from '../../terminal/theme.ts';
 
-interface Look {
+interface VerdictLook {
   readonly sign: string;
   readonly token: Token;
 }
 
 /** The sign and colour of each severity. */
-export const severityLooks: Readonly<Record<Severity, Look>> = {
+export const severityLooks: Readonly<Record<Severity, VerdictLook>> = {
   failure: { sign: '✖', token: 'danger' },
   warning: { sign: '!', token: 'warn' },
   fine: { sign: '✔', token: 'ok' },
 };
 
-const oldDeadLetters: Look = { sign: '·', token: 'muted' };
+const oldDeadLetters: VerdictLook = { sign: '·', token: 'muted' };
 
 /** The sign and colour of a finding. */
-export function lookOf(reason: Reason): Look {
+export function lookOf(reason: Reason): VerdictLook {
   const severity = severityOf(reason);
   return severity === 'fine' && reason.cause === 'dead_letters' ? oldDeadLetters : severityLooks[severity];
 }

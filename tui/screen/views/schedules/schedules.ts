@@ -6,11 +6,11 @@ import { detailsPage } from '../../lists/details-page.ts';
 import type { ListSpec } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';
 import { verbAction } from '../../run-verb.ts';
-import type { Screen, View } from '../../screen.ts';
+import type { Screen, ScreenView } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
 import { historyPane } from '../queues/history.ts';
 
-export const schedulesView: View = {
+export const schedulesView: ScreenView = {
   name: 'schedules',
   open(screen) {
     const timeText = (instant: string) => relativeText(instant, screen.connection.now());

@@ -2,7 +2,7 @@ import type { RouteExplanation } from '../../../client/client.ts';
 import { explanationLines } from '../../../text/route-text.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { type Action, pageOf } from '../../page.ts';
-import type { CallOptions } from '../../polls.ts';
+import type { PollCall } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 import { paragraph, span } from '../../terminal/line.ts';
@@ -22,7 +22,7 @@ export function explainAction(screen: Screen, address: string): Action {
 /** Opens an explanation and keeps it current, so that the user sees a client arrive. */
 function openExplanation(screen: Screen, first: RouteExplanation, key: string | undefined): void {
   const query = { address: first.address, ...(key && { key }) };
-  const fetch = (call: CallOptions) => screen.client.topics.explain(query, call);
+  const fetch = (call: PollCall) => screen.client.topics.explain(query, call);
   const pane = new TextPane(({ width }) => {
     const { value = first } = screen.read(`explain ${JSON.stringify(query)}`, fetch, { everyMs: 3_000 });
     const lines = explanationLines(value).flatMap(({ text, indent, tone }) =>

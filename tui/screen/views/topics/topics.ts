@@ -11,9 +11,9 @@ import { openFeed } from '../../messages/feed.ts';
 import { mqttReceivers } from '../../messages/life.ts';
 import { TopicBrowser } from '../../messages/topic-browser.ts';
 import type { Action, Page } from '../../page.ts';
-import type { CallOptions } from '../../polls.ts';
+import type { PollCall } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
-import type { Screen, View } from '../../screen.ts';
+import type { Screen, ScreenView } from '../../screen.ts';
 import { paragraph } from '../../terminal/line.ts';
 import { treeLines } from '../addresses/addresses.ts';
 import {
@@ -27,7 +27,7 @@ import {
 } from '../resources.ts';
 import { explainAction } from './explain.ts';
 
-export const topicsView: View = {
+export const topicsView: ScreenView = {
   name: 'topics',
   count: ({ topics }) => topics,
   commands: (screen, typed) => [...resourceCommands(screen, 'topic', typed), ...feedCommands(screen, typed)],
@@ -137,7 +137,7 @@ const readersEveryMs = ({ connection }: Screen): number =>
 
 /** The subscriptions of a topic, once they are loaded. The node cannot list them by topic. */
 function readersOf(screen: Screen, topic: string): Reader[] | undefined {
-  const fetchByTopic = async (call: CallOptions) => {
+  const fetchByTopic = async (call: PollCall) => {
     const all = await allPages('rows', async (page) => {
       const { subscriptions, cursor } = await screen.client.subscriptions.list(page, call);
       return {

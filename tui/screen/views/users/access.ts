@@ -6,14 +6,14 @@ import { allPages } from '../../lists/all-pages.ts';
 import { type Column, nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { type Action, pageOf } from '../../page.ts';
-import type { Fetch, Reading } from '../../polls.ts';
+import type { PollFetch, Reading } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 
 const rightsColumn: Column<Grant | ServiceToken> = { title: 'rights', text: ({ rights }) => rights.join(', ') };
 
 export function readGrants(screen: Screen, username: string): Reading<Grant[]> {
-  const fetchGrants: Fetch<Grant[]> = (call) =>
+  const fetchGrants: PollFetch<Grant[]> = (call) =>
     allPages('grants', (page) => screen.client.grants.list({ username, ...page }, call));
   return screen.read(`grants ${username}`, fetchGrants, { everyMs: 3_000 });
 }

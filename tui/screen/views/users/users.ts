@@ -8,15 +8,15 @@ import { type Column, nameColumn, plainTable } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import type { ListSpec } from '../../lists/list.ts';
 import type { Action, Pane } from '../../page.ts';
-import type { CallOptions, Fetch } from '../../polls.ts';
+import type { PollCall, PollFetch } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
-import type { Screen, View } from '../../screen.ts';
+import type { Screen, ScreenView } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
 import { groupColumns } from '../queues/queues.ts';
 import { fetchWindow } from '../resources.ts';
 import { createToken, openGrants, openTokens, readGrants } from './access.ts';
 
-export const usersView: View = {
+export const usersView: ScreenView = {
   name: 'users',
   open: (screen) =>
     detailsPage(screen, { list: userList(screen), details: userDetails, actions: () => [], spare: ownedQueues }),
@@ -47,7 +47,7 @@ const quotaColumns = quotaNames.map(
 function userList(screen: Screen): ListSpec<User> {
   const { users } = screen.client;
   let me: User | undefined;
-  const fetchUsers: Fetch<User[]> = async (call) => {
+  const fetchUsers: PollFetch<User[]> = async (call) => {
     me = await users.me(call);
     // A token may not read the use.
     return me.admin
@@ -99,7 +99,7 @@ function userDetails(screen: Screen, user: User) {
 const ownedQueues = (screen: Screen, { username: owner }: User): Pane => ({
   draw: ({ width, height }) => {
     const query = { owner, search: '', sort: 'depth', at: 'first', limit: height - 1 } as const;
-    const fetch = (call: CallOptions) => fetchWindow(screen, 'queue', query, call);
+    const fetch = (call: PollCall) => fetchWindow(screen, 'queue', query, call);
     const { items = [], total = 0 } = screen.read(`queues of ${owner} ${height}`, fetch, { delayMs: 60 }).value ?? {};
     const lines = items.length === 0 ? [] : plainTable(groupColumns(screen, false), items, width);
     return { title: [span(`Queues of ${owner}`, 'title')], foot: [span(counted(total, 'queue'), 'muted')], lines };

@@ -12,7 +12,7 @@ import {
   feedUsage,
   followFeed,
   type OpenFeed,
-} from './receive/feed.ts';
+} from './receive/follow-feed.ts';
 import { Job } from './receive/job.ts';
 import { type HandleOptions, PayloadCheck } from './receive/payload-schema.ts';
 import { Settlers } from './receive/settler.ts';

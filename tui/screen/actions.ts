@@ -1,14 +1,14 @@
 import { createDemoResources, removeDemoResources } from '../operations/demo/demo-resources.ts';
 import { runTraffic } from '../operations/demo/demo-traffic.ts';
 import { counted } from '../text/numbers.ts';
-import { errorText, isLoggedOut } from './connection.ts';
+import { errorText, isLoggedOut } from './broker-connection.ts';
 import { openHelp, openPalette } from './dialogs/finder.ts';
 import { openLog } from './dialogs/log.ts';
 import { ask } from './dialogs/question.ts';
 import type { Action, Page } from './page.ts';
 import type { Screen } from './screen.ts';
 import { isTooSmall } from './terminal/box.ts';
-import { suspend } from './terminal/programs.ts';
+import { suspend } from './terminal/external-programs.ts';
 import { logOutAction } from './views/contexts/log-out.ts';
 import { openFlow } from './views/flow/flow.ts';
 import { spanAction } from './views/queues/history.ts';

@@ -3,14 +3,14 @@ import { describeError } from '../commands/print/describe-error.ts';
 import { counted, shortDurationText, shortText, thousandsText } from '../text/numbers.ts';
 import { actionsHere } from './actions.ts';
 import { type BackgroundJob, type StatusMessage, toneSigns } from './activity.ts';
-import { type BrokerConnection, errorText, isLoggedOut } from './connection.ts';
+import { type BrokerConnection, errorText, isLoggedOut } from './broker-connection.ts';
 import { keysOf, type Meaning } from './keys.ts';
 import type { Screen, ScreenView } from './screen.ts';
 import { clamp } from './terminal/box.ts';
 import { inAndOut, rateLine } from './terminal/charts.ts';
 import { keyLabel } from './terminal/input.ts';
 import { clickable, fitLine, type Line, lineWidth, span, spread } from './terminal/line.ts';
-import { truncateName, truncateText, wrapWords } from './terminal/text.ts';
+import { truncateName, truncateText, wrapWords } from './terminal/text-width.ts';
 import { clusterProblems } from './views/cluster/problems.ts';
 
 /** The user, the context, its health and the rates. When space is short, the address goes first, then the charts. */

@@ -11,7 +11,7 @@ import {
 import { type VerbName, verbs } from '../commands/verbs.ts';
 import { optionName } from '../text/option-text.ts';
 import type { BackgroundJob } from './activity.ts';
-import { errorText } from './connection.ts';
+import { errorText } from './broker-connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
 import { nextRuns } from './dialogs/next-runs.ts';
 import { ask, declining } from './dialogs/question.ts';

@@ -2,7 +2,7 @@ import type { Chasqui, Stats } from '../client/client.ts';
 import { hasCode } from '../operations/has-code.ts';
 import type { NamedContext } from '../operations/saved-contexts.ts';
 import { Activity } from './activity.ts';
-import { type Broker, BrokerConnection, errorText } from './connection.ts';
+import { type Broker, BrokerConnection, errorText } from './broker-connection.ts';
 import type { Action, Page, Pane, Placed } from './page.ts';
 import type { PollFetch, PollOptions, Reading } from './polls.ts';
 import type { Area, Size } from './terminal/box.ts';

@@ -1,7 +1,7 @@
 import { usageError } from '../commands/command-error.ts';
 import type { Frame } from './frame.ts';
 import type { ScreenOptions, Terminal } from './screen.ts';
-import { ScreenSession } from './session.ts';
+import { ScreenSession } from './screen-session.ts';
 import { isTooSmall, type Size, smallestSize } from './terminal/box.ts';
 import { plainText, styledText } from './terminal/components/picture-text.tsx';
 import { lookOf } from './terminal/look.ts';

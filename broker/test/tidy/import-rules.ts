@@ -279,7 +279,7 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['tui/commands/', 'tui/run-cli.ts'],
-    ours: ['tui/commands/', ...belowCommands, 'type:tui/screen/connection.ts', 'dynamic:tui/screen/'],
+    ours: ['tui/commands/', ...belowCommands, 'type:tui/screen/broker-connection.ts', 'dynamic:tui/screen/'],
     packages: ['commander', 'string-width'],
     node: true,
   },

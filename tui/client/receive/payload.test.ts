@@ -6,7 +6,7 @@ import type { Chasqui } from '../chasqui.ts';
 import { rejection } from '../test/rejection.ts';
 import { withClient } from '../test/with-client.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
-import type { FeedMessage } from './feed.ts';
+import type { FeedMessage } from './follow-feed.ts';
 import type { PublishedMessage } from './published-message.ts';
 
 const contentType = 'application/json';

@@ -3,7 +3,7 @@ import type { NamedHandlers } from '../receive/named-jobs.ts';
 import type { WorkOptions } from '../receive/work-options.ts';
 import type { WorkerHandle } from '../receive/worker-handle.ts';
 import type { OutgoingMessage } from '../send/outgoing-message.ts';
-import type { EndedReceipt, SendAndWaitOptions } from '../send/requests.ts';
+import type { EndedReceipt, SendAndWaitOptions } from '../send/send-and-wait.ts';
 import type { CallOptions } from '../transport/transport.ts';
 
 /** A message with one of the names in `Jobs`, and the payload of that name. */

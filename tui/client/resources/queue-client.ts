@@ -1,10 +1,10 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
-import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/feed.ts';
+import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';
-import { type EndedReceipt, expiringAfter, replyOf, type SendAndWaitOptions, withEnds } from '../send/requests.ts';
+import { type EndedReceipt, expiringAfter, replyOf, type SendAndWaitOptions, withEnds } from '../send/send-and-wait.ts';
 import { type Sender, sendAll } from '../send/sender.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';

@@ -4,7 +4,7 @@ import type {
   Subscription,
   SubscriptionStart,
 } from '../../../proto/http/subscriptions.ts';
-import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/feed.ts';
+import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';

@@ -2,7 +2,7 @@ import type { Receipt } from '../../../proto/http/messages.ts';
 import type { PurgeResult } from '../../../proto/http/queues.ts';
 import type { Topic, TopicMessage as TopicMessageJson, TopicOptionsPatch } from '../../../proto/http/topics.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
-import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/feed.ts';
+import type { FeedMessage, FeedOptions, OpenFeed } from '../receive/follow-feed.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { PublishedMessage } from '../receive/published-message.ts';
 import { isMessageField, type OutgoingMessage } from '../send/outgoing-message.ts';

@@ -3,7 +3,7 @@ import { limits } from '../../../proto/limits.ts';
 import { reservedTopic } from '../../../proto/mqtt-names.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { traceHeaders } from '../tracing.ts';
-import { markRequest } from '../transport/mark-request.ts';
+import { markRequest } from '../transport/cloudflare-request.ts';
 import { after, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type EncodedMessage, encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';

@@ -7,7 +7,7 @@ import { abandonMs, ackWithResult, after, backoffMs } from '../../client/interna
 import { countText, durationText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { outgoingPayload } from '../parse/payload.ts';
+import { outgoingPayload } from '../parse/outgoing-payload.ts';
 
 interface RunnerOptions {
   /** Most messages to process. */

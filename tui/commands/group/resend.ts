@@ -14,7 +14,7 @@ import { sendBatch } from '../message/send-lines.ts';
 import { parseAddress, payloadArgument } from '../message/send-options.ts';
 import { one } from '../option.ts';
 import { flagsOf, readFlags, typedValues } from '../option-flags.ts';
-import { outgoingPayload } from '../parse/payload.ts';
+import { outgoingPayload } from '../parse/outgoing-payload.ts';
 import { readPayload } from '../parse/read-payload.ts';
 import { describeError } from '../print/describe-error.ts';
 import { text } from '../print/view.ts';

@@ -6,7 +6,7 @@ import { countText, durationText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { duration, flag, many, type OptionSet, text, type ValuesOf } from '../option.ts';
-import { outgoingPayload } from '../parse/payload.ts';
+import { outgoingPayload } from '../parse/outgoing-payload.ts';
 import { readPayloadLines } from '../parse/read-payload.ts';
 import { type TextView, text as textView } from '../print/view.ts';
 import type { GroupKind } from './group-kind.ts';

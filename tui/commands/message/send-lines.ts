@@ -7,7 +7,7 @@ import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
 import { gatherBatches } from '../parse/gather-batches.ts';
-import { looksLikeBrokenJson, outgoingPayload } from '../parse/payload.ts';
+import { looksLikeBrokenJson, outgoingPayload } from '../parse/outgoing-payload.ts';
 import { type PayloadLine, type PayloadSource, payloadTooLarge, readPayloadLines } from '../parse/read-payload.ts';
 
 /** Fields that all messages of one command share. */

@@ -7,7 +7,7 @@ import type { CommandContext } from '../command.ts';
 import type { ValuesOf } from '../option.ts';
 import { readFlags } from '../option-flags.ts';
 import { decodeText } from '../parse/decode-text.ts';
-import { looksLikeBrokenJson, type OutgoingPayload, outgoingPayload } from '../parse/payload.ts';
+import { looksLikeBrokenJson, type OutgoingPayload, outgoingPayload } from '../parse/outgoing-payload.ts';
 import { type PayloadSource, readPayload } from '../parse/read-payload.ts';
 import { type TextView, text as textView } from '../print/view.ts';
 import { type SharedFields, sendBatch, sendLines } from './send-lines.ts';

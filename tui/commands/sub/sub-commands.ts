@@ -13,7 +13,7 @@ import { flag, one } from '../option.ts';
 import { flagsOf, readFlags } from '../option-flags.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
-import { startOption } from './start.ts';
+import { startOption } from './start-position.ts';
 
 const groupFlags = flagsOf(groupOptions);
 /**

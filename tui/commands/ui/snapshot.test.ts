@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
 import { connect } from '../../client/client.ts';
-import { textWidth } from '../../screen/terminal/text.ts';
+import { textWidth } from '../../screen/terminal/text-width.ts';
 import { withCommands } from '../test/with-commands.ts';
 
 const rowsOf = (out: string): string[] => out.replace(/\n$/, '').split('\n');

@@ -8,7 +8,7 @@ import { announceOwnNode, noteServing, servingText } from '../serve/serving-text
 import { hasScreen } from '../shell/shell.ts';
 import { noMouse } from '../ui/open-screen.ts';
 import { findRunningCluster } from './cluster/attach-cluster.ts';
-import { type ClusterRow, clusterText } from './cluster/cluster-text.ts';
+import { type ClusterRow, clusterText } from './cluster/local-cluster-text.ts';
 import { nodesMax, planCluster } from './cluster/plan-cluster.ts';
 import { upAttached, upCluster } from './cluster/up-cluster.ts';
 import { contextForUp, saveLocalContext } from './local-context.ts';

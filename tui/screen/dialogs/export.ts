@@ -5,9 +5,9 @@ import { openPrompt } from '../lists/search.ts';
 import { TextPane } from '../lists/text-pane.ts';
 import { type Action, pageOf } from '../page.ts';
 import type { Screen } from '../screen.ts';
+import { showInPager, startPipe } from '../terminal/external-programs.ts';
 import { type Line, span } from '../terminal/line.ts';
-import { showInPager, startPipe } from '../terminal/programs.ts';
-import { wrapText } from '../terminal/text.ts';
+import { wrapText } from '../terminal/text-width.ts';
 
 /** A payload or a token that the user can take out of the screen. */
 export interface Exported {

@@ -1,14 +1,13 @@
 import { type Field, FieldError, type Values } from '../../commands/verb.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { isJson } from '../../text/payload-text.ts';
-import { errorText } from '../connection.ts';
+import { errorText } from '../broker-connection.ts';
 import type { Action, Page, Pane } from '../page.ts';
 import type { Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, centered, clamp, type Size } from '../terminal/box.ts';
+import { editInEditor } from '../terminal/external-programs.ts';
 import { clickable, fitLine, type Line, lineWidth, paragraph, span } from '../terminal/line.ts';
-import { editInEditor } from '../terminal/programs.ts';
-import { fitText, wrapText } from '../terminal/text.ts';
 import {
   editField,
   fieldLine,
@@ -19,6 +18,7 @@ import {
   type TextEdit,
   type TextField,
 } from '../terminal/text-field.ts';
+import { fitText, wrapText } from '../terminal/text-width.ts';
 
 export interface FormSpec {
   readonly title: string;

@@ -1,6 +1,6 @@
 import { shortRateText, shortText, thousandsText } from '../../text/numbers.ts';
 import { fitLine, type Line, span } from '../terminal/line.ts';
-import { fitText, textWidth, truncateName, truncateText } from '../terminal/text.ts';
+import { fitText, textWidth, truncateName, truncateText } from '../terminal/text-width.ts';
 import type { Token } from '../terminal/theme.ts';
 import { underlined } from './search.ts';
 

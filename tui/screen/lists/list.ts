@@ -1,13 +1,13 @@
 import type { ListWindow } from '../../operations/lists-and-totals.ts';
 import { thousandsText } from '../../text/numbers.ts';
-import { errorText, isLoggedOut } from '../connection.ts';
+import { errorText, isLoggedOut } from '../broker-connection.ts';
 import { ask } from '../dialogs/question.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
 import type { PollCall, Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Box, clamp, type Size } from '../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, type Span, span } from '../terminal/line.ts';
-import { truncateText } from '../terminal/text.ts';
+import { truncateText } from '../terminal/text-width.ts';
 import { type Column, nothing, tableLines } from './columns.ts';
 import { matcher, openPrompt } from './search.ts';
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import { shellLine } from '../../text/shell-line.ts';
-import { errorText } from '../connection.ts';
+import { errorText } from '../broker-connection.ts';
 import { ask } from '../dialogs/question.ts';
 import type { Action } from '../page.ts';
 import type { Screen } from '../screen.ts';

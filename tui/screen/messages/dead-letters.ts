@@ -4,10 +4,10 @@ import { type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, clamp, type Size, splitRows } from '../terminal/box.ts';
 import { clickable, span } from '../terminal/line.ts';
-import { loadedMax, MessageLoader } from './loader.ts';
 import { causeOf, type GroupName, groupClient, type Message } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
-import { idsOf, redriveMany, repairActions, selectionOf } from './repair.ts';
+import { loadedMax, MessageLoader } from './message-loader.ts';
+import { idsOf, redriveMany, repairActions, selectionOf } from './repair-actions.ts';
 
 export function openDeadLetters(screen: Screen, noun: GroupName['noun'], name: string): void {
   screen.open(new DeadLetters(screen, { noun, name }));

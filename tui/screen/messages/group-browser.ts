@@ -4,14 +4,14 @@ import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { openDeadLetters } from './dead-letters.ts';
-import { feedAction } from './feed.ts';
+import { feedAction } from './feed-page.ts';
+import { FlowingMessages, isFlowing } from './flowing-messages.ts';
 import { type Leases, leasesOf } from './leases.ts';
-import { preciseTime } from './life.ts';
-import { MessageLoader } from './loader.ts';
 import { delayedIn, type GroupName, groupClient, isLeaderless, type Message } from './message.ts';
+import { preciseTime } from './message-history.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
-import { FlowingMessages, isFlowing } from './passing.ts';
-import { idsOf, redriveMany, repairActions, sendCopyAction } from './repair.ts';
+import { MessageLoader } from './message-loader.ts';
+import { idsOf, redriveMany, repairActions, sendCopyAction } from './repair-actions.ts';
 
 /** A state of messages, or `live` for the messages that pass through. */
 type GroupTab = BrowseState | 'retrying' | 'live';

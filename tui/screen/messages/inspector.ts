@@ -10,8 +10,8 @@ import type { Screen } from '../screen.ts';
 import { type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { factLines } from '../terminal/facts.ts';
 import { type Line, span } from '../terminal/line.ts';
-import { lifeLines } from './life.ts';
 import { keyOrderText, type Message } from './message.ts';
+import { lifeLines } from './message-history.ts';
 import { formatsOf, payloadLines } from './payload.ts';
 
 /** Builds the actions on some messages of a list. An action that may have removed them calls `onDone`. */

@@ -3,11 +3,11 @@ import { limits } from '../../../proto/limits.ts';
 import type { CallOptions, Queue, Settled, Subscription } from '../../client/client.ts';
 import { counted, thousandsText, timeLeftText } from '../../text/numbers.ts';
 import { shellLine } from '../../text/shell-line.ts';
-import type { BrokerConnection } from '../connection.ts';
+import type { BrokerConnection } from '../broker-connection.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { truncateText } from '../terminal/text.ts';
+import { truncateText } from '../terminal/text-width.ts';
 import { type GroupName, groupClient, type Message, toMessage } from './message.ts';
 import { summaryOf } from './payload.ts';
 

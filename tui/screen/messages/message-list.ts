@@ -17,9 +17,9 @@ import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts
 import { clickable, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
 import type { Token } from '../terminal/theme.ts';
 import { headLines, type MessageActions, openInspector, payloadActions } from './inspector.ts';
-import { lifeLines } from './life.ts';
-import type { MessageLoader } from './loader.ts';
 import { attemptsOf, errorOf, keyOrderText, type Message } from './message.ts';
+import { lifeLines } from './message-history.ts';
+import type { MessageLoader } from './message-loader.ts';
 import { previewLines } from './payload.ts';
 import { PayloadColumns } from './payload-columns.ts';
 

@@ -1,5 +1,5 @@
 import type { Column } from '../lists/columns.ts';
-import { textWidth } from '../terminal/text.ts';
+import { textWidth } from '../terminal/text-width.ts';
 import type { Message } from './message.ts';
 import { fieldsOf, labelsOf, summaryLine, summaryOf } from './payload.ts';
 

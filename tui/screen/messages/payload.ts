@@ -7,7 +7,7 @@ import { isJson as isJsonText } from '../../text/payload-text.ts';
 import type { LazyLines } from '../lists/text-pane.ts';
 import type { Size } from '../terminal/box.ts';
 import { fitLine, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
-import { truncateText, wrapText, wrapWords } from '../terminal/text.ts';
+import { truncateText, wrapText, wrapWords } from '../terminal/text-width.ts';
 import type { Token } from '../terminal/theme.ts';
 import type { Message } from './message.ts';
 

@@ -3,11 +3,11 @@ import { formField, openForm } from '../dialogs/form.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
-import { feedAction, pathColumn } from './feed.ts';
-import { MessageLoader } from './loader.ts';
+import { feedAction, pathColumn } from './feed-page.ts';
 import { messageMatcher, toMessage } from './message.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
-import { sendCopyAction } from './repair.ts';
+import { MessageLoader } from './message-loader.ts';
+import { sendCopyAction } from './repair-actions.ts';
 
 type TopicTab = 'newest' | 'oldest' | 'retained' | `from ${string}`;
 

@@ -1,5 +1,5 @@
 import { dotsOf } from './braille.ts';
-import { graphemes, textWidth } from './text.ts';
+import { graphemes, textWidth } from './text-width.ts';
 
 /** Each ASCII character with the signs that it replaces. The first match counts, so whole blocks of Unicode come last. */
 const replacements = Object.entries({

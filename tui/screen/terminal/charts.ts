@@ -3,7 +3,7 @@ import { shortRateText, shortText } from '../../text/numbers.ts';
 import { clamp, type Size } from './box.ts';
 import { curveRows, type Label, labelLine, type Stroke, scaleLabel, timeTicks, unknown, zoneName } from './curves.ts';
 import { type Line, span } from './line.ts';
-import { textWidth, truncateText } from './text.ts';
+import { textWidth, truncateText } from './text-width.ts';
 
 /** The number of messages in each second, oldest first. `null` is a second about which nothing is known. */
 export type Samples = readonly (number | null)[];

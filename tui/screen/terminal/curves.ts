@@ -3,7 +3,7 @@
 import { timeOfDayText, zoneSuffix } from '../../text/numbers.ts';
 import { dotBits, emptyCell } from './braille.ts';
 import { type Line, overlayLine, type Span, span } from './line.ts';
-import { textWidth } from './text.ts';
+import { textWidth } from './text-width.ts';
 
 /** The lowest and the highest dot of one column of a curve, counted from 0 at the bottom. `null` is unknown. */
 export type Stroke = readonly [low: number, high: number] | null;

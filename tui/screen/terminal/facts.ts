@@ -1,5 +1,5 @@
 import { type Line, lineWidth, span } from './line.ts';
-import { wrapWords } from './text.ts';
+import { wrapWords } from './text-width.ts';
 
 /** Wraps text after `start`. The following rows are indented as far, and begin with `stem`. */
 export function hanging(start: Line, text: string, width: number, stem = ''): Line[] {

@@ -1,5 +1,5 @@
 import type { Key } from 'ink';
-import { graphemes } from './text.ts';
+import { graphemes } from './text-width.ts';
 
 export interface KeyEvent {
   /** Such as `j`, `enter` or `ctrl-d`. */

@@ -1,6 +1,6 @@
 import { toAscii } from './ascii.ts';
 import type { Look } from './look.ts';
-import { graphemes, rowText, textWidth, truncateText, wrapWords } from './text.ts';
+import { graphemes, rowText, textWidth, truncateText, wrapWords } from './text-width.ts';
 import { type Styled, showsOnBlanks, styleChange, styleOf, type Token } from './theme.ts';
 
 /** A piece of one row. */

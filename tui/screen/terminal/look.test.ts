@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { toAscii } from './ascii.ts';
 import { paintLine, span } from './line.ts';
 import { type Look, lookOf, withoutAnswer } from './look.ts';
-import { textWidth } from './text.ts';
+import { textWidth } from './text-width.ts';
 
 test('the console of Linux and a locale without UTF-8 get ASCII', () => {
   const isAscii = (env: NodeJS.ProcessEnv) => lookOf({ TERM: 'xterm-256color', ...env }, 8).isAscii;

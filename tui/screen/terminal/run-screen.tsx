@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from 'react';
 import { CommandError } from '../../commands/command-error.ts';
 import type { Frame } from '../frame.ts';
 import type { ScreenOptions, Terminal } from '../screen.ts';
-import { ScreenSession } from '../session.ts';
+import { ScreenSession } from '../screen-session.ts';
 import { views } from '../views/views.ts';
 import { copyToClipboard } from './clipboard.ts';
 import { FullScreen } from './components/full-screen.tsx';

@@ -1,5 +1,5 @@
 import { type Line, span } from './line.ts';
-import { graphemes, headOf, rowText, tailOf, textWidth, wrapText } from './text.ts';
+import { graphemes, headOf, rowText, tailOf, textWidth, wrapText } from './text-width.ts';
 
 /** A text being edited. `cursor` is a UTF-16 index that never splits a grapheme. */
 export interface TextField {

@@ -6,7 +6,7 @@ import type { Chasqui } from '../../client/client.ts';
 import { type NodeUnderTest, withNodeAndClient } from '../../client/test/with-node.ts';
 import type { Frame } from '../frame.ts';
 import type { Screen, ScreenOptions, ScreenView } from '../screen.ts';
-import { ScreenSession } from '../session.ts';
+import { ScreenSession } from '../screen-session.ts';
 import { plainText, styledText } from '../terminal/components/picture-text.tsx';
 import type { KeyEvent } from '../terminal/input.ts';
 import { lineText, lineWidth } from '../terminal/line.ts';

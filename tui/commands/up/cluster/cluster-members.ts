@@ -1,4 +1,4 @@
-import type { NodesHere } from '../../../screen/connection.ts';
+import type { NodesHere } from '../../../screen/broker-connection.ts';
 import { shellWord } from '../../../text/shell-line.ts';
 import { CommandError } from '../../command-error.ts';
 import { secretVariable } from '../../serve/cluster-options.ts';

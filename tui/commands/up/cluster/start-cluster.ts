@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { contentOf } from '../../../client/internal.ts';
-import type { NodesHere } from '../../../screen/connection.ts';
+import type { NodesHere } from '../../../screen/broker-connection.ts';
 import { shellLine } from '../../../text/shell-line.ts';
 import type { CommandContext } from '../../command.ts';
 import { CommandError } from '../../command-error.ts';

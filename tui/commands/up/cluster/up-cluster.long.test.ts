@@ -7,7 +7,7 @@ import { withZooKeeper, zookeeperPackages } from '../../../../broker/test/rig/wi
 import { ContextStore } from '../../../client/contexts/context-store.ts';
 import { spawnShell } from '../../test/spawn-chasqui.ts';
 import { closedUrl } from '../../test/with-commands.ts';
-import type { ClusterRow } from './cluster-text.ts';
+import type { ClusterRow } from './local-cluster-text.ts';
 import { type UpRig, withLocalCluster } from './test/with-local-cluster.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { unlessAborted } from '../../../client/internal.ts';
-import type { NodesHere } from '../../../screen/connection.ts';
+import type { NodesHere } from '../../../screen/broker-connection.ts';
 import { countText } from '../../../text/numbers.ts';
 import { shellLine } from '../../../text/shell-line.ts';
 import type { CommandContext } from '../../command.ts';
@@ -12,7 +12,7 @@ import { localContextFor, saveLocalContext, shellsNote } from '../local-context.
 import { isReady, readNote } from '../local-node.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
 import { ClusterClaim, type ServingCluster } from './cluster-note.ts';
-import { type ClusterRow, clusterText } from './cluster-text.ts';
+import { type ClusterRow, clusterText } from './local-cluster-text.ts';
 import type { ClusterPlan } from './plan-cluster.ts';
 import { type LocalCluster, startCluster } from './start-cluster.ts';
 

@@ -2,7 +2,7 @@ import { Text, Transform } from 'ink';
 import { createContext, type FunctionComponent, memo, use } from 'react';
 import { fitLine, type Line, paintLine } from '../line.ts';
 import type { Look } from '../look.ts';
-import { isPlain } from '../text.ts';
+import { isPlain } from '../text-width.ts';
 
 export const LookContext = createContext<Look>({ colors: 256 });
 

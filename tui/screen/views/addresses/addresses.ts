@@ -7,8 +7,8 @@ import { incompleteText } from '../../../text/route-text.ts';
 import { type Column, nothing, plainTable } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
-import { feedAction } from '../../messages/feed.ts';
-import { lifeLines } from '../../messages/life.ts';
+import { feedAction } from '../../messages/feed-page.ts';
+import { lifeLines } from '../../messages/message-history.ts';
 import { summaryLine, summaryOf } from '../../messages/payload.ts';
 import { type Action, type Page, type Placed, withSpare } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
@@ -16,10 +16,10 @@ import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
 import { type Area, type Box, type Size, splitColumns, splitRows } from '../../terminal/box.ts';
 import { type Line, span } from '../../terminal/line.ts';
-import { truncateName } from '../../terminal/text.ts';
+import { truncateName } from '../../terminal/text-width.ts';
 import { historyPane } from '../queues/history.ts';
 import { explainAction } from '../topics/explain.ts';
-import { valueLines, valuesOf } from './values.ts';
+import { valueLines, valuesOf } from './address-values.ts';
 
 /** A branch with more addresses starts closed. */
 const openUpTo = 50;

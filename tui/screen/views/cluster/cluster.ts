@@ -1,5 +1,5 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
-import { errorText } from '../../connection.ts';
+import { errorText } from '../../broker-connection.ts';
 import { ask } from '../../dialogs/question.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { type Action, type Page, pageOf, place, withSpare } from '../../page.ts';
@@ -8,8 +8,8 @@ import type { Screen, ScreenView } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
 import { type Facts, factLines } from '../../terminal/facts.ts';
 import { span } from '../../terminal/line.ts';
-import { overviewPane } from '../home/overview.ts';
-import { longName, nodeFacts, partitionFacts } from './facts.ts';
+import { overviewPane } from '../home/overview-pane.ts';
+import { longName, nodeFacts, partitionFacts } from './cluster-facts.ts';
 import { type ClusterNode, isStandalone, type Partition, possibleLeaders } from './health.ts';
 import { NodeMap } from './node-map.ts';
 import { leaderChanges, PartitionPane } from './partition-pane.ts';

@@ -1,14 +1,14 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { bytesText } from '../../../text/numbers.ts';
-import { errorText } from '../../connection.ts';
+import { errorText } from '../../broker-connection.ts';
 import { type Column, countColumn, nameColumn, tableLines } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, type Span, span, wrapFacts } from '../../terminal/line.ts';
-import { fitText, truncateName } from '../../terminal/text.ts';
-import { nodeState, uptime } from './facts.ts';
+import { fitText, truncateName } from '../../terminal/text-width.ts';
+import { nodeState, uptime } from './cluster-facts.ts';
 import { type ClusterNode, copyState, type Partition, troubleOf } from './health.ts';
 import type { PartitionPane } from './partition-pane.ts';
 import { type Safety, safetyOf } from './safety.ts';

@@ -4,7 +4,7 @@ import { type Action, moveActions, type Pane } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
-import { partitionSummary } from './facts.ts';
+import { partitionSummary } from './cluster-facts.ts';
 import { isStandalone, LeaderChanges, type Partition, partitionsByTrouble } from './health.ts';
 
 const troubleTokens = {

@@ -4,7 +4,7 @@ import { connect } from '../../../client/client.ts';
 import { ContextStore } from '../../../client/contexts/context-store.ts';
 import { withNodeAndClient } from '../../../client/test/with-node.ts';
 import { password, withCommands } from '../../../commands/test/with-commands.ts';
-import { isLoggedOut } from '../../connection.ts';
+import { isLoggedOut } from '../../broker-connection.ts';
 import { TestScreen, withScreen } from '../../test/with-screen.ts';
 
 const shellContext = async () => (await new ContextStore().read()).current;

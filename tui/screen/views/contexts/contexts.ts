@@ -3,14 +3,14 @@ import { ContextStore } from '../../../client/internal.ts';
 import { FieldError, type Values } from '../../../commands/verb.ts';
 import { type LoggedIn, verbs } from '../../../commands/verbs.ts';
 import { type ListedContext, listContexts, markOfContext } from '../../../operations/saved-contexts.ts';
-import { asOwner, isLoggedOut } from '../../connection.ts';
+import { asOwner, isLoggedOut } from '../../broker-connection.ts';
 import { formField, openForm } from '../../dialogs/form.ts';
 import { nameColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { type Action, type Page, withSpare } from '../../page.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
-import { overviewPane } from '../home/overview.ts';
+import { overviewPane } from '../home/overview-pane.ts';
 
 export const contextsView: ScreenView = {
   name: 'contexts',

@@ -8,7 +8,7 @@ import type { Screen, ScreenView } from '../../screen.ts';
 import { clamp, splitRows } from '../../terminal/box.ts';
 import { paragraph, span } from '../../terminal/line.ts';
 import type { Token } from '../../terminal/theme.ts';
-import { overviewPane } from '../home/overview.ts';
+import { overviewPane } from '../home/overview-pane.ts';
 
 type ClusterEvent = ClusterEvents['events'][number];
 

@@ -1,12 +1,9 @@
 import { counted, shortText } from '../../../text/numbers.ts';
 import { clickable, fitLine, type Line, lineWidth, overlayLine, type Span, span } from '../../terminal/line.ts';
-import { textWidth, truncateName } from '../../terminal/text.ts';
+import { textWidth, truncateName } from '../../terminal/text-width.ts';
 import type { Token } from '../../terminal/theme.ts';
 import type { ListedGroup } from '../queues/queues.ts';
 import { lookOf } from '../queues/verdict.ts';
-import { type ColumnRange, columnsOf } from './columns.ts';
-import { everyTopic, type Lane } from './lanes.ts';
-import type { Neighbours } from './neighbours.ts';
 import {
   backlogLine,
   deadLabel,
@@ -19,7 +16,10 @@ import {
   troubleLabel,
   troublesByEdge,
   wireToken,
-} from './parts.ts';
+} from './edges-and-labels.ts';
+import { everyTopic, type Lane } from './lanes.ts';
+import { type ColumnRange, columnsOf } from './map-layout.ts';
+import type { Neighbours } from './neighbours.ts';
 
 /** A place on a lane at which the cursor can stand. */
 export type Stop = 'senders' | 'topic' | 'group' | 'dead';

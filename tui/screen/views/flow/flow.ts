@@ -1,7 +1,7 @@
 // The map of the flow: senders, queues and topics, subscriptions and receivers, from left to right.
 import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, thousandsText } from '../../../text/numbers.ts';
-import { errorText } from '../../connection.ts';
+import { errorText } from '../../broker-connection.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';
 import { type Action, moveActions, type Pane, withSpare } from '../../page.ts';
 import type { Reading } from '../../polls.ts';
@@ -11,9 +11,9 @@ import { type Line, paragraph, span } from '../../terminal/line.ts';
 import { historyPane } from '../queues/history.ts';
 import { groupActions, nounOf } from '../queues/queues.ts';
 import { lookOf, reasonText } from '../queues/verdict.ts';
-import { type Noun, showResource, words } from '../resources.ts';
-import { headingRowsFor, laneRowsFor, widthsAt } from './columns.ts';
+import { type Noun, showResource, words } from '../resource-page.ts';
 import { Drawing, type DrawnLane, type Stop } from './drawing.ts';
+import { hasDeadBranch, receiverLabel, sendersOf } from './edges-and-labels.ts';
 import {
   byNeed,
   chooseLanes,
@@ -25,8 +25,8 @@ import {
   troublesOf,
   urgencyOf,
 } from './lanes.ts';
+import { headingRowsFor, laneRowsFor, widthsAt } from './map-layout.ts';
 import { readNeighbours } from './neighbours.ts';
-import { hasDeadBranch, receiverLabel, sendersOf } from './parts.ts';
 
 /** The shortest time between two steps of the dots. The frames of keys come more often. */
 const stepMs = 200;

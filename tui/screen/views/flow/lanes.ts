@@ -7,7 +7,7 @@ import { type Listed, listWindow } from '../../../operations/lists-and-totals.ts
 import type { PollCall } from '../../polls.ts';
 import { type ListedGroup, nounOf } from '../queues/queues.ts';
 import { troublesIn } from '../queues/verdict.ts';
-import type { Noun } from '../resources.ts';
+import type { Noun } from '../resource-page.ts';
 
 /** One way through the broker: a queue, a subscription with its topic, or a topic alone. */
 export interface Lane {

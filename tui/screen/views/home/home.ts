@@ -2,7 +2,7 @@
 import { waitingIn } from '../../../operations/group-view.ts';
 import { type Column, countText } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { feedAction } from '../../messages/feed.ts';
+import { feedAction } from '../../messages/feed-page.ts';
 import { isLeaderless } from '../../messages/message.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
 import type { Action, Page, Pane, Placed } from '../../page.ts';
@@ -12,12 +12,12 @@ import { span } from '../../terminal/line.ts';
 import { flowPane } from '../flow/flow.ts';
 import { deleteActions, groupActions, groupColumns, type ListedGroup, nounOf, searchHint } from '../queues/queues.ts';
 import { troublesIn } from '../queues/verdict.ts';
-import { createAction, fetchWindow, showResource } from '../resources.ts';
+import { createAction, fetchWindow, showResource } from '../resource-page.ts';
 import { topicActions } from '../topics/topics.ts';
-import { type FeedSubject, LatestFeed } from './latest.ts';
-import { overviewPane, welcomePane } from './overview.ts';
+import { type FeedSubject, LatestFeed } from './latest-feed.ts';
+import { overviewPane, welcomePane } from './overview-pane.ts';
 import { type TreeRow, topicTree } from './topic-tree.ts';
-import { TroubleList } from './trouble.ts';
+import { TroubleList } from './trouble-list.ts';
 
 export const homeView: ScreenView = { name: 'home', open: (screen) => new Home(screen) };
 

@@ -6,7 +6,7 @@ import type { Action } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import type { ListedGroup } from '../queues/queues.ts';
 import { lookOf, troublesIn } from '../queues/verdict.ts';
-import { fetchWindow, resourceColumns } from '../resources.ts';
+import { fetchWindow, resourceColumns } from '../resource-page.ts';
 
 /** A topic, or one of the subscriptions below it. */
 export interface TreeRow {

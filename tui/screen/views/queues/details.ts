@@ -3,7 +3,7 @@ import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { chartLines, sparkLine } from '../../terminal/charts.ts';
 import { joinFacts, type Line, span, wrapFacts } from '../../terminal/line.ts';
-import { truncateName } from '../../terminal/text.ts';
+import { truncateName } from '../../terminal/text-width.ts';
 import { errorLines, readHistory, spanTabs } from './history.ts';
 
 /** The details of the selected queue, subscription or topic. */

@@ -31,7 +31,7 @@ import type { Action, Page } from '../../page.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
-import { wrapWords } from '../../terminal/text.ts';
+import { wrapWords } from '../../terminal/text-width.ts';
 import {
   createAction,
   type Details,
@@ -40,7 +40,7 @@ import {
   resourceCommands,
   resourcePage,
   words,
-} from '../resources.ts';
+} from '../resource-page.ts';
 import { lookOf, reasonText, troublesIn } from './verdict.ts';
 
 export type GroupNoun = 'queue' | 'sub';

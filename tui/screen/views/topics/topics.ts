@@ -7,8 +7,8 @@ import { optionDetails } from '../../../text/option-text.ts';
 import { allPages } from '../../lists/all-pages.ts';
 import { type Column, countColumn, countText, nameColumn, plainTable, rateColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
-import { openFeed } from '../../messages/feed.ts';
-import { mqttReceivers } from '../../messages/life.ts';
+import { openFeed } from '../../messages/feed-page.ts';
+import { mqttReceivers } from '../../messages/message-history.ts';
 import { TopicBrowser } from '../../messages/topic-browser.ts';
 import type { Action, Page } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
@@ -24,7 +24,7 @@ import {
   resourceColumns,
   resourceCommands,
   resourcePage,
-} from '../resources.ts';
+} from '../resource-page.ts';
 import { explainAction } from './explain.ts';
 
 export const topicsView: ScreenView = {

@@ -13,7 +13,7 @@ import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
 import { groupColumns } from '../queues/queues.ts';
-import { fetchWindow } from '../resources.ts';
+import { fetchWindow } from '../resource-page.ts';
 import { createToken, openGrants, openTokens, readGrants } from './access.ts';
 
 export const usersView: ScreenView = {

@@ -6,7 +6,7 @@ import { slowly, waitUntil } from '../../../../../broker/test/rig/wait-until.ts'
 import { type Chasqui, connect } from '../../../../client/client.ts';
 import { type Spawned, spawnChasqui } from '../../../test/spawn-chasqui.ts';
 import type { ClusterNote } from '../cluster-note.ts';
-import type { ClusterRow } from '../cluster-text.ts';
+import type { ClusterRow } from '../local-cluster-text.ts';
 
 /** `up --nodes` without a terminal, all in one folder of its own. */
 export class UpRig {

@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { lineText } from '../../terminal/line.ts';
 import { inTimeZone } from '../../test/in-time-zone.ts';
-import { type AddressValue, valueLines } from './values.ts';
+import { type AddressValue, valueLines } from './address-values.ts';
 
 const noon = Date.parse('2030-01-01T12:00:00Z');
 

@@ -1,9 +1,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../client/client.ts';
-import { FeedMessage } from '../../client/receive/feed.ts';
+import { FeedMessage } from '../../client/receive/follow-feed.ts';
 import { type TestScreen, withScreen } from '../test/with-screen.ts';
-import { openFeed } from './feed.ts';
+import { openFeed } from './feed-page.ts';
 import { givenQueue, orders } from './test/given.ts';
 
 test('a feed follows, pauses on a move, searches, opens a message and says why it has ended', () =>

@@ -1,15 +1,15 @@
 import { thousandsText, zoneSuffix } from '../../text/numbers.ts';
-import { errorText } from '../connection.ts';
+import { errorText } from '../broker-connection.ts';
 import type { Column } from '../lists/columns.ts';
 import { type Action, type Page, type Pane, type Placed, place } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, splitRows } from '../terminal/box.ts';
 import { rateLine } from '../terminal/charts.ts';
 import { type Line, span, spread } from '../terminal/line.ts';
-import { preciseTime } from './life.ts';
 import { type Message, messageMatcher, toMessage } from './message.ts';
+import { preciseTime } from './message-history.ts';
 import { MessageList, messageColumns, skippedText } from './message-list.ts';
-import { sendCopyAction } from './repair.ts';
+import { sendCopyAction } from './repair-actions.ts';
 
 type FeedSource = { readonly queue: string } | { readonly filter: string };
 

@@ -1,7 +1,7 @@
 // The places of the map's rows and columns. The size and the names decide them, and no live value does.
 import type { Size } from '../../terminal/box.ts';
+import { webhookText } from './edges-and-labels.ts';
 import type { Lane } from './lanes.ts';
-import { webhookText } from './parts.ts';
 
 /** The columns from `left` up to, but without, `right`. */
 export type ColumnRange = readonly [left: number, right: number];

@@ -2,12 +2,12 @@ import type { FeedMessageJson } from '../../../client/client.ts';
 import { timeOfDayText } from '../../../text/numbers.ts';
 import { type Message, messageMatcher, toMessage } from '../../messages/message.ts';
 import { MessageList } from '../../messages/message-list.ts';
-import { sendCopyAction } from '../../messages/repair.ts';
+import { sendCopyAction } from '../../messages/repair-actions.ts';
 import type { PollCall, Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
-import { truncateName } from '../../terminal/text.ts';
-import { type Noun, words } from '../resources.ts';
+import { truncateName } from '../../terminal/text-width.ts';
+import { type Noun, words } from '../resource-page.ts';
 
 /** A queue, subscription or topic to which the feed is narrowed. */
 export interface FeedSubject {

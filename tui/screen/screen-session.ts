@@ -1,5 +1,5 @@
 import { actionsHere } from './actions.ts';
-import { errorText } from './connection.ts';
+import { errorText } from './broker-connection.ts';
 import { drawFrame, type Frame } from './frame.ts';
 import { keysOf, noEffectText } from './keys.ts';
 import type { Action, Page } from './page.ts';

@@ -4,7 +4,7 @@ import { resultOf } from '../../operations/result-of.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';
 import { shortDurationText, timeLeftText, timeOfDayText, zoneSuffix } from '../../text/numbers.ts';
 import { resultText } from '../../text/payload-text.ts';
-import { errorText } from '../connection.ts';
+import { errorText } from '../broker-connection.ts';
 import type { PollCall } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { hanging } from '../terminal/facts.ts';

@@ -8,11 +8,11 @@ import type { PollCall, Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import type { Box, Size } from '../../terminal/box.ts';
 import { clickable, fitLine, type Line, span } from '../../terminal/line.ts';
-import { textWidth, truncateName, wrapWords } from '../../terminal/text.ts';
+import { textWidth, truncateName, wrapWords } from '../../terminal/text-width.ts';
 import { clusterProblems } from '../cluster/problems.ts';
 import { type GroupNoun, type ListedGroup, nounOf } from '../queues/queues.ts';
 import { reasonText, severityLooks, troublesIn } from '../queues/verdict.ts';
-import { fetchWindow } from '../resources.ts';
+import { fetchWindow } from '../resource-page.ts';
 
 /** A row of "Needs attention". */
 interface Problem {

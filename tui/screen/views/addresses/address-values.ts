@@ -5,7 +5,7 @@ import { formatsOf, previewLines, summaryOf } from '../../messages/payload.ts';
 import { clamp, type Size } from '../../terminal/box.ts';
 import { curveRows, labelLine, type Stroke, scaleLabel, timeTicks, zoneName } from '../../terminal/curves.ts';
 import { type Line, span } from '../../terminal/line.ts';
-import { fitText, textWidth } from '../../terminal/text.ts';
+import { fitText, textWidth } from '../../terminal/text-width.ts';
 
 /** A message of an address. If `size` is more than its bytes, the node has cut the payload. */
 export type AddressValue = Message & { readonly size: number };

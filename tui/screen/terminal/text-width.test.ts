@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import stringWidth from 'string-width';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { fitText, textWidth, truncateText, wrapText, wrapWords } from './text.ts';
+import { fitText, textWidth, truncateText, wrapText, wrapWords } from './text-width.ts';
 
 test('short text is padded on the side that is asked for', () => {
   assert.is(fitText('ab', 4), 'ab  ');

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CommandError } from '../command-error.ts';
-import { looksLikeBrokenJson, outgoingPayload } from './payload.ts';
+import { looksLikeBrokenJson, outgoingPayload } from './outgoing-payload.ts';
 
 const guessed = { raw: false, contentType: undefined };
 const bytes = (text: string) => Buffer.from(text);

@@ -5,7 +5,7 @@ import { counted, shortRateText, shortText } from '../../../text/numbers.ts';
 import { timingText } from '../../../text/schedule-text.ts';
 import { clamp } from '../../terminal/box.ts';
 import { type Line, type Span, span } from '../../terminal/line.ts';
-import { textWidth, truncateText } from '../../terminal/text.ts';
+import { textWidth, truncateText } from '../../terminal/text-width.ts';
 import type { Token } from '../../terminal/theme.ts';
 import type { ListedGroup } from '../queues/queues.ts';
 import { lookOf } from '../queues/verdict.ts';

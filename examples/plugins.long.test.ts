@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startNode } from '../broker/main.ts';
+import { afterReadme, runPages } from '../broker/test/readme/document-commands.ts';
+import { freePorts } from '../broker/test/rig/free-ports.ts';
 import { withTemporaryFolder } from '../broker/test/rig/temporary-folder.ts';
 import { registerUser } from '../broker/test/rig/test-users.ts';
 import { waitUntil } from '../broker/test/rig/wait-until.ts';
@@ -15,7 +17,8 @@ import { testPlugins } from './test/plugin-scenarios.ts';
 
 testPlugins('examples', { fileOf: (name) => join('examples', name, `${name}.ts`), LogStore });
 
-const [udpListener, storeTest] = readFileSync('docs/plugins.md', 'utf8').match(/(?<=```js\n).*?(?=```)/gs)!;
+const guide = readFileSync('docs/plugins.md', 'utf8');
+const [udpListener, storeTest] = guide.match(/(?<=```js\n).*?(?=```)/gs)!;
 
 test('the ten-line listener of the guide sends datagrams to a queue', () =>
   withTemporaryFolder(async (folder) => {
@@ -35,6 +38,26 @@ test('the ten-line listener of the guide sends datagrams to a queue', () =>
     } finally {
       await node.close();
     }
+  }));
+
+test('the commands of the guide start a node with that listener, and receive a datagram', () =>
+  withTemporaryFolder(async (folder) => {
+    const [port] = await freePorts(1);
+    const commands = /```text\n(.*?)```/s
+      .exec(guide)![1]!
+      .replace(':7470', ':0')
+      .replaceAll('7480', String(port))
+      // Waits for the node, as a reader does.
+      .replace(' &\n', ' &\n…\n…udp://…\n…\n');
+    const page = join(folder, 'plugins.md');
+    writeFileSync(page, `\`\`\`sh\n${commands}\`\`\``);
+    const save = {
+      command: `cat > udp.mjs <<'END'\n${udpListener}END`,
+      expected: [],
+      section: 'the listener',
+      line: 0,
+    };
+    await runPages([page], [...afterReadme, save]);
   }));
 
 test('the store test of the guide runs with the packed package and no other dependency', () =>

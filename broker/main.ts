@@ -36,7 +36,7 @@ import { findListener, openListeners } from './start/open-listeners.ts';
 import { readFiles, readPeerTls } from './start/setting-files.ts';
 import { tuneCollector } from './start/tune-collector.ts';
 import { WaitingPages } from './start/waiting-pages.ts';
-import { AddressGuard } from './webhooks/address-guard.ts';
+import { AddressGuard } from './webhook-security/address-guard.ts';
 import { Webhooks } from './webhooks/webhooks.ts';
 
 export interface NodeSettings {

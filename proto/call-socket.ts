@@ -26,6 +26,15 @@ export const socketPaths = /^(.*?)(\/v1\/(?:messages|(queues|subscriptions)\/([^
 
 export const opcodes = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 };
 
+interface Hash {
+  update(text: string): { digest(encoding: 'base64'): string };
+}
+
+/** The `Sec-WebSocket-Accept` header for a handshake's key. `createHash` is Node's, which a browser cannot import. */
+export function acceptKeyOf(key: string, createHash: (algorithm: string) => Hash): string {
+  return createHash('sha1').update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`).digest('base64');
+}
+
 /** The end of a socket that writes a frame. A client masks its frames, and a node does not. */
 export type Sender = 'client' | 'node';
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { jsonText } from '../broker/test/rig/json-text-arbitrary.ts';
-import { compactJson, jsonHeight, parseWithBigints, prettyJson } from './json-format.ts';
+import { compactJson, parseWithBigints, prettyJson } from './json-format.ts';
 
 const order = '{"id":1,"lines":[{"sku":"a","tags":[]},{"sku":"b"}],"ship":{"to":{"city":"Cusco"}}}';
 
@@ -26,7 +26,6 @@ test('only white space changes: digits, escapes and repeated names stay', () => 
 test('values below the wanted depth are shown as their size', () => {
   assert.is(prettyJson(order, 1), '{\n  "id": 1,\n  "lines": […2],\n  "ship": {…1}\n}');
   assert.is(prettyJson('{"a":[],"b":"{…3}"}', 1), '{\n  "a": [],\n  "b": "{…3}"\n}');
-  assert.equal(['1', '[]', '{"a":1}', order].map(jsonHeight), [0, 0, 1, 3]);
 });
 
 test('integers that a number cannot hold become bigint, and nothing else does', () => {

@@ -19,18 +19,6 @@ export function compactJson(json: string): string {
 const isOpening = (token: string | undefined): boolean => token === '{' || token === '[';
 const isClosing = (token: string | undefined): boolean => token === '}' || token === ']';
 
-/** The nesting depth of non-empty arrays and objects. */
-export function jsonHeight(json: string): number {
-  let depth = 0;
-  let height = 0;
-  for (const token of tokensOf(encodeUtf8(json))) {
-    if (isClosing(token)) depth -= 1;
-    else height = Math.max(height, depth);
-    if (isOpening(token)) depth += 1;
-  }
-  return height;
-}
-
 /** Indents JSON text. An array or object deeper than `depth` is shown as its size: `{…3}`. */
 export function prettyJson(json: string, depth = Number.POSITIVE_INFINITY): string {
   const tokens = [...tokensOf(encodeUtf8(json))];

@@ -6,7 +6,7 @@ import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
 import { withDefaultRefusal } from '../core/catalog/quotas.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
-import type { InOrder } from './in-order.ts';
+import type { JobsInOrder } from './jobs-in-order.ts';
 import { fitsPasswordLimits, type PasswordHasher } from './password-hasher.ts';
 import { type Allowance, networkOf, Throttle } from './throttle.ts';
 
@@ -33,7 +33,7 @@ interface AccountDependencies {
   readonly hasher: PasswordHasher;
   readonly steadyClock: { now(): number };
   /** A lock for each user name, so that no other change comes between checking a user and writing it. */
-  readonly perUser: InOrder;
+  readonly perUser: JobsInOrder;
 }
 
 /** Changes to a user. Fields that are left out stay as they are. A quota of 0 removes the quota. */
@@ -43,7 +43,7 @@ export interface UserChange extends QuotaSettings {
   readonly password?: string | undefined;
 }
 
-export interface Credentials {
+export interface PasswordAttempt {
   readonly name: string;
   readonly password: string;
   /** The client's address. */
@@ -87,7 +87,7 @@ export class Accounts {
    * Returns the user if the password is right. An unknown user, a disabled user and a wrong password all take the same
    * time and throw `invalid_credentials`. Too many failures throw `too_many_requests`.
    */
-  async checkPassword(credentials: Credentials): Promise<UserRecord> {
+  async checkPassword(credentials: PasswordAttempt): Promise<UserRecord> {
     const { name, password, from, isCaughtUp } = credentials;
     const { env, hasher } = this.#deps;
     // Refuses oversized input without hashing it. The answer is the same for every name.
@@ -109,17 +109,17 @@ export class Accounts {
   }
 
   /** Throws `too_many_requests` while the client's network has tried too many wrong passwords for this user. */
-  mustNotBeThrottled(credentials: Credentials): void {
+  mustNotBeThrottled(credentials: PasswordAttempt): void {
     this.#attempts.check(this.#attemptsKey(credentials));
   }
 
-  #attemptsKey({ name, from }: Credentials): string {
+  #attemptsKey({ name, from }: PasswordAttempt): string {
     const known = this.#deps.env.catalog.fold.users.find(name)?.name;
     return `${networkOf(from)} ${known ?? name.toLowerCase()}`;
   }
 
   /** Checks the password of a log-in, and logs a failure. */
-  async logIn(credentials: Credentials): Promise<UserRecord> {
+  async logIn(credentials: PasswordAttempt): Promise<UserRecord> {
     return this.checkPassword(credentials).catch((error) => {
       if (error instanceof BrokerError && error.code === 'invalid_credentials') this.#logFailure(credentials);
       throw error;
@@ -130,7 +130,7 @@ export class Accounts {
    * Writes a rate-limited audit line for a failed log-in. It leaves out unknown user names, because people sometimes
    * type their password as the name.
    */
-  #logFailure({ name, from }: Credentials): void {
+  #logFailure({ name, from }: PasswordAttempt): void {
     const { catalog, log } = this.#deps.env;
     const network = networkOf(from);
     if (this.#failureLines.waitMs(network) > 0) {
@@ -227,7 +227,7 @@ export function assertUnchanged(fold: CatalogFold, checked: UserRecord): void {
 }
 
 /** Whether an imported password is too short for this log-in. Other passwords were checked when they were set. */
-function isTooWeak({ passwordHash }: UserRecord, { password, isDevice }: Credentials): boolean {
+function isTooWeak({ passwordHash }: UserRecord, { password, isDevice }: PasswordAttempt): boolean {
   if (!passwordHash.startsWith(wrappedHashPrefix)) return false;
   // PBKDF2 ignores zero bytes at the end, so they could make any password long enough.
   return password.includes('\0') || (isDevice ? password === '' : !fitsPasswordLimits(password));

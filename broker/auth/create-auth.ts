@@ -22,17 +22,17 @@ import {
   keyIdInUse,
   keyReplacedError,
 } from './access-tokens.ts';
-import { Accounts, assertStrong, assertUnchanged, type Credentials as PasswordCredentials } from './accounts.ts';
-import { affectedOf, dependingOn } from './affected.ts';
+import { Accounts, assertStrong, assertUnchanged, type PasswordAttempt as PasswordCredentials } from './accounts.ts';
 import type { AlteredUser, Auth, Identity, IssuedTokens, UserChange, UserView } from './auth.ts';
 import { type AuthEnvironment, type AuthLog, type CatalogWriter, randomText } from './auth-environment.ts';
-import { Connection, type ConnectionHost } from './connection.ts';
+import { affectedOf, dependingOn } from './dependent-definitions.ts';
 import { DeviceLogIns } from './device-log-ins.ts';
 import { FeedTickets } from './feed-tickets.ts';
 import { Grants } from './grants.ts';
-import { InOrder } from './in-order.ts';
+import { JobsInOrder } from './jobs-in-order.ts';
 import { KnownUser } from './known-user.ts';
 import { isUnrecorded, LiveSessions, passwordMarkOf, unrecordedSessionId } from './live-sessions.ts';
+import { type ConnectionHost, LoggedInConnection } from './logged-in-connection.ts';
 import { NeededTokens } from './needed-tokens.ts';
 import { argon2id, type DeriveKey, type HashCost, PasswordHasher } from './password-hasher.ts';
 import { type EndClient, freeName, ownedBy, removeUser } from './remove-user.ts';
@@ -45,7 +45,7 @@ import { type Allowance, Throttle } from './throttle.ts';
 const handoverBatchSize = 200;
 const forever = Number.POSITIVE_INFINITY;
 
-export type { Connection };
+export type { LoggedInConnection };
 
 export interface AuthOptions {
   readonly catalog: CatalogWriter;
@@ -94,7 +94,7 @@ export class NodeAuth implements Auth {
     const env = { catalog, clock, random, log };
     const steadyClock = { now: () => clock.steady() };
     this.#calls = rateLimit === undefined ? undefined : new Throttle(steadyClock, callsPerSecond(rateLimit));
-    const perUser = new InOrder();
+    const perUser = new JobsInOrder();
     this.#env = env;
     this.#registration = registration;
     this.#tokens = new AccessTokens(env);
@@ -133,40 +133,40 @@ export class NodeAuth implements Auth {
     return this.#sessions.open(await this.#accounts.logIn({ name, password, from }));
   }
 
-  async connect(credentials: Credentials): Promise<Connection> {
+  async connect(credentials: Credentials): Promise<LoggedInConnection> {
     if ('token' in credentials) return this.#connectByToken(credentials.token);
     const { username: name, password, from = '' } = credentials;
     return this.#connectUser(await this.#accounts.logIn({ name, password, from }));
   }
 
   /** Logs in an MQTT client, whose password may be a token. `hasLeft` tells whether it has stopped waiting. */
-  async connectDevice(credentials: PasswordCredentials, hasLeft: () => boolean): Promise<Connection> {
+  async connectDevice(credentials: PasswordCredentials, hasLeft: () => boolean): Promise<LoggedInConnection> {
     if (isToken(credentials.password)) return this.#connectByToken(credentials.password);
     if (credentials.name.length > limits.usernameLengthMax) throw new BrokerError('invalid_credentials');
     return this.#connectUser(await this.devices.logIn(credentials, hasLeft));
   }
 
   /** Logs in a client without a password: as the anonymous user, or by its certificate. `role` is for the refusal. */
-  connectAs(username: string, role: string): Connection {
+  connectAs(username: string, role: string): LoggedInConnection {
     const user = this.#env.catalog.fold.users.find(username);
     if (user?.disabled === false) return this.#connectUser(user);
     throw new BrokerError('forbidden', { detail: `The user ${role}, ${username}, is missing or disabled.` });
   }
 
-  async #connectByToken(token: string): Promise<Connection> {
+  async #connectByToken(token: string): Promise<LoggedInConnection> {
     // Another node may have issued the token a moment ago.
     if (this.#tokens.mayBeNew(token)) await this.#env.catalog.catchUp().catch(() => undefined);
     const claims = this.#tokens.verify(token);
     const refusal = this.#refusalOf(claims);
     if (refusal !== undefined) throw refusal;
     const endsWithToken = this.#identify(claims).token !== undefined || isUnrecorded(claims.sessionId);
-    return new Connection(this.#connections, endsWithToken ? claims : { ...claims, expiresAt: forever });
+    return new LoggedInConnection(this.#connections, endsWithToken ? claims : { ...claims, expiresAt: forever });
   }
 
-  #connectUser(user: UserRecord): Connection {
+  #connectUser(user: UserRecord): LoggedInConnection {
     // The session is not recorded: otherwise many connections of one user would evict each other.
     const sessionId = unrecordedSessionId(randomText(this.#env, 16));
-    return new Connection(this.#connections, {
+    return new LoggedInConnection(this.#connections, {
       user: user.name,
       sessionId,
       expiresAt: forever,

@@ -1,9 +1,9 @@
 import { createHmac } from 'node:crypto';
 import { BrokerError } from '../core/broker-error.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';
-import type { Accounts, Credentials } from './accounts.ts';
+import type { Accounts, PasswordAttempt } from './accounts.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
-import { InOrder } from './in-order.ts';
+import { JobsInOrder } from './jobs-in-order.ts';
 import { networkOf } from './throttle.ts';
 
 /** The most MQTT passwords queued for hashing at a time. It is low so that devices cannot hold up REST log-ins. */
@@ -23,7 +23,7 @@ export class DeviceLogIns {
    * device that repeats an old password does not use up the log-in attempts of others at its address.
    */
   readonly #verdicts = new Map<string, boolean>();
-  readonly #turns = new InOrder();
+  readonly #turns = new JobsInOrder();
   #checks = 0;
 
   constructor(env: AuthEnvironment, accounts: Accounts) {
@@ -32,7 +32,7 @@ export class DeviceLogIns {
   }
 
   /** Checks a device's password and returns its user. Skips the hashing if `hasLeft` says that the device has gone. */
-  logIn(credentials: Credentials, hasLeft: () => boolean): Promise<UserRecord> {
+  logIn(credentials: PasswordAttempt, hasLeft: () => boolean): Promise<UserRecord> {
     const turns = this.#turns;
     const network = networkOf(credentials.from);
     const check = async () => this.#recall(credentials) ?? this.#hash(credentials, hasLeft);
@@ -54,19 +54,19 @@ export class DeviceLogIns {
   }
 
   /** Whether credentials name no user and hold no token. A password that begins like a token counts as a damaged one. */
-  async isStranger({ name, password }: Credentials): Promise<boolean> {
+  async isStranger({ name, password }: PasswordAttempt): Promise<boolean> {
     return !/^\s*(cq_|eyJ)/.test(password) && !(await this.knows(name));
   }
 
   /** Answers a log-in from cached password checks: returns the user, throws if wrong, or undefined if not cached. */
-  #recall(credentials: Credentials): UserRecord | undefined {
+  #recall(credentials: PasswordAttempt): UserRecord | undefined {
     this.#accounts.mustNotBeThrottled(credentials);
     const isRight = this.#verdicts.get(this.#digestOf(credentials));
     if (isRight === false) throw new BrokerError('invalid_credentials');
     return isRight && this.#env.catalog.fold.users.find(credentials.name);
   }
 
-  async #hash(credentials: Credentials, hasLeft: () => boolean): Promise<UserRecord> {
+  async #hash(credentials: PasswordAttempt, hasLeft: () => boolean): Promise<UserRecord> {
     if (hasLeft()) throw new BrokerError('timed_out', { detail: 'The client left before its password was checked.' });
     const digest = this.#digestOf(credentials);
     if (this.#verdicts.size >= verdictsMax) this.#verdicts.delete(this.#verdicts.keys().next().value!);
@@ -81,7 +81,7 @@ export class DeviceLogIns {
   }
 
   /** The cache key of a password check. It changes when the user is created, is disabled or gets a new password. */
-  #digestOf({ name, password }: Credentials): string {
+  #digestOf({ name, password }: PasswordAttempt): string {
     const user = this.#env.catalog.fold.users.find(name);
     this.#key ??= this.#env.random(32);
     return createHmac('sha256', this.#key)

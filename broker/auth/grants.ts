@@ -9,19 +9,19 @@ import { teamsFeatureLevel } from '../../proto/feature-level.ts';
 import type { AccessExplanation, AccessQuery } from '../../proto/http/access.ts';
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { mayShare, mayShareAll } from '../core/catalog/allowed.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog-record.ts';
 import { revocationOf } from '../core/catalog/complete-entry.ts';
 import { topicToBe } from '../core/catalog/creation.ts';
 import { explainAccess } from '../core/catalog/explain-access.ts';
-import { type Actor, type Grant, isNamedBy, may, type Right, refusalOf } from '../core/catalog/may.ts';
+import { type AccessGrant, type Actor, isNamedBy, may, type Right, refusalOf } from '../core/catalog/may.ts';
+import { mayShare, mayShareAll } from '../core/catalog/resource-access.ts';
 import type { ListNames, Page } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/lists/page-of-names.ts';
 import { deletedError } from './accounts.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 
-export interface GrantView extends Grant {
+export interface GrantView extends AccessGrant {
   readonly username: string;
   readonly createdAt: number;
   /** Says why a new grant keeps nobody out, and how to change that. */
@@ -143,9 +143,12 @@ function revocable(fold: CatalogFold, by: Actor, user: string, pattern: string):
   return fold.grants.givenTo(user).filter((grant) => grant.pattern === pattern && mayRevoke(grant));
 }
 
-function mustHaveRoom({ grants }: CatalogFold, { user, pattern, owner }: Grant & { readonly user: string }): void {
+function mustHaveRoom(
+  { grants }: CatalogFold,
+  { user, pattern, owner }: AccessGrant & { readonly user: string },
+): void {
   const { grantsPerUserMax, addressGrantsPerOwnerMax } = limits;
-  const isOwn = (grant: Grant) => grant.owner === owner;
+  const isOwn = (grant: AccessGrant) => grant.owner === owner;
   if (grants.givenTo(user).filter(isOwn).length >= grantsPerUserMax) {
     const detail = `A user has at most ${grantsPerUserMax} grants (grantsPerUserMax); a pattern may end with * or #.`;
     throw new BrokerError('limit_reached', { detail });
@@ -163,7 +166,7 @@ function appliesTo(pattern: string, name: string): boolean {
 }
 
 /** Warns of a grant that changes nothing, because every user may use its public queue or topic anyway. */
-function warningOf(fold: CatalogFold, { pattern, owner }: Grant): string | undefined {
+function warningOf(fold: CatalogFold, { pattern, owner }: AccessGrant): string | undefined {
   const name = nameOfPattern(pattern);
   const records = fold.namedBy(pattern).filter((record) => record.owner === (owner ?? record.owner));
   const [record] = records;

@@ -1,5 +1,5 @@
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
-import type { Actor, Grant } from '../core/catalog/may.ts';
+import type { AccessGrant, Actor } from '../core/catalog/may.ts';
 import { type AccessClaims, isKeyReplaced } from './access-tokens.ts';
 import type { CatalogWriter } from './auth-environment.ts';
 
@@ -20,7 +20,7 @@ export class KnownUser implements Identity {
   readonly user: string;
   readonly sessionId: string;
   readonly expiresAt: number;
-  readonly scope: Grant | undefined;
+  readonly scope: AccessGrant | undefined;
   readonly token: Identity['token'];
   client: string | undefined;
   readonly #catalog: Pick<CatalogWriter, 'fold'>;
@@ -42,7 +42,7 @@ export class KnownUser implements Identity {
     return this.scope === undefined && this.#isAdmin;
   }
 
-  get grants(): readonly Grant[] {
+  get grants(): readonly AccessGrant[] {
     const grants = this.#catalog.fold.grants.of(this.user);
     return this.scope !== undefined && this.#isAdmin ? [this.scope, ...grants] : grants;
   }

@@ -4,8 +4,8 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
 import { clientsOf } from '../core/catalog/removed-user.ts';
-import { affectedOf, dependingOn } from './affected.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
+import { affectedOf, dependingOn } from './dependent-definitions.ts';
 
 /** Ends an MQTT session and publishes its will. */
 export type EndClient = (user: string, client: string) => Promise<void>;

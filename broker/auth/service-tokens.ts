@@ -3,7 +3,7 @@ import { keyReplacementFeatureLevel, mqttFeatureLevel, sqsFormFeatureLevel } fro
 import { limits } from '../../proto/limits.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
-import { type Grant, mustBeAllowed } from '../core/catalog/may.ts';
+import { type AccessGrant, mustBeAllowed } from '../core/catalog/may.ts';
 import { type AccessKey, accessKeyOf } from './access-keys.ts';
 import { formatShortToken, hashSecret } from './access-tokens.ts';
 import { randomText } from './auth-environment.ts';
@@ -11,7 +11,7 @@ import { checkPattern } from './grants.ts';
 import type { Identity } from './known-user.ts';
 import type { SessionDependencies } from './sessions.ts';
 
-export interface ServiceTokenView extends Grant {
+export interface ServiceTokenView extends AccessGrant {
   readonly id: string;
   readonly name: string;
   readonly createdAt: number;
@@ -19,7 +19,7 @@ export interface ServiceTokenView extends Grant {
   readonly accessKeyId?: string;
 }
 
-export interface NewServiceToken extends Grant {
+export interface NewServiceToken extends AccessGrant {
   readonly name: string;
   readonly lifetimeMs: number;
   /** Asks for a token of 47 characters instead of a JWT. */

@@ -8,7 +8,7 @@ import { tokensOfPolicies } from '../core/catalog/dead-to-rights.ts';
 import { type AccessTokens, hashSecret, refreshKey } from './access-tokens.ts';
 import { assertUnchanged } from './accounts.ts';
 import { type AuthEnvironment, randomText } from './auth-environment.ts';
-import type { InOrder } from './in-order.ts';
+import type { JobsInOrder } from './jobs-in-order.ts';
 import type { Identity } from './known-user.ts';
 import { isUnrecorded, type LiveSessions, passwordMarkOf, unrecordedSessionId } from './live-sessions.ts';
 
@@ -35,7 +35,7 @@ export interface SessionDependencies {
   readonly tokens: AccessTokens;
   readonly live: LiveSessions;
   /** A lock for each user name, so that no other change comes between checking a user's sessions and writing them. */
-  readonly perUser: InOrder;
+  readonly perUser: JobsInOrder;
 }
 
 /**

@@ -4,7 +4,7 @@ import type { NodeReport } from '../core/controller/controller-view.ts';
 import type { PartitionInput } from '../core/partition/partition-input.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
-import type { TravellingReply } from '../runtime/membership/travelling-reply.ts';
+import type { PeerReply } from '../runtime/membership/peer-reply.ts';
 import type { Requests } from '../runtime/partition/partition-runner.ts';
 import type { PartitionQuery, TrafficSpan } from '../runtime/queries/partition-query.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
@@ -70,7 +70,7 @@ export type PeerCall =
   /** Asks a leader to write its leases to the log before a planned leader change. */
   | { readonly type: 'handOver'; readonly partition: number };
 
-export type PeerAnswer = TravellingReply | object | number | undefined;
+export type PeerAnswer = PeerReply | object | number | undefined;
 
 /** A node's handlers for incoming peer traffic. */
 export interface PeerEnd {

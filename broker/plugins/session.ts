@@ -1,7 +1,7 @@
 import type { SettleRequest as Settlement } from '../../proto/http/messages.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import { type DeliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
-import type { Connection, Credentials, NodeAuth } from '../auth/create-auth.ts';
+import type { Credentials, LoggedInConnection, NodeAuth } from '../auth/create-auth.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { auditedFields } from '../listeners/audited-fields.ts';
 import type { ListenerContext } from '../listeners/listener.ts';
@@ -26,7 +26,7 @@ export interface Message extends DeliveryOptions {
   readonly payload: string | Uint8Array;
   /** The media type. Default: `text/plain` for a string, `application/octet-stream` for bytes. */
   readonly contentType?: string | undefined;
-  readonly headers?: Readonly<Record<string, string>> | api.OutgoingMessage['headers'] | undefined;
+  readonly headers?: Readonly<Record<string, string>> | api.MessageToSend['headers'] | undefined;
   readonly key?: string | undefined;
   /** The earliest delivery time, in ms since 1970. Default: now. */
   readonly dueAt?: number | undefined;
@@ -70,10 +70,10 @@ export class Session {
   readonly signal: AbortSignal;
   readonly #router: Router;
   readonly #log: NodeContext['log'];
-  readonly #connection: Connection;
+  readonly #connection: LoggedInConnection;
   readonly #closing: AbortSignal;
 
-  constructor({ router, log }: NodeContext, connection: Connection, closing: AbortSignal) {
+  constructor({ router, log }: NodeContext, connection: LoggedInConnection, closing: AbortSignal) {
     this.user = connection.user;
     this.signal = connection.signal;
     this.#router = router;
@@ -100,7 +100,7 @@ export class Session {
       replace,
       retain,
       ...deliveryOptionsOf(message ?? {}),
-    } as api.OutgoingMessage;
+    } as api.MessageToSend;
     const result = (await this.#router.send(this.#connection.identify(), [outgoing], {}))[0]!;
     if (!('error' in result)) return result;
     const { code, detail, retryAfterMs } = result.error;

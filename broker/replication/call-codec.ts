@@ -31,9 +31,9 @@ import type {
   SettleOutcome,
 } from '../core/partition/partition-input.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
-import type { TravellingReply } from '../runtime/membership/travelling-reply.ts';
+import type { PeerReply } from '../runtime/membership/peer-reply.ts';
 import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
-import { decoded, Malformed, numberOf, scalarsOf } from './malformed.ts';
+import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
 import { decodePlain, encodePlain } from './plain-data.ts';
 
 type Input = Extract<PeerCall, { type: 'request' }>['input'];
@@ -338,11 +338,11 @@ function checked<T>(value: unknown, fields: Readonly<Record<string, Check>>): T 
   return value as T;
 }
 
-type Grants = Extract<TravellingReply, { type: 'received' }>['grants'];
+type Grants = Extract<PeerReply, { type: 'received' }>['grants'];
 
 /** Encodes the answer to another node's call. `isReply`: the call was a `request` forwarded to a partition's leader. */
 export function encodeAnswer(answer: PeerAnswer, isReply: boolean): Uint8Array {
-  const message = isReply ? toReply(answer as TravellingReply) : { plain: encodePlain(answer) };
+  const message = isReply ? toReply(answer as PeerReply) : { plain: encodePlain(answer) };
   return encodeReusing((writer) => CallAnswer.encode(message, writer));
 }
 
@@ -354,7 +354,7 @@ export function toCallError({ code, detail, retryAfterMs }: BrokerError): ICallE
   return { code, ...(detail !== undefined && { detail }), ...(retryAfterMs !== undefined && { retryAfterMs }) };
 }
 
-function toReply(reply: TravellingReply): ICallAnswer {
+function toReply(reply: PeerReply): ICallAnswer {
   switch (reply.type) {
     case 'published':
       return { published: { outcomes: reply.outcomes.map(unlessRefused), copies: reply.copies } };

@@ -7,7 +7,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import { copyOf } from '../test/rig/copy-of.ts';
 import { decodeAnswer, decodeCall, encodeAnswer, encodeCall, encodeError } from './call-codec.ts';
 import { decodeFrame, encodeMessage } from './frame-codec.ts';
-import { Malformed } from './malformed.ts';
+import { Malformed } from './malformed-input.ts';
 import { decodePlain, encodePlain } from './plain-data.ts';
 import { ChunkDecoder, encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
 import { peerCall, peerMessage, plain, reply, snapshotChunk } from './test/peer-arbitraries.ts';

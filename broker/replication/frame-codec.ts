@@ -3,7 +3,7 @@ import { encodeReusing } from '../../proto/encode-entries.ts';
 import { Frame, type IHeartbeat, type IPartitionMessage, type IRowBatch } from '../../proto/peer-messages.ts';
 import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
-import { decoded, Malformed, numberOf, scalarsOf } from './malformed.ts';
+import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
 
 /** The content of a heartbeat between nodes: the sender's clocks and free disk space. */
 export interface Vitals {

@@ -15,7 +15,7 @@ import type { After } from '../runtime/time/clock.ts';
 import type { NodeClock } from '../runtime/time/node-clock.ts';
 import { decodeAnswer, encodeCall } from './call-codec.ts';
 import { PartJoiner } from './frame-codec.ts';
-import { decoded, Malformed } from './malformed.ts';
+import { decoded, Malformed } from './malformed-input.ts';
 import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import { introduce, type PeerIdentity, type PeerRefusal, refusalIn } from './peer-identity.ts';
@@ -284,9 +284,13 @@ export async function* fetchSnapshot(
   }
 }
 
-type Call = ClientReadableStream<Buffer>;
+type SnapshotStream = ClientReadableStream<Buffer>;
 
-async function* chunksOf(call: Call, abandoned: AbortSignal, tools: LinkTools): AsyncGenerator<SnapshotChunk> {
+async function* chunksOf(
+  call: SnapshotStream,
+  abandoned: AbortSignal,
+  tools: LinkTools,
+): AsyncGenerator<SnapshotChunk> {
   const { after, settings } = tools;
   const cancel = () => call.cancel();
   using _cancelling = addAbortListener(abandoned, cancel);

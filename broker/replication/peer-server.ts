@@ -15,7 +15,7 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { After } from '../runtime/time/clock.ts';
 import { decodeCall, encodeAnswer, encodeError } from './call-codec.ts';
 import { partsOf } from './frame-codec.ts';
-import { Malformed } from './malformed.ts';
+import { Malformed } from './malformed-input.ts';
 import { formatPeerAddress, type PeerAddress, PeerNetworkError } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import { type Caller, identify, introduce, type PeerIdentity, PeerRefusal, toStatus } from './peer-identity.ts';

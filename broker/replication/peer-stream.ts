@@ -1,7 +1,7 @@
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { Clock } from '../runtime/time/clock.ts';
 import { decodeFrame, encodeHeartbeat, encodeMessage, encodeParts, PartJoiner, type Vitals } from './frame-codec.ts';
-import { Malformed } from './malformed.ts';
+import { Malformed } from './malformed-input.ts';
 import { asBuffer } from './peer-service.ts';
 import type { PeerSettings } from './peer-settings.ts';
 

@@ -3,7 +3,7 @@ import type { IndexBlock, LogRow, SnapshotManifest } from '../../storage-adapter
 import type { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { fromCallError, toCallError } from './call-codec.ts';
-import { decoded, Malformed, numberOf, scalarsOf } from './malformed.ts';
+import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
 
 type Checkpoint = Extract<SnapshotChunk, { type: 'checkpoint' }>['checkpoint'];
 

@@ -1,7 +1,7 @@
 import { type ClusterSettings, ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import { limits } from '../../proto/limits.ts';
-import { isShownTo, withTopicPrivacy } from '../core/catalog/allowed.ts';
 import { type Actor, mustBeAllowed } from '../core/catalog/may.ts';
+import { isShownTo, withTopicPrivacy } from '../core/catalog/resource-access.ts';
 import type { Directory, Kind } from './directory.ts';
 import { checkFields } from './input-checks.ts';
 

@@ -8,14 +8,14 @@ import type { ReplyValue } from '../core/partition/partition-input.ts';
 import { backUp, type LogBackup, restore } from '../runtime/test/log-backups.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../runtime/test/with-runtime.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import type { OutgoingMessage } from './messages/message-types.ts';
+import type { MessageToSend } from './messages/message-types.ts';
 
 const ana = { user: 'ana', admin: false };
 const sourcePartition = partitionOfQueue('q', 3);
 const forever = new AbortController().signal;
 const none = { ack: [], nack: [], reject: [], extend: [], release: [] };
 
-async function send({ router }: RuntimeRig, text: string, more: Partial<OutgoingMessage> = {}): Promise<void> {
+async function send({ router }: RuntimeRig, text: string, more: Partial<MessageToSend> = {}): Promise<void> {
   const content = { payload: Buffer.from(text), contentType: 'text/plain', headers: [], key: '' };
   const [result] = await router.send(ana, [{ queue: 'q', ...content, dueAt: 0, sequence: undefined, ...more }]);
   assert.ok('id' in result!);

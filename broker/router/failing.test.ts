@@ -6,7 +6,7 @@ import type { GroupPart } from '../runtime/queries/partition-query.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
 import { withNode } from '../test/rig/with-node.ts';
-import type { OutgoingMessage } from './messages/message-types.ts';
+import type { MessageToSend } from './messages/message-types.ts';
 import { NodeRouter } from './node-router.ts';
 import { override } from './test/override.ts';
 
@@ -21,7 +21,7 @@ function tools({ router }: Pick<RuntimeRig, 'router'>, kind: 'queue' | 'subscrip
   const take = (max: number) => groups.receive(ann, 'q', { max, waitMs: 0, leaseMs: 60_000, consumer: 'c' }, signal);
   const leases = async (max: number) => (await take(max)).map(({ lease }) => lease);
   return {
-    send(length: number, to: Partial<OutgoingMessage> = {}) {
+    send(length: number, to: Partial<MessageToSend> = {}) {
       const messages = Array.from({ length }, (_, n) => ({ ...blank, queue: 'q', key: String(n), ...to }));
       return router.send(ann, messages, {});
     },

@@ -6,7 +6,7 @@ import { type GroupOptions, groupOptions, type Labels, mergeLabels, type OptionS
 import { retryContradiction } from '../../proto/retry-options.ts';
 import { parseRate, rateRule } from '../../proto/typed-rate.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { type GroupRecord, groupOf } from '../core/catalog/catalog-record.ts';
+import { type GroupKind, type GroupRecord, groupOf } from '../core/catalog/catalog-record.ts';
 import { deadTargetOf } from '../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import {
@@ -19,7 +19,6 @@ import { checkFields, invalidField } from './input-checks.ts';
 import { toWebhook, withCheckedWebhook } from './webhook-options.ts';
 
 export type GroupPatch = Partial<GroupOptions>;
-type GroupKind = GroupRecord['kind'];
 
 /**
  * Validates the options of a new queue or subscription, or merges changed ones into `before`. `partitions` is the

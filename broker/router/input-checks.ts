@@ -149,7 +149,7 @@ function decidedFault(decidedBelow: Readonly<Record<number, number>>, hasProduce
     : undefined;
 }
 
-type Message = api.OutgoingMessage;
+type Message = api.MessageToSend;
 
 /** Marks a list of messages that is validated. */
 const isChecked = Symbol();

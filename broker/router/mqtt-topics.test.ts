@@ -2,12 +2,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
 import { topicOptions, withDefaults } from '../../proto/options.ts';
-import { mayShare } from '../core/catalog/allowed.ts';
+import { mayShare } from '../core/catalog/resource-access.ts';
 import { maintenance } from '../runtime/test/pruned-history.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import type { OutgoingMessage } from './messages/message-types.ts';
+import type { MessageToSend } from './messages/message-types.ts';
 import {
   ann,
   ben,
@@ -30,7 +30,7 @@ const runnerOf = async ({ router, runtime }: RuntimeRig, topic: string) =>
 
 const sendToHome = ({ router }: RuntimeRig, path: string, dueAt = 0) =>
   router.send(ann, [
-    { topic: { name: 'home', path }, payload: Buffer.from('rest') as Uint8Array, dueAt } as OutgoingMessage,
+    { topic: { name: 'home', path }, payload: Buffer.from('rest') as Uint8Array, dueAt } as MessageToSend,
   ]);
 
 test('the first publish creates its topic, and calls that do not wait for it keep their order', () =>

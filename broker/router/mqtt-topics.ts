@@ -14,9 +14,9 @@ import type { Directory } from './directory.ts';
 import { contentFault } from './input-checks.ts';
 import type { Refusal, SendResult } from './messages/message-types.ts';
 import { refusal } from './messages/send-messages.ts';
-import type { AutomaticTopics, Use } from './topics/automatic-topics.ts';
+import type { AutomaticTopics, TopicPurpose } from './topics/automatic-topics.ts';
 import { type LiveListener, LiveReader } from './topics/live-reader.ts';
-import { PublishQueue, type Sender } from './topics/publish-queue.ts';
+import { type PublishOrigin, PublishQueue } from './topics/publish-queue.ts';
 import { asBrokerError, isTemporary, retrying } from './topics/retry.ts';
 
 export type { LiveMessage, LiveReader, Positions } from './topics/live-reader.ts';
@@ -46,7 +46,7 @@ interface Unanswered {
   readonly actor: Actor;
   readonly message: MqttMessage;
   readonly signal: AbortSignal | undefined;
-  readonly sender: Sender | undefined;
+  readonly sender: PublishOrigin | undefined;
   readonly finish: (result: SendResult, isWaiting?: true) => void;
 }
 
@@ -95,7 +95,7 @@ export class MqttTopics {
     actor: Actor,
     messages: readonly MqttMessage[],
     signal?: AbortSignal,
-    sender?: Sender,
+    sender?: PublishOrigin,
   ): Promise<MqttResult[]> {
     return new Promise((resolve) => {
       this.#directory.runtime.memory.mustHaveRoom(actor.user, 'send');
@@ -149,7 +149,7 @@ export class MqttTopics {
   }
 
   /** Checks a new filter and creates its topic. Rejects with `invalid_filter`, `forbidden` or `limit_reached`. */
-  async prepare(actor: Actor, filter: string, use: Use = 'browse'): Promise<void> {
+  async prepare(actor: Actor, filter: string, use: TopicPurpose = 'browse'): Promise<void> {
     if (coreFilters(filter) === undefined) throw new BrokerError('invalid_filter');
     const topic = topicOfMqttFilter(filter);
     try {

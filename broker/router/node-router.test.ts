@@ -6,14 +6,14 @@ import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adap
 import { StorageError } from '../../storage-adapters/storage-adapter.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import type { Delivery, OutgoingMessage, Receipt, SettleRequest } from './messages/message-types.ts';
+import type { Delivery, MessageToSend, Receipt, SettleRequest } from './messages/message-types.ts';
 
 const ann = { user: 'ann', admin: false };
 const bob = { user: 'bob', admin: false };
 const forever = new AbortController().signal;
 const nothing: SettleRequest = { ack: [], nack: [], reject: [], extend: [], release: [] };
 
-const message = (queue: string, text: string, more: Partial<OutgoingMessage> = {}): OutgoingMessage => ({
+const message = (queue: string, text: string, more: Partial<MessageToSend> = {}): MessageToSend => ({
   queue,
   payload: Buffer.from(text),
   contentType: 'text/plain',

@@ -9,7 +9,7 @@ import type { Actor } from '../core/catalog/may.ts';
 import { mustBeAllowed } from '../core/catalog/may.ts';
 import { warningsOf } from '../runtime/events/event-watch.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
-import type { AddressGuard } from '../webhooks/address-guard.ts';
+import type { AddressGuard } from '../webhook-security/address-guard.ts';
 import { RoutedClients } from './clients/routed-clients.ts';
 import { changeSettings, readSettings } from './cluster-settings.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -30,7 +30,7 @@ import type { QueueView } from './lists/view-types.ts';
 import { groupView, groupViews } from './lists/views.ts';
 import type { FeedQuery, FeedView, LatestQuery } from './messages/feed-types.ts';
 import { type FeedNodes, gatherFeed } from './messages/gather-feed.ts';
-import type { MessageStatus, OutgoingMessage, SendIdentity } from './messages/message-types.ts';
+import type { MessageStatus, MessageToSend, SendIdentity } from './messages/message-types.ts';
 import { checkedAgain, pollFeed } from './messages/poll-feed.ts';
 import { readLatest } from './messages/read-latest.ts';
 import { messageStatus } from './messages/read-messages.ts';
@@ -140,7 +140,7 @@ export class NodeRouter implements Router {
     });
   }
 
-  async send(actor: Actor, messages: readonly OutgoingMessage[], identity: SendIdentity = {}) {
+  async send(actor: Actor, messages: readonly MessageToSend[], identity: SendIdentity = {}) {
     this.#directory.mustServe();
     const { featureLevel } = this.#runtime;
     const checked = checkSend(messages, identity, this.#runtime.now);

@@ -5,7 +5,7 @@ import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { NamedRecords } from '../core/catalog/named-records.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import type { OutgoingMessage, Receipt } from './messages/message-types.ts';
+import type { MessageToSend, Receipt } from './messages/message-types.ts';
 import { NodeRouter } from './node-router.ts';
 import { override } from './test/override.ts';
 
@@ -49,7 +49,7 @@ function secondNode({ runtime }: RuntimeRig) {
   return new NodeRouter(override(runtime, { catalog: { log }, sharedCatalog: { catchUp, append } }), 'memory');
 }
 
-async function send({ router }: RuntimeRig, to: Pick<OutgoingMessage, 'queue' | 'topic'>, ...texts: string[]) {
+async function send({ router }: RuntimeRig, to: Pick<MessageToSend, 'queue' | 'topic'>, ...texts: string[]) {
   const more = { contentType: 'text/plain', headers: [], dueAt: 0, sequence: undefined };
   const messages = texts.map((text) => ({ ...to, payload: Buffer.from(text), key: text, ...more }));
   const results = await router.send(ann, messages, {});

@@ -5,7 +5,7 @@ import { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { Actor, Right } from '../core/catalog/may.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import type { OutgoingMessage } from './messages/message-types.ts';
+import type { MessageToSend } from './messages/message-types.ts';
 import { ann, ben, passUntil, publish, withLimits } from './test/mqtt-calls.ts';
 
 const root = { user: 'root', admin: true };
@@ -103,7 +103,7 @@ test('only the first publisher or an admin adopts a topic, even if a subscriber 
     for (const name of ['mqtt', 'rest']) await mqttTopics.prepare(ben, `${name}/#`);
     await Promise.all([mqttTopics.prepare(ben, 'raced'), publish(rig, ['mqtt=1', 'raced=1', 'plain=1'])]);
     const message = { topic: { name: 'rest', path: '' }, payload: Buffer.from('1') as Uint8Array };
-    await rig.router.send(ann, [message as OutgoingMessage]);
+    await rig.router.send(ann, [message as MessageToSend]);
     for (const name of ['mqtt', 'rest', 'raced', 'plain']) {
       await publish(rig, [`${name}=2`], {}, ben);
       assert.is(await refusalOf(topics.create(ben, name, { private: true })), 'forbidden', name);
@@ -202,7 +202,7 @@ test('events say who deleted or purged, and many of them push out no other event
     await publish(rig, ['t=1']);
     await router.createQueue(ann, 'q', {});
     const [receipt] = await router.send(ann, [
-      { queue: 'q', payload: Buffer.from('1') as Uint8Array } as OutgoingMessage,
+      { queue: 'q', payload: Buffer.from('1') as Uint8Array } as MessageToSend,
     ]);
     await router.queues.deleteMessage(ann, 'q', (receipt as { id: string }).id);
     await router.queues.purge(token, 'q', 'waiting');

@@ -6,7 +6,7 @@ import type { Actor } from '../core/catalog/may.ts';
 import type { PartitionInput, ReplyValue } from '../core/partition/partition-input.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
 import { placesOf } from '../core/routing/place.ts';
-import { type TravellingReply, unpackReply } from '../runtime/membership/travelling-reply.ts';
+import { type PeerReply, unpackReply } from '../runtime/membership/peer-reply.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { QueueRunner, Requests } from '../runtime/partition/partition-runner.ts';
 import { publishInParts } from '../runtime/partition/publish-in-parts.ts';
@@ -76,7 +76,7 @@ export class PartitionPort {
   ): Promise<ReplyValue> {
     try {
       const call = { type: 'request', partition: this.partition, input } as const;
-      return unpackReply((await this.#ask(call, cancelSignal(onStart))) as TravellingReply);
+      return unpackReply((await this.#ask(call, cancelSignal(onStart))) as PeerReply);
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error;
       return { type: 'refused', refused: error.code, ...(error.detail !== undefined && { detail: error.detail }) };

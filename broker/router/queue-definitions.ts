@@ -1,7 +1,7 @@
-import { isShownTo } from '../core/catalog/allowed.ts';
-import type { GroupRecord } from '../core/catalog/catalog-record.ts';
+import type { GroupKind, GroupRecord } from '../core/catalog/catalog-record.ts';
 import { isDeadToStopped, sqsIgnoresMaxAttempts } from '../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../core/catalog/may.ts';
+import { isShownTo } from '../core/catalog/resource-access.ts';
 import type { Directory } from './directory.ts';
 import type { ListNames, Page } from './lists/list-types.ts';
 import { pageOfNames } from './lists/page-of-names.ts';
@@ -15,8 +15,6 @@ export interface QueueDefinition extends Pick<QueueView, 'name' | 'id' | 'create
   /** The option `maxAttempts` does not apply to SQS deliveries. */
   readonly ignoresMaxAttempts?: boolean;
 }
-
-export type GroupKind = GroupRecord['kind'];
 
 /** Reads queues and subscriptions from this node's catalog. It calls no partition, so it may run for every message. */
 export class QueueDefinitions {

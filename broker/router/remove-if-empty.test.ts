@@ -5,12 +5,12 @@ import { BrokerError } from '../core/broker-error.ts';
 import { CapriciousStorage } from '../runtime/test/capricious-storage.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
-import type { OutgoingMessage } from './messages/message-types.ts';
+import type { MessageToSend } from './messages/message-types.ts';
 import { NodeRouter } from './node-router.ts';
 import { override } from './test/override.ts';
 
 const ann = { user: 'ann', admin: false };
-const message: OutgoingMessage = {
+const message: MessageToSend = {
   queue: 'orders',
   payload: Buffer.from('a'),
   contentType: 'text/plain',

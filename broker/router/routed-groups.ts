@@ -4,9 +4,9 @@ import { RedriveRequest, type RetryRequest } from '../../proto/http/messages.ts'
 import { PurgeRequest } from '../../proto/http/queues.ts';
 import type { IEntry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { allowed } from '../core/catalog/allowed.ts';
-import { definedAnew, type GroupRecord } from '../core/catalog/catalog-record.ts';
+import { definedAnew, type GroupKind, type GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Action, Actor } from '../core/catalog/may.ts';
+import { allowed } from '../core/catalog/resource-access.ts';
 import { formatLease, parseLease } from '../core/dispatch/lease-token.ts';
 import { retryPauseMs } from '../core/dispatch/retry-policy.ts';
 import type { SipKey } from '../core/dispatch/sip-hash.ts';
@@ -35,7 +35,6 @@ import { refusal } from './messages/send-messages.ts';
 import { resultAcks } from './messages/store-results.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
 
-type GroupKind = GroupRecord['kind'];
 type Revival = { readonly type: 'redrive' } | { readonly type: 'retry'; readonly delayed: boolean };
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 

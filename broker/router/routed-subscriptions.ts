@@ -1,10 +1,10 @@
 import { isDeepStrictEqual as isDeepEqual } from 'node:util';
 import { reservedTopic } from '../../proto/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { isShownTo, mustReadAll, privateTopicOf } from '../core/catalog/allowed.ts';
 import type { SubscriptionStart as LoggedStart, SubscriptionRecord } from '../core/catalog/catalog-record.ts';
 import { fillOf } from '../core/catalog/definition-changes.ts';
 import { type Actor, may } from '../core/catalog/may.ts';
+import { isShownTo, mustReadAll, privateTopicOf } from '../core/catalog/resource-access.ts';
 import { formatLevels, parseFilter, topicOfFilter } from '../core/routing/filter.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Directory } from './directory.ts';

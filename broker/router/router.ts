@@ -10,7 +10,7 @@ import type { GroupCalls, SubscriptionCalls } from './group-types.ts';
 import type { ListPage, ListRequest, OverviewCalls, StatsQuery, StatsView } from './lists/list-types.ts';
 import type { QueueView } from './lists/view-types.ts';
 import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './messages/feed-types.ts';
-import type { MessageStatus, OutgoingMessage, SendIdentity, SendResult } from './messages/message-types.ts';
+import type { MessageStatus, MessageToSend, SendIdentity, SendResult } from './messages/message-types.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
 import type { QueueDefinitions } from './queue-definitions.ts';
 import type { QuotaCalls } from './quotas/user-quotas.ts';
@@ -42,7 +42,7 @@ export interface Router {
   deleteQueue(actor: Actor, name: string, options: { readonly ifEmpty: boolean }): Promise<void>;
 
   /** Publishes messages and returns one result for each, in order. One malformed message rejects the whole call. */
-  send(actor: Actor, messages: readonly OutgoingMessage[], identity: SendIdentity): Promise<readonly SendResult[]>;
+  send(actor: Actor, messages: readonly MessageToSend[], identity: SendIdentity): Promise<readonly SendResult[]>;
   /**
    * Returns a message and its state in each queue or subscription. `history` adds its past, as far as the log has it.
    */

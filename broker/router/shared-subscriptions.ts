@@ -3,12 +3,12 @@ import { limits } from '../../proto/limits.ts';
 import { matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../proto/mqtt-names.ts';
 import { groupOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { storedActor } from '../core/catalog/allowed.ts';
 import { definedAnew, type SubscriptionRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
+import { storedActor } from '../core/catalog/resource-access.ts';
 import { coversRoute, routesFor, storedFilterOf } from '../core/catalog/share-routes.ts';
 import { coreFilters } from '../core/routing/filter.ts';
-import { Coalesced } from '../runtime/coalesced.ts';
+import { CoalescedTask } from '../runtime/coalesced-task.ts';
 import type { Directory } from './directory.ts';
 import type { MqttTopics } from './mqtt-topics.ts';
 import type { RoutedSubscriptions, Shared } from './routed-subscriptions.ts';
@@ -50,7 +50,7 @@ export class SharedSubscriptions {
   readonly #members = new Map<string, Members>();
   readonly #removals = new Map<string, Promise<unknown>>();
   #unusedChecks = new Map<string, number>();
-  readonly #checking = new Coalesced(() => this.#check());
+  readonly #checking = new CoalescedTask(() => this.#check());
 
   constructor(directory: Directory, subscriptions: RoutedSubscriptions, topics: MqttTopics) {
     this.#directory = directory;

@@ -5,15 +5,15 @@ import type { GroupOptions } from '../../proto/options.ts';
 import type { WebhookStop } from '../../proto/verdict.ts';
 import { webhookHeadersFault } from '../../proto/webhook-headers.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { allowed } from '../core/catalog/allowed.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { type GroupRecord, groupOf, type TopicRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
+import { allowed } from '../core/catalog/resource-access.ts';
 import { maySetWebhook, replacesToken, webhookStop } from '../core/catalog/webhook-rights.ts';
 import { concurrencyOf, type Webhook } from '../core/group/group-options.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
-import type { AddressGuard } from '../webhooks/address-guard.ts';
-import { parseSecrets } from '../webhooks/signature.ts';
+import type { AddressGuard } from '../webhook-security/address-guard.ts';
+import { parseSecrets } from '../webhook-security/signature.ts';
 import { invalidField } from './input-checks.ts';
 
 type WebhookPatch = { readonly [K in keyof GroupOptions & `webhook${string}`]: GroupOptions[K] };

@@ -4,14 +4,14 @@ import { limits } from '../../proto/limits.ts';
 import { Entry } from '../../proto/log-messages.ts';
 import { partitionOfQueue } from '../../proto/partition-hash.ts';
 import { type AppendBatch, type LogRow, type ReadLimit, StorageError } from '../../storage-adapters/storage-adapter.ts';
-import type { OutgoingMessage } from '../router/messages/message-types.ts';
+import type { MessageToSend } from '../router/messages/message-types.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';
 import { CapriciousStorage } from './test/capricious-storage.ts';
 import { withRuntime } from './test/with-runtime.ts';
 
 const owner = { user: 'owner', admin: false };
 
-const message = (queue: string, text: string): OutgoingMessage => ({
+const message = (queue: string, text: string): MessageToSend => ({
   queue,
   payload: Buffer.from(text),
   contentType: 'text/plain',

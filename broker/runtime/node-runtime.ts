@@ -6,7 +6,7 @@ import {
   type StorageStats,
 } from '../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { ClusterRecord } from '../core/catalog/catalog-fold.ts';
+import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
 import { Definitions } from './catalog/definitions.ts';
 import { FeatureLevel } from './catalog/feature-level.ts';
 import { LostRights } from './catalog/lost-rights.ts';
@@ -25,7 +25,7 @@ import { describeNode, type NodeAbout, type NodeDescription } from './membership
 import type { NodeHooks } from './node-hooks.ts';
 import { NodeMemory } from './node-memory.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
-import { type CatalogRunner, type QueueRunner, ReplicaTrouble } from './partition/partition-runner.ts';
+import type { CatalogRunner, QueueRunner } from './partition/partition-runner.ts';
 import { handOverLeases, saveLeases, stepDownEverywhere } from './partition/stepping-down.ts';
 import { answerQuery } from './queries/answer-query.ts';
 import type { AnswerOf, PartitionQuery } from './queries/partition-query.ts';
@@ -34,8 +34,9 @@ import { RecordsDistrusted } from './recovery/admission.ts';
 import { Scheduler } from './schedules/scheduler.ts';
 import { ignoreFullDisk, Journal } from './store/journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
-import { exportSnapshot, type SnapshotChunk } from './store/snapshot.ts';
+import type { SnapshotChunk } from './store/snapshot.ts';
 import { SpaceWatch } from './store/space-watch.ts';
+import { isLossOfStore, ReplicaTrouble } from './store/store-loss.ts';
 import { type After, afterOn } from './time/clock.ts';
 import { restMs, Ticker } from './time/ticker.ts';
 
@@ -48,7 +49,7 @@ export interface RuntimeOptions extends NodeBasics {
   /** Memory for the newest entries, so that consumers who keep up never read from disk. */
   readonly rowCacheBytes?: number;
   /** Returns the id and settings for a new cluster. An existing cluster keeps its own. */
-  readonly newCluster: () => ClusterRecord;
+  readonly newCluster: () => ClusterIdentity;
   /** Called when the store has failed or an invariant is broken. The node then answers nothing. */
   readonly onFailure: (error: Error) => void;
   /** The log of events for operators. Defaults to a new one. */
@@ -88,7 +89,7 @@ export class NodeRuntime {
   /** The reason why a standalone node cannot start. */
   #startRefusal: Error | undefined;
   #isCreatingCluster = false;
-  #cluster: ClusterRecord | undefined;
+  #cluster: ClusterIdentity | undefined;
   #failure: Error | undefined;
   #failureRecorded: Promise<void> | undefined;
   #state: 'starting' | 'serving' | 'stopping' | 'failed' = 'starting';
@@ -183,12 +184,27 @@ export class NodeRuntime {
     };
   }
 
+  /** State of this node and of the partitions that it leads, for events and warnings. */
+  get ownState(): OwnState {
+    return {
+      isCoordinatorReachable: this.membership.isReachable,
+      isStoreAway: this.isStoreAway,
+      isDiskFull: this.#spaceWatch.isFull,
+      freeBytes: this.freeBytes,
+      isClockOff: this.membership.isClockOff,
+      refusing: this.#state === 'serving' ? refusingSends(this.#hosted, this.membership, this.freeBytes).copies : 0,
+      fetched: this.#hosted.fetched,
+      fetching: this.#hosted.fetching,
+      miscounted: this.#hosted.data.flatMap(({ log }) => [...log.fold.miscounted]),
+    };
+  }
+
   get catalog(): CatalogRunner {
     return this.#hosted.catalog;
   }
 
   /** The cluster's id and settings. */
-  get cluster(): ClusterRecord {
+  get cluster(): ClusterIdentity {
     // Cached, because a snapshot in progress can leave the catalog empty.
     this.#cluster ??= this.catalog.log.fold.cluster;
     return this.#cluster!;
@@ -271,11 +287,14 @@ export class NodeRuntime {
     return runner === undefined ? 0 : handOverLeases(this, runner);
   }
 
-  /** Calls `use` with a snapshot of a partition. Pruning pauses meanwhile. */
-  async withSnapshot<T>(partition: number, use: (chunks: AsyncGenerator<SnapshotChunk>) => Promise<T>): Promise<T> {
-    const log = this.#hosted.runnerOf(partition)?.log;
-    if (log === undefined) throw new BrokerError('internal', { detail: `There is no partition ${partition}.` });
-    return this.#maintenance.pause(() => use(exportSnapshot(this.storage, partition, log)));
+  /** Streams a snapshot of a partition. Pruning pauses until the stream ends. */
+  async *snapshot(partition: number): AsyncGenerator<SnapshotChunk> {
+    try {
+      yield* this.#hosted.snapshot(partition);
+    } catch (error) {
+      if (isLossOfStore(error)) this.#fail(error);
+      throw error;
+    }
   }
 
   /** Calls back once, when any partition changes or the node stops. Returns a function that cancels the wait. */
@@ -313,7 +332,7 @@ export class NodeRuntime {
       connected: (node) => this.membership.connected(node),
       disconnected: (node) => this.membership.disconnected(node),
       answer: (from, call, signal) => answerPeer(this, from, call, signal),
-      snapshot: (partition) => this.#snapshot(partition),
+      snapshot: (partition) => this.snapshot(partition),
     });
     await this.membership.join(identity);
     await Promise.all([this.membership.compareClocks(), this.#hostAll()]);
@@ -324,40 +343,16 @@ export class NodeRuntime {
   }
 
   async #hostAll(): Promise<void> {
-    await this.membership.hostCatalog();
+    await this.membership.replicas.openCatalog();
     // A standalone node has the whole catalog once it leads it. A cluster node catches up when it meets an unknown
     // name.
     const { isAlone } = this.membership;
     await this.#until(() => this.cluster !== undefined && (!isAlone || this.catalog.isServing));
-    await this.membership.hostPlaced();
+    await this.membership.replicas.openPlaced();
     if (isAlone) {
       await this.#until(() => this.#hosted.data.every(({ isServing }) => isServing));
       await this.featureLevel.tick(this.steadyNow);
       await this.definitions.catchUp();
-    }
-  }
-
-  /** State of this node and of the partitions that it leads, for events and warnings. */
-  get ownState(): OwnState {
-    return {
-      isCoordinatorReachable: this.membership.isReachable,
-      isStoreAway: this.isStoreAway,
-      isDiskFull: this.#spaceWatch.isFull,
-      freeBytes: this.freeBytes,
-      isClockOff: this.membership.isClockOff,
-      refusing: this.#state === 'serving' ? refusingSends(this.#hosted, this.membership, this.freeBytes).copies : 0,
-      fetched: this.#hosted.fetched,
-      fetching: this.#hosted.fetching,
-      miscounted: this.#hosted.data.flatMap(({ log }) => [...log.fold.miscounted]),
-    };
-  }
-
-  async *#snapshot(partition: number): AsyncGenerator<SnapshotChunk> {
-    try {
-      yield* this.#hosted.snapshot(partition);
-    } catch (error) {
-      if (isLossOfStore(error)) this.#fail(error);
-      throw error;
     }
   }
 
@@ -486,10 +481,4 @@ export class NodeRuntime {
     }
     return this.#failureRecorded ?? Promise.resolve();
   }
-}
-
-/** Whether the store may have lost entries that it acknowledged (docs/replication.md, rules 22 to 24). */
-function isLossOfStore(error: unknown): error is StorageError | ReplicaTrouble {
-  if (error instanceof ReplicaTrouble) return error.kind === 'rotateStorage';
-  return error instanceof StorageError && ['failed', 'doubtful', 'corrupt'].includes(error.code);
 }

@@ -3,7 +3,7 @@ import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import type { CatalogWriter } from '../auth/auth-environment.ts';
 import { type AuthOptions, createAuth, type NodeAuth } from '../auth/create-auth.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { Coalesced } from '../runtime/coalesced.ts';
+import { CoalescedTask } from '../runtime/coalesced-task.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { writeNodeFile } from '../runtime/store/data-folder.ts';
 import { type Clock, pause } from '../runtime/time/clock.ts';
@@ -57,7 +57,9 @@ async function retryUntilCommitted<T>(runtime: NodeRuntime, work: () => Promise<
 
 /** Writes `admin.token` for `--local-admin`, and again whenever a new signing key ends its session. */
 export function keepAdminToken(auth: NodeAuth, runtime: NodeRuntime, data: string, log: Logger): Promise<void> {
-  const writing = new Coalesced(async () => writeNodeFile(data, 'admin.token', await localAdminToken(auth, runtime)));
+  const writing = new CoalescedTask(async () =>
+    writeNodeFile(data, 'admin.token', await localAdminToken(auth, runtime)),
+  );
   auth.onKeyReplaced(() => {
     writing.run().catch((err) => log.error({ err }, 'admin.token was not renewed: restart the node to get a new one'));
   });

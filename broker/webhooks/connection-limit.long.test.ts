@@ -9,7 +9,7 @@ import { NodeRouter } from '../router/node-router.ts';
 import { withRuntime } from '../runtime/test/with-runtime.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withNode } from '../test/rig/with-node.ts';
-import { AddressGuard } from './address-guard.ts';
+import { AddressGuard } from '../webhook-security/address-guard.ts';
 import { secret, type Target, withTarget } from './test/with-target.ts';
 import { Webhooks } from './webhooks.ts';
 

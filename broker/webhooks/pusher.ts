@@ -3,9 +3,9 @@ import type { Logger } from 'pino';
 import { limits } from '../../proto/limits.ts';
 import type { Symptoms, WebhookStop } from '../../proto/verdict.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import { storedActor } from '../core/catalog/allowed.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
+import { storedActor } from '../core/catalog/resource-access.ts';
 import { webhookStop } from '../core/catalog/webhook-rights.ts';
 import { concurrencyOf } from '../core/group/group-options.ts';
 import { GroupConsumer } from '../router/group-consumer.ts';
@@ -15,9 +15,9 @@ import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import { withinTime } from '../runtime/time/clock.ts';
 import { refusalText } from './refusal-text.ts';
 import { requestHeaders } from './request-headers.ts';
-import type { Holder, Slot, SlotPool } from './slot-pool.ts';
+import type { Slot, SlotHolder, SlotPool } from './slot-pool.ts';
 import { TargetHealth } from './target-health.ts';
-import type { Answer, WebhookClient } from './webhook-client.ts';
+import type { TargetAnswer, WebhookClient } from './webhook-client.ts';
 
 interface PusherTools {
   readonly runtime: NodeRuntime;
@@ -51,7 +51,7 @@ export class Pusher {
   readonly #running: Promise<void>;
   #record: GroupRecord;
   /** This webhook's identity in the pool. A new owner gets a new one. */
-  #holder: Holder;
+  #holder: SlotHolder;
   /** Whether messages are waiting for slots of the pool. The next receive then takes its slots first. */
   #takesSlotsFirst = false;
   #health = new TargetHealth();
@@ -214,7 +214,7 @@ export class Pusher {
   }
 
   /** Sends the request, and then gives its slot back. Undefined if a stop or the pool cancelled it. */
-  async #post(delivery: Delivery, slot: Slot, timeoutMs: number): Promise<Answer | undefined> {
+  async #post(delivery: Delivery, slot: Slot, timeoutMs: number): Promise<TargetAnswer | undefined> {
     const { runtime, client, pool } = this.#tools;
     const cancelled = new AbortController();
     const cancel = () => cancelled.abort();

@@ -2,7 +2,7 @@ import { limits } from '../../proto/limits.ts';
 import { traceHeadersOf } from '../../proto/trace-headers.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Delivery } from '../router/messages/message-types.ts';
-import { signatureHeaders } from './signature.ts';
+import { signatureHeaders } from '../webhook-security/signature.ts';
 
 /** Builds the headers of the request that pushes a message. Text from the sender is percent-encoded. */
 export function requestHeaders(

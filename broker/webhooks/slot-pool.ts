@@ -26,7 +26,7 @@ export function defaultSlots(readLimits = () => readFileSync('/proc/self/limits'
 }
 
 /** A webhook as the pool sees it. */
-export interface Holder {
+export interface SlotHolder {
   readonly owner: string;
 }
 
@@ -46,7 +46,7 @@ interface User {
 
 /** The account of a webhook that holds slots or waits for one. */
 interface Share {
-  readonly holder: Holder;
+  readonly holder: SlotHolder;
   readonly user: User;
   held: number;
 }
@@ -68,10 +68,10 @@ export class SlotPool {
   /** The slots in use, oldest first. */
   readonly #slots = new Set<Slot>();
   readonly #users = new Map<string, User>();
-  readonly #shares = new Map<Holder, Share>();
+  readonly #shares = new Map<SlotHolder, Share>();
   /** The waiting webhooks, in order of arrival. */
   readonly #wishes = new Map<Share, Wish>();
-  readonly #quick = new WeakSet<Holder>();
+  readonly #quick = new WeakSet<SlotHolder>();
   /** The most slots that may be in use until the next tick. */
   #ceiling = growthMax;
   #reclaimAt = 0;
@@ -92,13 +92,13 @@ export class SlotPool {
   }
 
   /** Whether a webhook waits because of the limit. */
-  holdsBack(holder: Holder): boolean {
+  holdsBack(holder: SlotHolder): boolean {
     const share = this.#shares.get(holder);
     return share !== undefined && this.#wishes.has(share) && !this.#mayTake(share);
   }
 
   /** Waits for at least one slot, and takes up to `count`. Returns none if `signal` aborts first. */
-  take(holder: Holder, count: number, signal: AbortSignal): Promise<Slot[]> {
+  take(holder: SlotHolder, count: number, signal: AbortSignal): Promise<Slot[]> {
     if (signal.aborted) return Promise.resolve([]);
     const share = this.#shareOf(holder);
     return new Promise((resolve) => {
@@ -116,7 +116,7 @@ export class SlotPool {
   }
 
   /** Takes up to `count` slots without waiting. Webhooks that wait have already been offered the free ones. */
-  takeFree(holder: Holder, count: number): Slot[] {
+  takeFree(holder: SlotHolder, count: number): Slot[] {
     const share = this.#shareOf(holder);
     const slots: Slot[] = [];
     while (slots.length < count && this.used < this.#ceiling && this.#mayTake(share)) slots.push(this.#add(share));
@@ -206,7 +206,7 @@ export class SlotPool {
     return slot;
   }
 
-  #shareOf(holder: Holder): Share {
+  #shareOf(holder: SlotHolder): Share {
     const known = this.#shares.get(holder);
     if (known !== undefined) return known;
     const user = this.#users.get(holder.owner) ?? { name: holder.owner, held: 0, shares: 0 };

@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { TargetHealth } from './target-health.ts';
-import type { Answer } from './webhook-client.ts';
+import type { TargetAnswer } from './webhook-client.ts';
 
 const start = Date.UTC(2030, 0, 1);
-const judge = (health: TargetHealth, id: string, answer: Answer, ms = 0, more = {}) =>
+const judge = (health: TargetHealth, id: string, answer: TargetAnswer, ms = 0, more = {}) =>
   health.judge({ id, lease: id, attempt: 1, ...more }, answer, { now: start + ms, steadyNow: ms });
 
 test('a target that takes no requests costs no attempt, and is tried after pauses that grow to 10 s', () => {
@@ -35,7 +35,8 @@ test('Retry-After sets the pause, as seconds or as a date, up to an hour', () =>
 });
 
 test('a failed message waits for its retry pause, or for Retry-After if that is longer', () => {
-  const delayOf = (answer: Answer, more: object) => judge(new TargetHealth(), 'a', answer, 0, more).nack?.[0]?.delayMs;
+  const delayOf = (answer: TargetAnswer, more: object) =>
+    judge(new TargetHealth(), 'a', answer, 0, more).nack?.[0]?.delayMs;
   assert.is(delayOf({ status: 500 }, { attempt: 3 }), 20_000);
   assert.is(delayOf({ status: 500 }, { attempt: 1_000 }), 600_000);
   assert.is(delayOf({ status: 500, retryAfter: '1' }, { retryPauseMs: 7_000 }), 7_000);

@@ -1,7 +1,7 @@
 // Decides what an answer means for the message and for the target. docs/webhooks.md has the rules as a table.
 import { backoffMs } from '../core/backoff.ts';
 import type { Delivery, SettleRequest } from '../router/messages/message-types.ts';
-import type { Answer } from './webhook-client.ts';
+import type { TargetAnswer } from './webhook-client.ts';
 
 /** Statuses that blame the message. The target works. */
 const badMessageStatuses = [400, 409, 413, 415, 422, 431];
@@ -55,7 +55,12 @@ export class TargetHealth {
   #acceptedAt = Number.NEGATIVE_INFINITY;
 
   /** Records the answer to a delivery, and returns how to settle it. With `isLimited`, no message can be passed over. */
-  judge(delivery: Pushed, answer: Answer, at: Moment, { sentAt = at.steadyNow, isLimited = false } = {}): Settlement {
+  judge(
+    delivery: Pushed,
+    answer: TargetAnswer,
+    at: Moment,
+    { sentAt = at.steadyNow, isLimited = false } = {},
+  ): Settlement {
     const { id, lease } = delivery;
     if ('isOutOfFiles' in answer) {
       this.resumeAt = Math.max(this.resumeAt, at.steadyNow + probePauseMs.first);

@@ -5,7 +5,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type After, machineClock } from '../runtime/time/clock.ts';
 import { lacksLinux, testUnless } from '../test/rig/test-unless.ts';
-import { AddressGuard } from './address-guard.ts';
+import { AddressGuard } from '../webhook-security/address-guard.ts';
 import { withTarget } from './test/with-target.ts';
 import { WebhookClient } from './webhook-client.ts';
 
@@ -122,7 +122,7 @@ test('a process without a free file blames neither the address nor the name of a
   withTarget(async ({ port }) => {
     const program = `
       import { openSync } from 'node:fs';
-      import { AddressGuard } from '${new URL('address-guard.js', import.meta.url)}';
+      import { AddressGuard } from '${new URL('../webhook-security/address-guard.js', import.meta.url)}';
       import { WebhookClient } from '${new URL('webhook-client.js', import.meta.url)}';
       const client = new WebhookClient(new AddressGuard(['127.0.0.1']), () => () => {}, 2);
       const { stdout } = process;

@@ -8,7 +8,7 @@ import { devNull } from 'node:os';
 import type { Duplex } from 'node:stream';
 import { limits } from '../../proto/limits.ts';
 import type { After } from '../runtime/time/clock.ts';
-import { type AddressGuard, addressIn } from './address-guard.ts';
+import { type AddressGuard, addressIn } from '../webhook-security/address-guard.ts';
 
 type Resolver = (hostname: string) => Promise<LookupAddress[]>;
 
@@ -22,7 +22,7 @@ interface Post {
 }
 
 /** The result of a request. `error` never contains the URL or text from the target. `body` is a refusal's start. */
-export type Answer =
+export type TargetAnswer =
   | { readonly status: number; readonly retryAfter?: string | undefined; readonly body?: string }
   | { readonly error: string; readonly wasConnected: boolean }
   /** The node could not open a connection. That says nothing about the target. */
@@ -43,7 +43,7 @@ const errorTexts: Readonly<Record<string, string>> = {
 
 const isOutOfFiles = (code?: string) => code === 'EMFILE' || code === 'ENFILE';
 const errorWith = (code: string) => Object.assign(new Error(code), { code });
-const failure = (code: string, wasConnected: boolean): Answer =>
+const failure = (code: string, wasConnected: boolean): TargetAnswer =>
   isOutOfFiles(code) ? { isOutOfFiles: true } : { error: errorTexts[code] ?? code, wasConnected };
 
 /** The error of opening a file, if the node has none left. The system's resolver then says that a name is unknown. */
@@ -95,7 +95,7 @@ export class WebhookClient {
   }
 
   /** Sends a POST request. A network failure resolves with an `error`. */
-  async post(post: Post): Promise<Answer> {
+  async post(post: Post): Promise<TargetAnswer> {
     // Node.js does not look up a host that is an IP address.
     const address = addressIn(post.url);
     if (address !== undefined && !this.#guard.allows(address)) return failure('FORBIDDEN_ADDRESS', false);
@@ -143,8 +143,8 @@ export class WebhookClient {
 }
 
 /** Sends the body, and resolves when the request has ended. The status counts even if the response is cut off. */
-async function exchange(request: http.ClientRequest, body: Uint8Array): Promise<Answer> {
-  let answer: Answer | undefined;
+async function exchange(request: http.ClientRequest, body: Uint8Array): Promise<TargetAnswer> {
+  let answer: TargetAnswer | undefined;
   let wasConnected = false;
   const kept: Buffer[] = [];
   request.on('socket', (socket) => {

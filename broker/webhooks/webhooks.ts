@@ -4,7 +4,7 @@ import { PartitionPorts } from '../router/partition-ports.ts';
 import type { Router } from '../router/router.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { Clock } from '../runtime/time/clock.ts';
-import type { AddressGuard } from './address-guard.ts';
+import type { AddressGuard } from '../webhook-security/address-guard.ts';
 import { finishMs, Pusher } from './pusher.ts';
 import { defaultSlots, SlotPool } from './slot-pool.ts';
 import { WebhookClient } from './webhook-client.ts';

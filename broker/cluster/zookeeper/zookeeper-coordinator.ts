@@ -17,7 +17,7 @@ import { absentNodes, readNodes, readOrAwait, readRecords, registeredNodes, vers
 import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
 import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
 import { RecoveryZnodes } from './recovery-znodes.ts';
-import { Watched } from './watched.ts';
+import { WatchedRead } from './watched-read.ts';
 import { inOrder, ZooKeeperRefusal, ZooKeeperUnreachable } from './znode.ts';
 import { decodeCluster, decodeSeat } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths, znodePaths } from './znode-paths.ts';
@@ -52,7 +52,7 @@ export class ZooKeeperCoordinator implements Coordinator {
   /** The listener for coordinator events. Undefined before `open` and after `close`. */
   #hear: ((event: CoordinatorEvent) => void) | undefined;
   /** The ZooKeeper watches, by subject: for example the node list or one partition. */
-  readonly #watches = new Map<string, Watched>();
+  readonly #watches = new Map<string, WatchedRead>();
   /** The last reported value of each ZooKeeper watch, so that an unchanged value causes no second event. */
   readonly #told = new Map<string, string | number>();
   /** The current ZooKeeper session. `open` starts the first one. */
@@ -101,10 +101,10 @@ export class ZooKeeperCoordinator implements Coordinator {
     assert(this.#session === undefined, 'the coordinator is opened twice');
     this.#hear = hear;
     this.#session = this.#newSession();
-    this.#watches.set('nodes', new Watched((changed) => this.#readNodes(changed), this.#failed));
-    this.#watches.set('controller', new Watched((changed) => this.#readSeat(changed), this.#failed));
-    this.#watches.set('placement', new Watched((changed) => this.#readPlacement(changed), this.#failed));
-    this.#watches.set('recovery', new Watched((changed) => this.#readRecovery(changed), this.#failed));
+    this.#watches.set('nodes', new WatchedRead((changed) => this.#readNodes(changed), this.#failed));
+    this.#watches.set('controller', new WatchedRead((changed) => this.#readSeat(changed), this.#failed));
+    this.#watches.set('placement', new WatchedRead((changed) => this.#readPlacement(changed), this.#failed));
+    this.#watches.set('recovery', new WatchedRead((changed) => this.#readRecovery(changed), this.#failed));
     this.#reconcileTimer = setInterval(() => {
       if (this.#isReady) this.#refreshWatches();
     }, reconcileMs);
@@ -185,7 +185,7 @@ export class ZooKeeperCoordinator implements Coordinator {
 
   watch(partition: number): void {
     if (this.#watches.has(`record ${partition}`)) return;
-    const watched = new Watched((changed) => this.#readRecord(partition, changed), this.#failed);
+    const watched = new WatchedRead((changed) => this.#readRecord(partition, changed), this.#failed);
     this.#watches.set(`record ${partition}`, watched);
     watched.refresh();
   }

@@ -1,67 +1,41 @@
-import { isAddressPattern, nameOfPattern } from '../../../proto/address-pattern.ts';
-import {
-  firstFeatureLevel,
-  levelTooNewText,
-  supportedFeatureLevel,
-  teamsFeatureLevel,
-} from '../../../proto/feature-level.ts';
+import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
-import { Tally } from '../memory/budget.ts';
-import { chargeOf } from '../memory/catalog-bytes.ts';
 import { topicOfFilter } from '../routing/filter.ts';
-import { type ScheduleRecord, scheduleOf } from '../schedule/schedule-record.ts';
-import type { ClientRecord } from '../session/client-record.ts';
-import { ClientRecords } from '../session/client-records.ts';
+import { scheduleOf } from '../schedule/schedule-record.ts';
+import { CatalogContents, type RemovableRecord } from './catalog-contents.ts';
 import { isAsExpected, isClientEntry, mayTakeRights } from './catalog-entries.ts';
 import {
   type CatalogRecord,
   type DefinitionRecord,
-  type DeletedTopicRecord,
   decodeRecord,
   encodeRecord,
   endsWithKey,
-  type FeatureLevelRecord,
   type GroupRecord,
   grantEntry,
   grantOf,
   groupOf,
   partOf,
-  type QueueRecord,
-  type SettingsRecord,
-  type SigningKeyRecord,
-  type SubscriptionRecord,
   sessionOf,
   settingsOf,
   signingKeyOf,
-  type TopicRecord,
   topicOf,
-  type UserRecord,
   userOf,
 } from './catalog-record.ts';
 import { clientChangeOf, placementsFor } from './client-changes.ts';
-import { GrantRecords, IndexedRecords, NamedRecords, SessionRecords, UserRecords } from './named-records.ts';
-import { changedUser, QuotaIndex } from './quotas.ts';
+import { changedUser } from './quotas.ts';
 import { type RecentChange, RecentChanges } from './recent-changes.ts';
 import { clientsOf, isLastAdmin, reservedName, rightsOf } from './removed-user.ts';
 
 /** How many recent changes of queues, topics and subscriptions are cached, so that partitions catch up cheaply. */
 const recentChangesMax = 8_192;
 
-export interface ClusterRecord {
-  readonly id: string;
-  /** Number of data partitions. */
-  readonly partitions: number;
-  /** The 16-byte key that authenticates lease tokens. */
-  readonly leaseSecret: Uint8Array;
-}
-
 /**
- * The state of the catalog: queues, topics, subscriptions, schedules, users, sessions, grants, signing keys and the
- * cluster's identity.
+ * The state of the catalog, computed from its committed entries. This class decides what each entry changes, and writes
+ * the checkpoints. `CatalogContents` holds the records.
  *
  * Writers check before they append, so two writers can race. The order of the log decides, and the fold ignores the
  * loser. It ignores a creation whose name is taken, a subscription to a deleted topic, and the removal of a topic with
@@ -71,106 +45,19 @@ export interface ClusterRecord {
  * A record's id is the offset of its creation, which tells a writer whether it won. An update carries all options. It
  * never changes the name, the owner or the creation time.
  */
-export class CatalogFold implements Fold {
-  readonly queues = new NamedRecords<QueueRecord>();
-  readonly topics = new NamedRecords<TopicRecord>();
-  /** The names of deleted private topics, oldest first. */
-  readonly deletedTopics = new NamedRecords<DeletedTopicRecord>();
-  /** Subscriptions by name, and by the topic that their filter names. */
-  readonly subscriptions = new IndexedRecords<SubscriptionRecord>(
-    ({ filter }) => topicOfFilter(filter.split('/')) ?? '#',
-  );
-  readonly schedules = new NamedRecords<ScheduleRecord>();
-  readonly users = new UserRecords();
-  readonly sessions = new SessionRecords();
-  readonly grants = new GrantRecords();
-  readonly clients = new ClientRecords();
-  readonly quotaIndex = new QuotaIndex();
+export class CatalogFold extends CatalogContents implements Fold {
   /** A cache of which MQTT sessions changed recently, so that partitions can catch up without comparing all. */
   readonly clientChanges: RecentChanges;
-  readonly #byKind = {
-    client: this.clients,
-    queue: this.queues,
-    topic: this.topics,
-    'deleted-topic': this.deletedTopics,
-    subscription: this.subscriptions,
-    schedule: this.schedules,
-    user: this.users,
-    session: this.sessions,
-    grant: this.grants,
-  };
-  /** All catalog records (queues, users and so on) by the offset of their creation, oldest first. */
-  readonly #records = new Map<number, CatalogRecord>();
-  readonly #signingKeys = new Map<string, SigningKeyRecord>();
   readonly #dirty = new Set<number>();
-  /** The estimated memory of the records, by user. Not stored. */
-  bytes = new Tally();
   readonly #recent: RecentChanges;
   /** An object that is replaced whenever a permission may have been revoked. Compare it to detect that. Not stored. */
   rightsMark: object = {};
-  /** The cluster's identity, or undefined before the cluster is created. */
-  cluster: ClusterRecord | undefined;
-  #featureLevel: FeatureLevelRecord | undefined;
-  /** The settings of the whole cluster. Their id is 0 until one is changed. */
-  settings = settingsOf({}, 0);
 
   /** `recentMax` is how many recent changes of queues, topics and subscriptions to cache. Tests lower it. */
   constructor({ recentMax = recentChangesMax }: { readonly recentMax?: number } = {}) {
+    super();
     this.#recent = new RecentChanges(recentMax);
     this.clientChanges = new RecentChanges(recentMax);
-  }
-
-  get featureLevel(): number {
-    return this.#featureLevel?.level ?? firstFeatureLevel;
-  }
-
-  /** Finds a group. */
-  groupById(id: number): GroupRecord | undefined {
-    const record = this.#records.get(id);
-    return record?.kind === 'queue' || record?.kind === 'subscription' ? record : undefined;
-  }
-
-  queueById(id: number): QueueRecord | undefined {
-    const record = this.#records.get(id);
-    return record?.kind === 'queue' ? (record as QueueRecord) : undefined;
-  }
-
-  clientById(id: number): ClientRecord | undefined {
-    const record = this.#records.get(id);
-    return record?.kind === 'client' ? record : undefined;
-  }
-
-  topicById(id: number): TopicRecord | undefined {
-    const record = this.#records.get(id);
-    return record?.kind === 'topic' ? record : undefined;
-  }
-
-  scheduleById(id: number): ScheduleRecord | undefined {
-    const record = this.#records.get(id);
-    return record?.kind === 'schedule' ? record : undefined;
-  }
-
-  definitionById(id: number): DefinitionRecord | undefined {
-    return this.groupById(id) ?? this.topicById(id) ?? this.scheduleById(id);
-  }
-
-  /** Lists the queue, the topic and the subscription of this name, if they exist. */
-  named(name: string): (GroupRecord | TopicRecord)[] {
-    const all = [this.queues.get(name), this.topics.get(name), this.subscriptions.get(name)];
-    return all.filter((record) => record !== undefined);
-  }
-
-  /** Lists the queue, topic and subscription that an exact name means, or the topic of an address pattern. */
-  namedBy(pattern: string): (GroupRecord | TopicRecord)[] {
-    return this.named(nameOfPattern(pattern)).filter(({ kind }) => kind === 'topic' || !isAddressPattern(pattern));
-  }
-
-  /** Iterates over all topics, queues, subscriptions and schedules. */
-  *definitions(): Generator<DefinitionRecord> {
-    yield* this.topics.values();
-    yield* this.queues.values();
-    yield* this.subscriptions.values();
-    yield* this.schedules.values();
   }
 
   /**
@@ -184,24 +71,6 @@ export class CatalogFold implements Fold {
   /** Finds a queue or subscription that was deleted recently. */
   deletedGroup(id: number): GroupRecord | undefined {
     return this.#recent.lastOf(id)?.removed;
-  }
-
-  user(name: string): UserRecord | undefined {
-    return this.users.get(name);
-  }
-
-  /** Lists the signing keys, oldest first. */
-  signingKeys(): readonly SigningKeyRecord[] {
-    return [...this.#signingKeys.values()];
-  }
-
-  hasSigningKey(id: string): boolean {
-    return this.#signingKeys.has(id);
-  }
-
-  /** Finds a subscription whose filter names this topic. */
-  subscriptionOf(topic: string): SubscriptionRecord | undefined {
-    return this.subscriptions.withKey(topic)[0];
   }
 
   apply(offset: number, entry: IEntry): void {
@@ -248,7 +117,7 @@ export class CatalogFold implements Fold {
     const parts = [...this.#dirty].sort((a, b) => a - b);
     this.#dirty.clear();
     return parts.map((group) => {
-      const record = this.#records.get(group);
+      const record = this.records.get(group);
       return { group, state: record && encodeRecord(record) };
     });
   }
@@ -261,13 +130,12 @@ export class CatalogFold implements Fold {
     this.#clear();
     const { clusterDefined } = Entry.decode(header);
     if (clusterDefined) this.#applyCluster(clusterDefined);
-    for (const { group, state } of [...parts].sort((a, b) => a.group - b.group))
-      this.#index(decodeRecord(group, state));
+    for (const { group, state } of [...parts].sort((a, b) => a.group - b.group)) this.index(decodeRecord(group, state));
   }
 
   hash(): number {
     let hash = hashBytes(this.header());
-    for (const [part, record] of this.#records) {
+    for (const [part, record] of this.records) {
       const state = encodeRecord(record);
       // The key and length are included, so that moving bytes from one part to another changes the hash.
       hash = hashBytes(state, hashNumber(state.length, hashNumber(part, hash)));
@@ -425,7 +293,7 @@ export class CatalogFold implements Fold {
   #raiseFeatureLevel(offset: number, { level }: NonNullable<IEntry['featureLevelRaised']>): void {
     if (!level || level <= this.featureLevel) return;
     if (level >= teamsFeatureLevel && this.featureLevel < teamsFeatureLevel) this.#bindGrants();
-    this.#put({ kind: 'feature-level', id: this.#featureLevel?.id ?? offset, level });
+    this.#put({ kind: 'feature-level', id: this.featureLevelRecord?.id ?? offset, level });
   }
 
   /** Limits each older grant to the owner who had its name when it was given, unless that owner is an admin. */
@@ -449,41 +317,20 @@ export class CatalogFold implements Fold {
 
   #put(record: CatalogRecord): void {
     this.#dirty.add(partOf(record));
-    this.#index(record);
+    this.index(record);
   }
 
-  #index(record: CatalogRecord): void {
-    this.bytes.set(partOf(record), ...chargeOf(this, record));
-    this.quotaIndex.replace(this.#records.get(partOf(record)), record);
-    this.#records.set(partOf(record), record);
-    if (record.kind === 'feature-level') {
-      assert(record.level <= supportedFeatureLevel, levelTooNewText(record.level));
-      this.#featureLevel = record;
-    } else if (record.kind === 'settings') this.settings = record;
-    else if (record.kind === 'signing-key') this.#signingKeys.set(record.id, record);
-    else this.#byKind[record.kind].set(record as never);
-  }
-
-  #remove(record: Exclude<CatalogRecord, FeatureLevelRecord | SettingsRecord> | undefined): void {
+  #remove(record: RemovableRecord | undefined): void {
     if (record === undefined) return;
     this.#dirty.add(partOf(record));
-    this.bytes.set(partOf(record), '', 0);
-    this.quotaIndex.replace(record, undefined);
-    this.#records.delete(partOf(record));
-    if (record.kind === 'signing-key') this.#signingKeys.delete(record.id);
-    else this.#byKind[record.kind].delete(record as never);
+    this.unindex(record);
   }
 
   #clear(): void {
-    for (const index of [...Object.values(this.#byKind), this.#records, this.#signingKeys]) index.clear();
-    this.quotaIndex.clear();
+    this.clearIndex();
     this.#dirty.clear();
-    this.bytes = new Tally();
     this.#forgetChanges();
     this.rightsMark = {};
-    this.cluster = undefined;
-    this.#featureLevel = undefined;
-    this.settings = settingsOf({}, 0);
   }
 }
 

@@ -2,14 +2,14 @@ import { Entry, type IEntry, type IGrant } from '../../../proto/log-messages.ts'
 import { decodeOptions, type TopicOptions, topicOptions } from '../../../proto/options.ts';
 import { type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
 import { assert } from '../assert.ts';
-import { type Identity, identityOf } from '../group/group-definition.ts';
+import { type DefinitionIdentity, identityOf } from '../group/group-definition.ts';
 import { decodeGroupOptions, type GroupOptions } from '../group/group-options.ts';
 import { type ScheduleRecord, scheduleOf } from '../schedule/schedule-record.ts';
 import { type ClientRecord, clientOf, clientState } from '../session/client-record.ts';
-import { type Grant, isRight } from './may.ts';
+import { type AccessGrant, isRight } from './may.ts';
 
 /** The definition of a queue or subscription. */
-export interface GroupRecord extends Identity {
+export interface GroupRecord extends DefinitionIdentity {
   readonly kind: 'queue' | 'subscription';
   readonly options: GroupOptions;
   /** A subscription's filter in canonical form. Empty for a queue. */
@@ -34,7 +34,7 @@ export interface SubscriptionStart {
 export type QueueRecord = GroupRecord & { readonly kind: 'queue' };
 export type SubscriptionRecord = GroupRecord & { readonly kind: 'subscription' };
 
-export interface TopicRecord extends Identity {
+export interface TopicRecord extends DefinitionIdentity {
   readonly kind: 'topic';
   readonly options: TopicOptions;
   /** Number of partitions that hold the topic's messages. It never changes. */
@@ -88,7 +88,7 @@ export interface SessionRecord {
   readonly expiresAt: number;
   readonly createdAt: number;
   /** Name and scope, if the session belongs to a service token. Such a session has no refresh token. */
-  readonly token: { readonly name: string; readonly scope: Grant } | undefined;
+  readonly token: { readonly name: string; readonly scope: AccessGrant } | undefined;
   /** The form of a service token: `signed`, `short`, or from level 6 `sqs`. Absent in tokens from below level 5. */
   readonly form?: string;
 }
@@ -98,7 +98,7 @@ export const endsWithKey = ({ token, form }: SessionRecord): boolean =>
   token === undefined || form === 'signed' || form === 'sqs';
 
 /** A user's extra rights to the names that match a pattern. */
-export interface GrantRecord extends Grant {
+export interface GrantRecord extends AccessGrant {
   readonly kind: 'grant';
   readonly id: number;
   /** The grant's key, from `grantName`. */
@@ -131,17 +131,19 @@ export interface FeatureLevelRecord {
 }
 
 /** The settings that hold for the whole cluster. */
-export interface ClusterSettings {
+export interface SharedSettings {
   /** New queues, topics and subscriptions are private, and creating one needs a grant. */
   readonly closed: boolean;
   /** The session of an absent MQTT client keeps no QoS 0 messages. */
   readonly dropsAbsentQos0: boolean;
 }
 
-export interface SettingsRecord extends ClusterSettings {
+export interface SettingsRecord extends SharedSettings {
   readonly kind: 'settings';
   readonly id: number;
 }
+
+export type GroupKind = GroupRecord['kind'];
 
 /** A definition that partitions copy into their own logs. */
 export type DefinitionRecord = GroupRecord | TopicRecord | ScheduleRecord;
@@ -247,7 +249,7 @@ export function grantEntry({ user, pattern, rights, owner, createdAt }: Omit<Gra
   return { grantDefined: { user, grant: { pattern, rights: [...rights] }, createdAt, ...(owner && { owner }) } };
 }
 
-function grantFrom({ pattern, rights }: IGrant): Grant {
+function grantFrom({ pattern, rights }: IGrant): AccessGrant {
   return { pattern: pattern ?? '', rights: (rights ?? []).filter(isRight) };
 }
 
@@ -263,8 +265,8 @@ export function signingKeyOf(definition: Definition<'signingKeyDefined'>, offset
   };
 }
 
-export function settingsOf(given: Definition<'settingsDefined'>, id: number, before?: ClusterSettings): SettingsRecord {
-  const read = (name: keyof ClusterSettings) => given[name] ?? before?.[name] ?? false;
+export function settingsOf(given: Definition<'settingsDefined'>, id: number, before?: SharedSettings): SettingsRecord {
+  const read = (name: keyof SharedSettings) => given[name] ?? before?.[name] ?? false;
   return { kind: 'settings', id, closed: read('closed'), dropsAbsentQos0: read('dropsAbsentQos0') };
 }
 

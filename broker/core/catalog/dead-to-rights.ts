@@ -1,10 +1,10 @@
 import { sqsRulesFeatureLevel } from '../../../proto/feature-level.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { arnLabel, deadChainOf } from '../../../proto/options.ts';
-import { isAllowed, storedActor } from './allowed.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import { definedAnew, type GroupRecord } from './catalog-record.ts';
 import { may } from './may.ts';
+import { isAllowed, storedActor } from './resource-access.ts';
 import { hasTokenEnded, maySetWebhook } from './webhook-rights.ts';
 
 /** The queue to which a record with `deadTo` moves its dead letters, or the reason why it may not. */

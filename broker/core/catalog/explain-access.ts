@@ -5,12 +5,12 @@ import type { AccessDecision, AccessExplanation, AccessQuery } from '../../../pr
 import { addressOfName, firstLevel, nameOfAddress, reservedTopic } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
 import { coreFilters } from '../routing/filter.ts';
-import { allowed, mayCreate, storedActor, withTopicPrivacy } from './allowed.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import type { GroupRecord, TopicRecord } from './catalog-record.ts';
 import { mustTakeName, topicToBe } from './creation.ts';
 import { type Actor, may, refusalOf, ruleFor, type Thing } from './may.ts';
 import { readableParts } from './readers.ts';
+import { allowed, mayCreate, storedActor, withTopicPrivacy } from './resource-access.ts';
 
 /** The action that a question about a right stands for. */
 const actionOfRight: Record<Right, Action> = { publish: 'send', consume: 'receive', admin: 'alter', watch: 'watch' };

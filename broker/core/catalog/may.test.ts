@@ -1,14 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Action, type Actor, type Grant, may, type Right } from './may.ts';
+import { type AccessGrant, type Action, type Actor, may, type Right } from './may.ts';
 
 const open = { name: 'orders.eu', owner: 'ada', options: { private: false } };
 const hidden = { ...open, options: { private: true } };
 const owner = { user: 'ada', admin: false };
 const other = { user: 'bob', admin: false };
 const admin = { user: 'root', admin: true };
-const only = (right: Right): Grant => ({ pattern: 'orders.*', rights: [right] });
-const all: Grant = { pattern: '*', rights: ['publish', 'consume', 'admin'] };
+const only = (right: Right): AccessGrant => ({ pattern: 'orders.*', rights: [right] });
+const all: AccessGrant = { pattern: '*', rights: ['publish', 'consume', 'admin'] };
 
 /** Capital letters are people, small ones are tokens. */
 const callers: Readonly<Record<string, Actor>> = {

@@ -9,7 +9,7 @@ export type { Action, Right } from '../../../proto/access-table.ts';
 export const isRight = (text: string): text is Right => (rights as readonly string[]).includes(text);
 
 /** Rights to one name, to all names with a prefix (`orders*`), or to a part of a topic (`fleet/%u/#`). */
-export interface Grant {
+export interface AccessGrant {
   readonly pattern: string;
   readonly rights: readonly Right[];
   /** The user to whose queues, topics and subscriptions the grant is limited. Absent if an admin gave it. */
@@ -20,9 +20,9 @@ export interface Grant {
 export interface Actor {
   readonly user: string;
   readonly admin: boolean;
-  readonly grants?: readonly Grant[] | undefined;
+  readonly grants?: readonly AccessGrant[] | undefined;
   /** The limit of a service token's rights. Undefined for a logged-in user. */
-  readonly scope?: Grant | undefined;
+  readonly scope?: AccessGrant | undefined;
   /** Id and name of the service token. Set together with `scope`. */
   readonly token?: { readonly id: string; readonly name: string } | undefined;
   /** The MQTT client id, for `%c` in address patterns. Undefined for other protocols. */
@@ -31,7 +31,7 @@ export interface Actor {
 
 /**
  * The queue or topic on which a permission is checked. The privacy of a subscription depends on its topic: see
- * `allowed.ts`.
+ * `resource-access.ts`.
  */
 export interface Thing {
   readonly kind?: 'queue' | 'topic';
@@ -78,7 +78,7 @@ export function refusalOf({ scope }: Actor, action: Action): BrokerError {
 }
 
 /** Whether a grant, or the scope of a token, covers an action on a thing or on a part of a topic. */
-export function gives(grant: Grant, actor: Actor, action: Action, thing: Thing, part?: string): boolean {
+export function gives(grant: AccessGrant, actor: Actor, action: Action, thing: Thing, part?: string): boolean {
   if ((grant.owner && grant.owner !== thing.owner) || !hasRight(grant, action)) return false;
   const pattern = patternLevels(grant);
   if (pattern === null) return isNamedBy(grant.pattern, thing.name);
@@ -96,7 +96,7 @@ function reaches([first]: Levels, actor: Actor, topic: string): boolean {
 }
 
 /** Whether a grant, or the scope of a token, has the right that an action needs. */
-export function hasRight({ rights }: Grant, action: Action): boolean {
+export function hasRight({ rights }: AccessGrant, action: Action): boolean {
   const { right }: AccessRule = accessTable[action];
   if (right === undefined) return false;
   return right === 'any' || rights.includes(right) || (right === 'watch' && rights.includes('consume'));

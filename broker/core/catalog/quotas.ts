@@ -61,7 +61,7 @@ export const userView = ({ name, admin, disabled, deleted, createdAt, quotas }: 
   ...quotas,
   ...(quotas?.maxBytes && { mqtt5WhenFull: quotas.mqtt5WhenFull ?? 'wait' }),
 });
-export type UserView = ReturnType<typeof userView>;
+export type UserSummary = ReturnType<typeof userView>;
 
 const countedQuotas = ['maxQueues', 'maxSchedules', 'maxWebhookRequests'] as const;
 type Counts = Record<(typeof countedQuotas)[number], number>;

@@ -2,10 +2,10 @@
 import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import type { WebhookStop } from '../../../proto/verdict.ts';
-import { isAllowed, storedActor } from './allowed.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import { definedAnew, type GroupRecord } from './catalog-record.ts';
 import type { Action, Actor } from './may.ts';
+import { isAllowed, storedActor } from './resource-access.ts';
 
 function mayAll(catalog: CatalogFold, actor: Actor | undefined, actions: readonly Action[], record: GroupRecord) {
   return actor !== undefined && actions.every((action) => isAllowed(catalog, actor, action, record));

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
 import type { GroupOptions } from './group-options.ts';
-import { type Row, SortedTable, sortPositions } from './sorted-table.ts';
+import { SortedTable, sortPositions, type TableRow } from './sorted-table.ts';
 
 /**
  * The states of a message in the index of keys and priorities. `ready` includes leased messages and ones that wait
@@ -279,7 +279,7 @@ export class DeliveryOrder {
     return message?.state === 'delayed' && message.key !== 0 && this.#options.ordered === 'key';
   }
 
-  #firstOf(key: number): Row | undefined {
+  #firstOf(key: number): TableRow | undefined {
     const first = this.#byKey.first([key]);
     return first?.[0] === key ? first : undefined;
   }
@@ -325,9 +325,13 @@ export class DeliveryOrder {
     this.#deliverable.get(message.priority)?.remove(this.#deliverableRow(message));
   }
 
-  #deliverableRow({ key, offset }: OrderedMessage): Row {
+  #deliverableRow({ key, offset }: OrderedMessage): TableRow {
     return [this.#options.fairBy === 'key' ? key : 0, offset];
   }
 }
 
-const priorityRow = ({ state, priority, offset }: OrderedMessage): Row => [Number(state !== 'ready'), priority, offset];
+const priorityRow = ({ state, priority, offset }: OrderedMessage): TableRow => [
+  Number(state !== 'ready'),
+  priority,
+  offset,
+];

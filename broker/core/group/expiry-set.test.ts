@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type Expiry, ExpirySet } from './expiry-set.ts';
+import { type ExpiringMessage, ExpirySet } from './expiry-set.ts';
 
 const row = fc.record({ offset: fc.nat(40), gap: fc.nat(3), size: fc.nat(9), at: fc.integer({ min: 1, max: 20 }) });
 const steps = fc.array(
@@ -18,9 +18,9 @@ const steps = fc.array(
   { maxLength: 60 },
 );
 
-const byOffset = (a: Expiry, b: Expiry) => a.offset - b.offset;
+const byOffset = (a: ExpiringMessage, b: ExpiringMessage) => a.offset - b.offset;
 
-function assertDue(set: ExpirySet, list: readonly Expiry[], { now, max }: { now: number; max: number }): void {
+function assertDue(set: ExpirySet, list: readonly ExpiringMessage[], { now, max }: { now: number; max: number }): void {
   const isFree = (offset: number) => offset % 3 !== 0;
   const due = list.filter(({ at, offset }) => at <= now && isFree(offset)).sort(byOffset);
   assert.equal(set.due(now, max, isFree), due.slice(0, max));
@@ -32,7 +32,7 @@ test('the set agrees with a plain list about its members and which are due', () 
   fc.assert(
     fc.property(steps, (sequence) => {
       const set = new ExpirySet();
-      let list: Expiry[] = [];
+      let list: ExpiringMessage[] = [];
       for (const step of sequence) {
         if ('add' in step) {
           if (list.some(({ offset }) => offset === step.add.offset)) continue;

@@ -3,7 +3,7 @@ import { PackedRows } from './packed-rows.ts';
 import { VarintReader } from './varint.ts';
 
 /** A message with its own expiry time. It has all data needed to expire it without reading the log. */
-export interface Expiry {
+export interface ExpiringMessage {
   readonly offset: number;
   /** The offset after the previous message of the same group. */
   readonly from: number;
@@ -29,7 +29,7 @@ export class ExpirySet extends PackedRows<Columns> {
     return this.count === 0 ? Number.POSITIVE_INFINITY : this.#nextAt;
   }
 
-  add({ offset, from, size, at }: Expiry): void {
+  add({ offset, from, size, at }: ExpiringMessage): void {
     const index = this.indexFrom(offset);
     assert(!this.isAt(index, offset), `offset ${offset} has a deadline already`);
     this.insertRow(index);
@@ -55,8 +55,8 @@ export class ExpirySet extends PackedRows<Columns> {
   /**
    * Lists up to `max` expired messages by offset. `isFree` filters out ones that must stay, such as leased messages.
    */
-  due(now: number, max: number, isFree: (offset: number) => boolean): Expiry[] {
-    const due: Expiry[] = [];
+  due(now: number, max: number, isFree: (offset: number) => boolean): ExpiringMessage[] {
+    const due: ExpiringMessage[] = [];
     const ats = this.columns[3];
     let nextAt = Number.POSITIVE_INFINITY;
     for (let index = 0; index < this.count; index++) {
@@ -80,7 +80,7 @@ export class ExpirySet extends PackedRows<Columns> {
     return set;
   }
 
-  #at(index: number): Expiry {
+  #at(index: number): ExpiringMessage {
     const row = this.head + index;
     const [offset, gap, size, at] = this.columns;
     return { offset: offset[row]!, from: offset[row]! - gap[row]!, size: size[row]!, at: at[row]! };

@@ -5,7 +5,7 @@ import { decodeGroupOptions, type GroupOptions } from './group-options.ts';
 export const shareOwner = '$share';
 
 /** The fields that every queue, subscription and topic has, in the catalog and in the partitions. */
-export interface Identity {
+export interface DefinitionIdentity {
   /** The id of a queue, topic or subscription: the offset of its creation in the catalog's log. */
   readonly id: number;
   readonly name: string;
@@ -16,14 +16,14 @@ export interface Identity {
 }
 
 export function identityOf(
-  defined: Pick<IGroupDefined, keyof Identity>,
+  defined: Pick<IGroupDefined, keyof DefinitionIdentity>,
   id = defined.id ?? 0,
   catalogOffset = defined.catalogOffset ?? 0,
-): Identity {
+): DefinitionIdentity {
   return { id, name: defined.name ?? '', owner: defined.owner ?? '', createdAt: defined.createdAt ?? 0, catalogOffset };
 }
 
-export interface GroupDefinition extends Identity, GroupOptions {
+export interface GroupDefinition extends DefinitionIdentity, GroupOptions {
   /** A subscription's filter in canonical form. Empty for a queue. */
   readonly filter: string;
   /** The filters that a `$share` group collects in place of `filter`, once it has taken a private topic. */

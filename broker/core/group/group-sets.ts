@@ -1,6 +1,6 @@
 import { assert } from '../assert.ts';
 import { type Exception, type ExceptionDetails, ExceptionSet } from './exception-set.ts';
-import { type Expiry, ExpirySet } from './expiry-set.ts';
+import { type ExpiringMessage, ExpirySet } from './expiry-set.ts';
 import type { FoldSize } from './fold-size.ts';
 import { EndedIntervals } from './interval-set.ts';
 
@@ -61,7 +61,7 @@ export class GroupSets {
     if (this.ended?.count === 0) this.ended = undefined;
   }
 
-  setDeadline(expiry: Expiry): void {
+  setDeadline(expiry: ExpiringMessage): void {
     this.expiries ??= new ExpirySet();
     this.expiries.add(expiry);
   }

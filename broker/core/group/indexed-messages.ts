@@ -5,7 +5,7 @@ import type { Exception, ExceptionSet } from './exception-set.ts';
 import { GroupBlocks } from './group-blocks.ts';
 import type { GroupDefinition } from './group-definition.ts';
 import type { GroupOptions } from './group-options.ts';
-import { type BlockObserver, blockRowsMax, type Row, SortedTable, type TableBlock } from './sorted-table.ts';
+import { type BlockObserver, blockRowsMax, SortedTable, type TableBlock, type TableRow } from './sorted-table.ts';
 
 export interface IndexedMessage extends OrderedMessage {
   readonly size: number;
@@ -33,13 +33,13 @@ export function orderFieldsOf(options: GroupOptions, { lane, retry, key, keyHash
 
 const rowWidth = 11;
 
-function toRow({ offset, from, size, key, priority, state, round, retry }: IndexedMessage): Row {
+function toRow({ offset, from, size, key, priority, state, round, retry }: IndexedMessage): TableRow {
   const row = [offset, offset - from, size, key, priority, indexedStates.indexOf(state), round];
   row.push(retry?.maxAttempts ?? 0, retry?.retryDelayMs ?? 0, retry?.retryMaxDelayMs ?? 0, retry?.retryJitter ?? 0);
   return row;
 }
 
-function fromRow(row: Row): IndexedMessage {
+function fromRow(row: TableRow): IndexedMessage {
   const hasRetry = row[7]! > 0 || row[8]! > 0;
   return {
     offset: row[0]!,

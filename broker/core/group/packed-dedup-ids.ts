@@ -1,7 +1,7 @@
 import type { IDedupRule } from '../../../proto/log-messages.ts';
 import { type SipKey, sipHash } from '../dispatch/sip-hash.ts';
 import type { KnownId } from './dedup-table.ts';
-import { type Row, SortedTable, sortPositions, TableBlock } from './sorted-table.ts';
+import { SortedTable, sortPositions, TableBlock, type TableRow } from './sorted-table.ts';
 
 /** The first key under which a checkpoint stores blocks of dedup ids: above queue ids, and below order indexes. */
 const firstPart = 2 ** 50;
@@ -81,7 +81,7 @@ export class PackedDedupIds {
   }
 
   /** Yields the oldest row of each stream if its window has ended. If the caller drops it, the next one follows. */
-  *expired(at: number): Generator<Row> {
+  *expired(at: number): Generator<TableRow> {
     for (const stream of Float64Array.from(this.#counts.keys()).sort()) {
       for (let row = this.#oldest(stream); row && row[2]! <= at; row = this.#oldest(stream)) yield row;
     }
@@ -116,11 +116,11 @@ export class PackedDedupIds {
     for (const stream of streams) this.#counts.set(stream, (this.#counts.get(stream) ?? 0) + 1);
   }
 
-  #oldest(stream: number): Row | undefined {
+  #oldest(stream: number): TableRow | undefined {
     return this.#counts.has(stream) ? this.#rows.get([this.#byStream.first([stream])![1]!]) : undefined;
   }
 
-  #drop([offset = 0, stream = 0, , hash = 0]: Row): void {
+  #drop([offset = 0, stream = 0, , hash = 0]: TableRow): void {
     this.#rows.remove([offset]);
     this.#byHash.remove([hash, offset]);
     this.#byStream.remove([stream, offset]);

@@ -2,7 +2,7 @@ import { deepStrictEqual } from 'node:assert';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Random } from '../../test/simulation/random.ts';
-import { type Row, SortedTable, TableBlock } from './sorted-table.ts';
+import { SortedTable, TableBlock, type TableRow } from './sorted-table.ts';
 
 test('a table agrees with a sorted array while it grows and shrinks, and so do its stored blocks', () => {
   const random = new Random(1);
@@ -11,8 +11,8 @@ test('a table agrees with a sorted array while it grows and shrinks, and so do i
     changed: (block) => stored.set(block, undefined),
     removed: (block) => stored.delete(block),
   });
-  const rows: Row[] = [];
-  const countBefore = ([a, b = -1]: Row) => rows.findLastIndex((row) => (row[0]! - a! || row[1]! - b) < 0) + 1;
+  const rows: TableRow[] = [];
+  const countBefore = ([a, b = -1]: TableRow) => rows.findLastIndex((row) => (row[0]! - a! || row[1]! - b) < 0) + 1;
   for (let step = 0; step < 20_000; step++) {
     const row = [random.between(0, 5), random.between(0, 2 ** random.between(1, 40)), random.pick([0, 0, step])];
     const at = countBefore(row);

@@ -1,7 +1,7 @@
 import { VarintReader, VarintWriter } from './varint.ts';
 
 /** A table row of non-negative integers. Its first values are its key. */
-export type Row = readonly number[];
+export type TableRow = readonly number[];
 
 /** The most rows in one block. Block boundaries are part of checkpoints, so all releases must use the same number. */
 export const blockRowsMax = 1_024;
@@ -92,12 +92,12 @@ export class TableBlock {
     this.columns = Array.from({ length: width }, () => new Column());
   }
 
-  row(index: number): Row {
+  row(index: number): TableRow {
     return this.columns.map((column) => column.at(index));
   }
 
   /** Compares the first `width` values of a row with `key`. Negative if the row comes first. */
-  compare(index: number, key: Row, width: number): number {
+  compare(index: number, key: TableRow, width: number): number {
     for (let column = 0; column < width; column++) {
       const difference = this.columns[column]!.at(index) - key[column]!;
       if (difference !== 0) return difference;
@@ -211,25 +211,25 @@ export class SortedTable {
     return values;
   }
 
-  get(key: Row): Row | undefined {
+  get(key: TableRow): TableRow | undefined {
     return this.#search(key) ? this.#blocks[this.#block]!.row(this.#index) : undefined;
   }
 
   /** The first row at or after `key`. */
-  first(key: Row): Row | undefined {
+  first(key: TableRow): TableRow | undefined {
     this.#search(key);
     const block = this.#blocks[this.#block]!;
     return this.#index < block.count ? block.row(this.#index) : this.#blocks[this.#block + 1]?.row(0);
   }
 
-  lastBefore(key: Row): Row | undefined {
+  lastBefore(key: TableRow): TableRow | undefined {
     this.#search(key);
     if (this.#index > 0) return this.#blocks[this.#block]!.row(this.#index - 1);
     const previous = this.#blocks[this.#block - 1];
     return previous?.row(previous.count - 1);
   }
 
-  countBefore(key: Row): number {
+  countBefore(key: TableRow): number {
     this.#search(key);
     let count = this.#index;
     for (let block = 0; block < this.#block; block++) count += this.#blocks[block]!.count;
@@ -237,7 +237,7 @@ export class SortedTable {
   }
 
   /** Iterates over the rows at or after `key`. The table must not change meanwhile. */
-  *from(key: Row): Generator<Row> {
+  *from(key: TableRow): Generator<TableRow> {
     this.#search(key);
     for (let at = this.#block, index = this.#index; at < this.#blocks.length; at++, index = 0) {
       for (const block = this.#blocks[at]!; index < block.count; index++) yield block.row(index);
@@ -245,7 +245,7 @@ export class SortedTable {
   }
 
   /** Inserts a row, or replaces the row with the same key. */
-  set(row: Row): void {
+  set(row: TableRow): void {
     const isNew = !this.#search(row);
     const block = this.#blocks[this.#block]!;
     const index = this.#index;
@@ -265,7 +265,7 @@ export class SortedTable {
   }
 
   /** Removes the row with this key. Returns whether there was one. */
-  remove(key: Row): boolean {
+  remove(key: TableRow): boolean {
     if (!this.#search(key)) return false;
     const block = this.#blocks[this.#block]!;
     for (const column of block.columns) column.remove(this.#index, block.count);
@@ -300,7 +300,7 @@ export class SortedTable {
   }
 
   /** Moves the table's cursor to where `key` is or would be inserted. Returns whether a row has this key. */
-  #search(key: Row): boolean {
+  #search(key: TableRow): boolean {
     const width = Math.min(key.length, this.#keyWidth);
     let low = 0;
     for (let high = this.#blocks.length - 1; low < high; ) {

@@ -1,10 +1,10 @@
 import { type ITopicDefined, TopicState } from '../../../proto/log-messages.ts';
 import { changeableTopicOptions, decodeOptions, type OptionValues } from '../../../proto/options.ts';
 import { assert } from '../assert.ts';
-import { HistorySpan } from '../log/history-span.ts';
-import { type Identity, identityOf } from './group-definition.ts';
+import { HistorySampler } from '../log/history-span.ts';
+import { type DefinitionIdentity, identityOf } from './group-definition.ts';
 
-export interface TopicDefinition extends Identity, OptionValues<typeof changeableTopicOptions> {
+export interface TopicDefinition extends DefinitionIdentity, OptionValues<typeof changeableTopicOptions> {
   /** The number of partitions of the topic. */
   readonly partitions: number;
 }
@@ -36,7 +36,7 @@ export class TopicStream {
   trimmed = 0;
   /** Whether the topic refuses messages because it is about to be deleted. An update of its settings reopens it. */
   isSealed = false;
-  readonly #span = new HistorySpan();
+  readonly #span = new HistorySampler();
   #newestAt = 0;
 
   constructor(definition: TopicDefinition) {

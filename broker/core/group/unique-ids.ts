@@ -2,7 +2,7 @@ import type { IMessage } from '../../../proto/log-messages.ts';
 import type { SipKey } from '../dispatch/sip-hash.ts';
 import { GroupBlocks } from './group-blocks.ts';
 import { hashId } from './packed-dedup-ids.ts';
-import { type BlockObserver, type Row, SortedTable, sortPositions, type TableBlock } from './sorted-table.ts';
+import { type BlockObserver, SortedTable, sortPositions, type TableBlock, type TableRow } from './sorted-table.ts';
 
 /** The first key under which a checkpoint stores blocks of unique ids: above queue ids, and below packed dedup ids. */
 const firstPart = 2 ** 49;
@@ -16,10 +16,10 @@ const keys: readonly SipKey[] = [
   { k0: [1, 2], k1: [3, 4] },
   { k0: [5, 6], k1: [7, 8] },
 ];
-const hashOf = (text: string | null | undefined): Row => hashId(keys, 0, text ?? '');
+const hashOf = (text: string | null | undefined): TableRow => hashId(keys, 0, text ?? '');
 
 /** A ready, leased or scheduled message that has a unique id. */
-export interface Holder {
+export interface UniqueIdHolder {
   readonly offset: number;
   /** The offset after the previous message of the queue. */
   readonly from: number;
@@ -30,8 +30,8 @@ export interface Holder {
 
 export const senderOf = ({ publishedBy }: IMessage): string => hashOf(publishedBy).join();
 
-const idIn = (row: Row): Row => row.slice(3, 6);
-const holderIn = (row: Row): Holder => ({
+const idIn = (row: TableRow): TableRow => row.slice(3, 6);
+const holderIn = (row: TableRow): UniqueIdHolder => ({
   offset: row[0]!,
   from: row[0]! - row[1]!,
   size: row[2]!,
@@ -67,13 +67,13 @@ export class UniqueIds {
     return this.#rows.memoryBytes + this.#byId.memoryBytes;
   }
 
-  get(offset: number): Holder | undefined {
+  get(offset: number): UniqueIdHolder | undefined {
     const row = this.#rows.get([offset]);
     return row && holderIn(row);
   }
 
   /** The messages that hold an id, oldest first. */
-  holdersOf(id: string): Holder[] {
+  holdersOf(id: string): UniqueIdHolder[] {
     return this.#rowsOf(hashOf(id)).map(holderIn);
   }
 
@@ -84,7 +84,7 @@ export class UniqueIds {
     return first === offset ? undefined : first;
   }
 
-  add({ offset, from, size }: Omit<Holder, 'sender'>, { dedupId, publishedBy }: IMessage): void {
+  add({ offset, from, size }: Omit<UniqueIdHolder, 'sender'>, { dedupId, publishedBy }: IMessage): void {
     const id = hashOf(dedupId);
     this.#rows.set([offset, offset - from, size, ...id, ...hashOf(publishedBy)]);
     this.#byId.set([id[0]!, offset]);
@@ -105,8 +105,8 @@ export class UniqueIds {
     this.#byId.clear();
   }
 
-  #rowsOf(id: Row): Row[] {
-    const rows: Row[] = [];
+  #rowsOf(id: TableRow): TableRow[] {
+    const rows: TableRow[] = [];
     for (const [word, offset] of this.#byId.from([id[0]!])) {
       if (word !== id[0]) break;
       const row = this.#rows.get([offset!])!;

@@ -13,7 +13,7 @@ export interface HistoryLimits {
 }
 
 /** Samples the size and age of a log, to find the offset at which to trim it. */
-export class HistorySpan {
+export class HistorySampler {
   /** The log growth between two sampled trim points. Should be a small fraction of the retention limit. */
   sampleBytes = 256 * 1024;
   /** The time after which a new trim point is sampled, even if the log has grown little. */

@@ -3,7 +3,7 @@ import { Entry, type IEntry, ReplicaState } from '../../../proto/log-messages.ts
 import { assert, fail } from '../assert.ts';
 import { EpochHistory, type LeaderEpochStart } from './epoch-history.ts';
 import type { Fold } from './fold.ts';
-import { HistorySpan } from './history-span.ts';
+import { HistorySampler } from './history-span.ts';
 import { endOf, type RowBatch } from './row-batch.ts';
 
 /** A leader's new entries, encoded. The runtime adds the checksums. */
@@ -45,7 +45,7 @@ export const emptyLog: StoredLog = { floor: 0, end: 0, highWatermark: 0, starts:
  */
 export class PartitionLog<F extends Fold = Fold> {
   readonly fold: F;
-  readonly span = new HistorySpan();
+  readonly span = new HistorySampler();
   /** The log has no gaps from here on. Below, only entries that are still needed remain. */
   floor: number;
   /** The offset after the last entry that is committed and applied. Clients see only entries below it. */

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { Grant } from '../dispatch/group-dispatcher.ts';
+import type { Grant } from '../dispatch/lease.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
 const ack = { kind: 'ack' } as const;

@@ -1,6 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { Outcome, PurgeScope } from '../../../proto/log-messages.ts';
-import type { EndingMessage, GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { Exception } from '../group/exception-set.ts';
 import type { LeaderState } from './leader-state.ts';

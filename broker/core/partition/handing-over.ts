@@ -1,5 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
-import type { GroupDispatcher, Lease } from '../dispatch/group-dispatcher.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { Lease } from '../dispatch/lease.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';

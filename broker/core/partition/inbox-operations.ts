@@ -1,5 +1,5 @@
 import type { IInboxChange, IMessage } from '../../../proto/log-messages.ts';
-import type { Inbox, IncomingMessage } from '../session/inbox.ts';
+import type { Inbox, ReceivedQos2 } from '../session/inbox.ts';
 import { incomingOf } from '../session/inboxes.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { ChangedInbox, InputOf, PublishOutcome } from './partition-input.ts';
@@ -14,7 +14,7 @@ const arrivalsMax = 20_000;
 interface Uncommitted {
   epoch: number;
   entries: number;
-  readonly incoming: Map<number, IncomingMessage>;
+  readonly incoming: Map<number, ReceivedQos2>;
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { Lease } from '../dispatch/group-dispatcher.ts';
+import type { Lease } from '../dispatch/lease.ts';
 import { isSameLease } from '../dispatch/lease-nonce.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 

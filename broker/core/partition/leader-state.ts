@@ -1,14 +1,8 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { type IDedupRule, type IEntry, Outcome } from '../../../proto/log-messages.ts';
 import { Deadlines } from '../dispatch/deadlines.ts';
-import {
-  type DispatchHost,
-  type EndingMessage,
-  type Grant,
-  GroupDispatcher,
-  type Lease,
-  type Waiter,
-} from '../dispatch/group-dispatcher.ts';
+import { type DispatchHost, GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { EndingMessage, Grant, Lease, Waiter } from '../dispatch/lease.ts';
 import { RateLimits } from '../dispatch/rate-limits.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { GroupFold } from '../group/group-fold.ts';

@@ -1,9 +1,10 @@
 import { type IEntry, type IMessage, type ISettled, PurgeScope } from '../../../proto/log-messages.ts';
-import type { EndingMessage } from '../dispatch/group-dispatcher.ts';
+import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { type GroupFold, messageSize } from '../group/group-fold.ts';
+import type { Amount } from '../group/miscounts.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
-import { type Amount, OldestFirst } from './oldest-first.ts';
+import { OldestFirst } from './oldest-first.ts';
 
 const nothing: Amount = { count: 0, bytes: 0 };
 

@@ -1,12 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
-import type { EndingMessage } from '../dispatch/group-dispatcher.ts';
+import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
-
-/** A number of messages and their total size. */
-export interface Amount {
-  readonly count: number;
-  readonly bytes: number;
-}
+import type { Amount } from '../group/miscounts.ts';
 
 interface Prioritized extends EndingMessage {
   readonly priority: number;

@@ -1,20 +1,23 @@
 import type { IMessage } from '../../../proto/log-messages.ts';
 import { reservedTopic } from '../../../proto/mqtt-names.ts';
-import { type Identity, shareOwner } from '../group/group-definition.ts';
+import { type DefinitionIdentity, shareOwner } from '../group/group-definition.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { OverQuota, Refused } from './partition-input.ts';
 
 /** The owner's name, or the id of an automatic topic, a `$share` group or a session. The catalog knows who pays for it. */
 export type Payer = string | number;
 
-export const payerKey = ({ owner, id }: Pick<Identity, 'id' | 'owner'>): Payer =>
+export const payerKey = ({ owner, id }: Pick<DefinitionIdentity, 'id' | 'owner'>): Payer =>
   owner === shareOwner ? id : owner || id;
 
 /**
  * The publisher who pays for a message in place of its topic's payer. The built-in topic may have no owner, and only its
  * retained messages outlast its retention.
  */
-export function payingPublisher({ name, owner }: Identity, { retain, publishedBy }: IMessage): string | undefined {
+export function payingPublisher(
+  { name, owner }: DefinitionIdentity,
+  { retain, publishedBy }: IMessage,
+): string | undefined {
   return retain && owner === '' && name === reservedTopic ? (publishedBy ?? undefined) : undefined;
 }
 

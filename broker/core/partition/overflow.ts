@@ -1,10 +1,10 @@
 import { Entry, type IMessage, Outcome } from '../../../proto/log-messages.ts';
-import type { EndingMessage } from '../dispatch/group-dispatcher.ts';
+import type { EndingMessage } from '../dispatch/lease.ts';
 import type { Candidate } from '../dispatch/match-window.ts';
 import { messageSize } from '../group/group-fold.ts';
 import type { MatchRun } from '../group/known-matches.ts';
+import type { Amount } from '../group/miscounts.ts';
 import type { LimitedGroup } from './limited-groups.ts';
-import type { Amount } from './oldest-first.ts';
 import type { InputOf, OverQuota, PublishMessage, Refused } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 import { settledEntry } from './settle-entries.ts';

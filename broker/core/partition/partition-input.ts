@@ -1,7 +1,8 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IEntry, IMessage, IMovedLetter } from '../../../proto/log-messages.ts';
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
-import type { Grant, LeaseHolder, ReadRow } from '../dispatch/group-dispatcher.ts';
+import type { ReadRow } from '../dispatch/group-dispatcher.ts';
+import type { Grant, LeaseHolder } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { MatchRun } from '../group/known-matches.ts';
 import type { AppendedEntries } from '../log/partition-log.ts';

@@ -5,7 +5,7 @@ import { type ISettled, Outcome } from '../../../proto/log-messages.ts';
 import { NaivePartition } from '../../test/simulation/naive-partition.ts';
 import { countsOf, deadlineOf, isHeld, type NaiveMessage, type NaiveQueue } from '../../test/simulation/naive-queue.ts';
 import type { DefinitionChange } from '../catalog/definition-changes.ts';
-import type { Grant } from '../dispatch/group-dispatcher.ts';
+import type { Grant } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { defaultGroupOptions, type GroupOptions } from '../group/group-options.ts';

@@ -8,7 +8,8 @@ import {
   type ISettled,
   Outcome,
 } from '../../../proto/log-messages.ts';
-import type { GroupDispatcher, LeaseHolder } from '../dispatch/group-dispatcher.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { LeaseHolder } from '../dispatch/lease.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { GroupFold } from '../group/group-fold.ts';

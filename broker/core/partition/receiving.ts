@@ -1,5 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
-import type { GroupDispatcher, Waiter } from '../dispatch/group-dispatcher.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { Waiter } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Grant } from '../dispatch/group-dispatcher.ts';
+import type { Grant } from '../dispatch/lease.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 

@@ -1,5 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
-import type { GroupDispatcher, Lease } from '../dispatch/group-dispatcher.ts';
+import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
+import type { Lease } from '../dispatch/lease.ts';
 import { adoptLease } from './handing-over.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf, SettleItem } from './partition-input.ts';

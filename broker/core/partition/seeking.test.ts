@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { Grant } from '../dispatch/group-dispatcher.ts';
+import type { Grant } from '../dispatch/lease.ts';
 import { defaultGroupOptions, type GroupOptions } from '../group/group-options.ts';
 import { decodeGroupState, encodeGroupState } from '../group/group-state.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';

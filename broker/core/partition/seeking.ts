@@ -1,5 +1,6 @@
 import { Entry, type IEntry, type IFilledMessage, type IMessage } from '../../../proto/log-messages.ts';
-import type { EndingMessage, GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
+import type { GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
+import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup, Seek } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
 import { isSeekStalled } from '../group/group-seek.ts';

@@ -2,11 +2,11 @@ import { limits } from '../../../proto/limits.ts';
 import type { IMessage } from '../../../proto/log-messages.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
-import { type Holder, senderOf } from '../group/unique-ids.ts';
+import { senderOf, type UniqueIdHolder } from '../group/unique-ids.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { PublishMessage, Refused } from './partition-input.ts';
 
-type Known = Omit<Holder, 'from'>;
+type Known = Omit<UniqueIdHolder, 'from'>;
 
 const notUnique: Refused = {
   refused: 'invalid_options',

@@ -6,7 +6,13 @@ import { type CatalogExtension, type ClusterRecord, type History, recoveryEpochA
 import { type CoordinatorView, isLost, type RecoveryRequest } from './judge-store.ts';
 import { isRestored } from './member-note.ts';
 import type { CopyReport, ReportedDefinition, StoreReport } from './store-report.ts';
-import { type MissingNode, type OperatorFacts, RecoveryRefusal, type Survey, surveyStores } from './survey-stores.ts';
+import {
+  type MissingNode,
+  type OperatorFacts,
+  RecoveryRefusal,
+  type StoreSurvey,
+  surveyStores,
+} from './survey-stores.ts';
 
 /** The decision for one partition. */
 export interface PartitionPlan {
@@ -101,7 +107,7 @@ export function planRecovery(
 }
 
 /** Chooses a partition's winner and replicas. With `mayCut`, a store can be told to empty a damaged copy. */
-function choose(partition: number, { stores, records, cluster }: Survey, mayCut: boolean): Choice {
+function choose(partition: number, { stores, records, cluster }: StoreSurvey, mayCut: boolean): Choice {
   // The turn spreads the leaders of equal logs over the nodes.
   const turn = partition % stores.length;
   const inTurn = [...stores.slice(turn), ...stores.slice(0, turn)];
@@ -121,7 +127,7 @@ function choose(partition: number, { stores, records, cluster }: Survey, mayCut:
 }
 
 /** The reason why a partition may lose confirmed messages, or undefined (docs/replication.md, rule 36). */
-function riskOf({ partition, copies, winner }: Choice, survey: Survey, view: CoordinatorView): string | undefined {
+function riskOf({ partition, copies, winner }: Choice, survey: StoreSurvey, view: CoordinatorView): string | undefined {
   const { stores, records, cluster, missing } = survey;
   if (winner === undefined && copies.length > 0)
     return 'every copy is damaged and will be deleted, so keep a copy of the stores';
@@ -153,14 +159,14 @@ function lossOn(nodes: readonly string[], missing: readonly MissingNode[]): stri
   return `${nodes.toSorted().join(', ')} may no longer have the newest confirmed messages`;
 }
 
-function highestEpoch(view: CoordinatorView, { stores, records }: Survey): number {
+function highestEpoch(view: CoordinatorView, { stores, records }: StoreSurvey): number {
   const ofRecords = [...view.records.values(), ...records.values()].map(({ record }) => record.leaderEpoch);
   const ofLogs = stores.flatMap(({ copies }) => copies.map(({ currentEpoch }) => currentEpoch));
   return [...ofRecords, ...ofLogs].reduce((highest, epoch) => Math.max(highest, epoch), 0);
 }
 
 /** Only the winner starts in sync, so nothing is confirmed until enough replicas have caught up with it. */
-function recordOf({ partition, replicas }: Choice, { cluster, records }: Survey, leaderEpoch: number, id: string) {
+function recordOf({ partition, replicas }: Choice, { cluster, records }: StoreSurvey, leaderEpoch: number, id: string) {
   // A partition that has never had enough copies keeps its lower minimum (rule 19).
   const { minInSync } = records.get(partition)?.record ?? cluster;
   const { node, storageId } = replicas[0]!;
@@ -181,7 +187,7 @@ function recordOf({ partition, replicas }: Choice, { cluster, records }: Survey,
 function newHistory(
   id: string,
   view: CoordinatorView,
-  survey: Survey,
+  survey: StoreSurvey,
   choices: readonly Choice[],
   leaderEpoch: number,
 ): History {
@@ -199,7 +205,7 @@ function newHistory(
   return { id, recoveries, stores, revivals: survey.unfinished };
 }
 
-function revivalOf(id: string, { stores }: Survey, choices: readonly Choice[], leaderEpoch: number) {
+function revivalOf(id: string, { stores }: StoreSurvey, choices: readonly Choice[], leaderEpoch: number) {
   const logs = choices.map(({ partition, winner }) => {
     return { partition, lastEpoch: winner?.lastEpoch ?? 0, end: winner?.end ?? 0 };
   });

@@ -24,7 +24,7 @@ export interface MissingNode {
 }
 
 /** The stores that can take part in a recovery, and their combined knowledge of the cluster. */
-export interface Survey {
+export interface StoreSurvey {
   readonly cluster: ClusterRecord;
   /** The newest history of which a store has reported. */
   readonly history: History;
@@ -40,7 +40,11 @@ export interface Survey {
 }
 
 /** Sorts the reports into those that take part and those that are missing. Throws `RecoveryRefusal`. */
-export function surveyStores(view: CoordinatorView, reports: readonly StoreReport[], given: OperatorFacts): Survey {
+export function surveyStores(
+  view: CoordinatorView,
+  reports: readonly StoreReport[],
+  given: OperatorFacts,
+): StoreSurvey {
   const ofCluster = reportsOfCluster(view, reports);
   const history = newestHistory(view, ofCluster);
   const isOfHistory = ({ note }: StoreReport) => note.history.id === history.id;

@@ -6,7 +6,7 @@ import type { PeerMessage } from './peer-message.ts';
 import type { ReplicaContext } from './replica-context.ts';
 
 /** The leader's state for one follower, from its handshake on. */
-export interface Peer extends Member {
+export interface FollowerState extends Member {
   incarnation: string;
   /** The next log offset to send to this follower. */
   next: number;
@@ -35,7 +35,7 @@ export class Followers {
   /** No follower has an entry at or after this offset. Entries that are being read for a follower count as sent. */
   sentEnd = 0;
   readonly #context: ReplicaContext;
-  readonly #peers = new Map<string, Peer>();
+  readonly #peers = new Map<string, FollowerState>();
   /** The followers for which the log is being read. Each has at most one read, even across a new handshake. */
   readonly #reading = new Set<string>();
   readonly #startedAt: number;
@@ -48,7 +48,7 @@ export class Followers {
     this.#previous = { end: context.log.writeEnd, at: context.now };
   }
 
-  get all(): readonly Peer[] {
+  get all(): readonly FollowerState[] {
     return [...this.#peers.values()];
   }
 
@@ -78,7 +78,7 @@ export class Followers {
       this.#context.send(from, { type: 'tooFarBehind', attempt, leaderEpoch, differsFrom });
       return;
     }
-    const peer: Peer = {
+    const peer: FollowerState = {
       node: from,
       storageId,
       incarnation,
@@ -120,7 +120,7 @@ export class Followers {
   }
 
   /** Marks a follower as responsive and returns its state. Undefined if it made no handshake with this storage id. */
-  heard(from: string, storageId: string): Peer | undefined {
+  heard(from: string, storageId: string): FollowerState | undefined {
     const peer = this.#peers.get(from);
     if (peer === undefined) return undefined;
     if (peer.storageId !== storageId) {
@@ -132,7 +132,7 @@ export class Followers {
     return peer;
   }
 
-  acked(peer: Peer, { end, incarnation }: { readonly end: number; readonly incarnation: string }): void {
+  acked(peer: FollowerState, { end, incarnation }: { readonly end: number; readonly incarnation: string }): void {
     const { now, log } = this.#context;
     // A new session with the coordinator changes the incarnation.
     peer.incarnation = incarnation;
@@ -183,19 +183,19 @@ export class Followers {
     return peer === undefined ? now - this.#startedAt > settings.suspectMs : !this.keepsUp(peer);
   }
 
-  keepsUp({ isGone, unansweredSince, acked, caughtUpAt }: Peer): boolean {
+  keepsUp({ isGone, unansweredSince, acked, caughtUpAt }: FollowerState): boolean {
     const { log, now, settings } = this.#context;
     if (isGone || now - (unansweredSince ?? now) > settings.suspectMs) return false;
     return acked === log.writeEnd || now - caughtUpAt <= settings.lagMaxMs;
   }
 
-  #peerOf({ node, storageId }: Member): Peer | undefined {
+  #peerOf({ node, storageId }: Member): FollowerState | undefined {
     const peer = this.#peers.get(node);
     return peer?.storageId === storageId ? peer : undefined;
   }
 
   /** Whether a heartbeat can be skipped: the follower has every entry and knows that all are committed. */
-  #isResting({ isGone, acked, unansweredSince, told }: Peer): boolean {
+  #isResting({ isGone, acked, unansweredSince, told }: FollowerState): boolean {
     const { log, now, settings } = this.#context;
     const isDone = acked === log.writeEnd && told.highWatermark === log.writeEnd && unansweredSince === undefined;
     return !isGone && isDone && now - told.at < settings.restingMs;
@@ -213,7 +213,7 @@ export class Followers {
    * Updates a follower's flow-control window: frees the bytes up to offset `acked`, then doubles the window after a
    * fast acknowledgement, or halves it after a slow one.
    */
-  #adjustWindow(peer: Peer, acked: number): void {
+  #adjustWindow(peer: FollowerState, acked: number): void {
     const { now, settings } = this.#context;
     let sentAt: number | undefined;
     while (peer.inFlight.length > 0 && peer.inFlight[0]!.end <= acked) {
@@ -229,7 +229,7 @@ export class Followers {
   }
 
   /** Starts reading the next log entries for a lagging follower, unless a read is running or too much is in flight. */
-  #sendMore(peer: Peer): void {
+  #sendMore(peer: FollowerState): void {
     const { log } = this.#context;
     if (!isWindowOpen(peer) || this.#reading.has(peer.node) || peer.next >= log.writeEnd) return;
     this.#reading.add(peer.node);
@@ -237,7 +237,7 @@ export class Followers {
     this.#context.emit({ type: 'read', to: peer.node, from: peer.next, until: log.writeEnd });
   }
 
-  #send(peer: Peer, batches: readonly RowBatch[]): void {
+  #send(peer: FollowerState, batches: readonly RowBatch[]): void {
     const { log, now } = this.#context;
     const { leaderEpoch, committed: highWatermark } = log;
     const base = peer.next;
@@ -257,6 +257,6 @@ export class Followers {
   }
 }
 
-function isWindowOpen({ isGone, inFlightBytes, windowBytes }: Peer): boolean {
+function isWindowOpen({ isGone, inFlightBytes, windowBytes }: FollowerState): boolean {
   return !isGone && inFlightBytes < windowBytes;
 }

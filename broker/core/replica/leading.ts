@@ -1,5 +1,5 @@
 import { ConfirmRounds } from './confirm-rounds.ts';
-import { Followers, type Peer } from './followers.ts';
+import { type FollowerState, Followers } from './followers.ts';
 import { InSyncView, nextInSync } from './in-sync-view.ts';
 import { isMember, type Member, type VersionedRecord } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
@@ -181,7 +181,7 @@ export class Leading {
   }
 
   /** Whether a follower may join the in-sync set (docs/replication.md, rule 18). */
-  #isInSync(peer: Peer): boolean {
+  #isInSync(peer: FollowerState): boolean {
     const { log } = this.#context;
     const { replicas, target } = this.view.record;
     if (!replicas.includes(peer.node) && !target?.includes(peer.node)) return false;

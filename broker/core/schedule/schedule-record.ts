@@ -1,6 +1,6 @@
 import { type IMessage, type IScheduleDefined, Message } from '../../../proto/log-messages.ts';
 import { runHeaders } from '../../../proto/schedule-options.ts';
-import { type Identity, identityOf } from '../group/group-definition.ts';
+import { type DefinitionIdentity, identityOf } from '../group/group-definition.ts';
 
 /** When a schedule is due. Either `cron` and `timezone` are set, or `everyMs`. */
 export interface Timing {
@@ -10,7 +10,7 @@ export interface Timing {
 }
 
 /** The definition of a schedule, in the catalog and in the partition of its queue. log.proto explains the fields. */
-export interface ScheduleRecord extends Identity, Timing {
+export interface ScheduleRecord extends DefinitionIdentity, Timing {
   readonly kind: 'schedule';
   readonly queue: string;
   readonly skipMissed: boolean;

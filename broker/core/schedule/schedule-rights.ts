@@ -1,7 +1,7 @@
 import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
-import { storedActor } from '../catalog/allowed.ts';
 import type { CatalogFold } from '../catalog/catalog-fold.ts';
 import { type Actor, may } from '../catalog/may.ts';
+import { storedActor } from '../catalog/resource-access.ts';
 import { hasTokenEnded } from '../catalog/webhook-rights.ts';
 import type { ScheduleRecord } from './schedule-record.ts';
 

@@ -15,7 +15,7 @@ export interface SentMessage {
 }
 
 /** A QoS 2 message from the client. Its fingerprint tells a repeat from another message with the same packet id. */
-export interface IncomingMessage {
+export interface ReceivedQos2 {
   readonly packetId: number;
   readonly offset: number;
   readonly fingerprint: number;
@@ -98,7 +98,7 @@ export class Inbox {
   /** The packet ids of outgoing QoS 2 messages that wait for PUBCOMP. */
   readonly releasing = new Set<number>();
   /** The incoming QoS 2 messages that wait for PUBREL, by packet id. */
-  readonly incoming = new Map<number, IncomingMessage>();
+  readonly incoming = new Map<number, ReceivedQos2>();
 
   constructor(session: number) {
     this.session = session;
@@ -217,7 +217,7 @@ export class Inbox {
     for (const { offset, size, packetId, qos } of (state.sent ?? []) as (SentMessage & InboxMessage)[]) {
       inbox.sent.set(offset, { offset, size, packetId, qos });
     }
-    for (const { packetId, offset, fingerprint } of (state.incoming ?? []) as IncomingMessage[]) {
+    for (const { packetId, offset, fingerprint } of (state.incoming ?? []) as ReceivedQos2[]) {
       inbox.incoming.set(packetId, { packetId, offset, fingerprint });
     }
     for (const packetId of state.releasing ?? []) inbox.releasing.add(packetId);

@@ -4,7 +4,7 @@ import { hashText } from '../../../proto/partition-hash.ts';
 import type { Garbage } from '../group/garbage.ts';
 import { hashBytes } from '../log/hash-bytes.ts';
 import { FilterTrie } from '../routing/filter-trie.ts';
-import { Inbox, type IncomingMessage } from './inbox.ts';
+import { Inbox, type ReceivedQos2 } from './inbox.ts';
 
 const none: readonly Inbox[] = [];
 
@@ -152,7 +152,7 @@ export class Inboxes {
   }
 }
 
-export function incomingOf(offset: number, { packetId, address, payload }: IMessage): IncomingMessage {
+export function incomingOf(offset: number, { packetId, address, payload }: IMessage): ReceivedQos2 {
   const fingerprint = hashBytes(payload ?? new Uint8Array(), hashText(address ?? ''));
   return { packetId: packetId ?? 0, offset, fingerprint };
 }

@@ -4,12 +4,12 @@ import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.t
 import { exact, QueueName, TopicName } from '../../../proto/http/shared.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { apiExamples } from './api-examples.ts';
-import type { HttpEdge, Route } from './request-handling.ts';
+import type { HttpEdge, RestRoute } from './request-handling.ts';
 
 /** Replaces a schema that has an `$id` by a reference, so that the OpenAPI document contains it once. */
 const reference = (schema: TSchema & { readonly $id?: string }) => (schema.$id ? Type.Ref(schema.$id) : schema);
 
-interface Answer {
+interface ResponseSpec {
   readonly description: string;
   /** The schema of the response body. Absent if there is no body. */
   readonly schema?: TSchema & { readonly $id?: string };
@@ -20,7 +20,7 @@ interface Answer {
 }
 
 /** The schemas of a request, and whether it needs a token. They give the route's handler its types. */
-interface Inputs<Params = TSchema, Query = TSchema, Headers = TSchema, Body = TSchema, Token = Route['token']> {
+interface Inputs<Params = TSchema, Query = TSchema, Headers = TSchema, Body = TSchema, Token = RestRoute['token']> {
   /** The schema of the path parameters. Default: the `:name` of a queue, topic or subscription, if the path has one. */
   readonly params?: Params;
   /** The schema of the query string. Undeclared parameters are refused. */
@@ -31,13 +31,13 @@ interface Inputs<Params = TSchema, Query = TSchema, Headers = TSchema, Body = TS
   readonly token?: Token;
 }
 
-interface RouteFacts extends Pick<Route, 'identifyByUrl'> {
+interface RouteFacts extends Pick<RestRoute, 'identifyByUrl'> {
   readonly summary: string;
   /** The users who may call the route, as a phrase for the API reference. Default: "any signed-in user". */
   readonly permission?: string;
   readonly description?: string;
   /** The route's responses by HTTP status. The lowest status is sent unless the handler sets another. */
-  readonly answers: Readonly<Record<number, Answer>>;
+  readonly answers: Readonly<Record<number, ResponseSpec>>;
   /** The error codes to document for this route, besides those common to all routes of its kind. */
   readonly errors?: readonly ErrorCode[];
   /** Set to `false` if a non-GET route stores nothing, so that its documentation omits the errors of writes. */
@@ -56,12 +56,12 @@ type Request<P, Q, H, B, T> = FastifyRequest<{
 
 /** Returns a function that declares a REST route and documents it in the OpenAPI section `tag`. */
 export function routesOf(tag: string) {
-  return <P = typeof GroupParams, Q = unknown, H = unknown, B = unknown, T extends Route['token'] = 'required'>(
+  return <P = typeof GroupParams, Q = unknown, H = unknown, B = unknown, T extends RestRoute['token'] = 'required'>(
     call: `${HTTPMethods} /${string}`,
     operationId: string,
     facts: RouteFacts &
       Inputs<P, Q, H, B, T> & { handle(edge: HttpEdge, request: Request<P, Q, H, B, T>, reply: FastifyReply): unknown },
-  ): Route => {
+  ): RestRoute => {
     const [method, url] = call.split(' ') as [HTTPMethods, string];
     const schema = { operationId, tags: [tag], ...schemaOf(method, url, facts as RouteFacts) };
     const { token = 'required', answers, options, identifyByUrl, handle } = facts;

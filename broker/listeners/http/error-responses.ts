@@ -14,7 +14,7 @@ type Log = ListenerContext['log'];
 type Metrics = ListenerContext['metrics'];
 
 /** The details of one failed call. The status and title of its response come from the error catalogue. */
-export interface Failure {
+export interface CallFailure {
   readonly code: ErrorCode;
   readonly detail?: string | undefined;
   readonly retryAfterMs?: number | undefined;
@@ -24,16 +24,16 @@ export interface Failure {
 
 /** An error that carries its whole failure, such as the result of each message of a refused send. */
 export class RefusedCall extends BrokerError {
-  readonly failure: Failure;
+  readonly failure: CallFailure;
 
-  constructor(failure: Failure) {
+  constructor(failure: CallFailure) {
     super(failure.code);
     this.failure = failure;
   }
 }
 
 /** The body of an error response. Serialising it drops the undefined fields. */
-export function toProblem({ code, detail, retryAfterMs, issues, results }: Failure, requestId: string) {
+export function toProblem({ code, detail, retryAfterMs, issues, results }: CallFailure, requestId: string) {
   const { status, sentence } = errorCatalogue[code];
   return { type: 'about:blank', title: sentence, status, code, detail, retryAfterMs, requestId, issues, results };
 }
@@ -50,7 +50,7 @@ const frameworkCodes: Readonly<Record<string, ErrorCode>> = {
 };
 
 /** Writes a failure as `application/problem+json`. */
-export function sendFailure(reply: FastifyReply, failure: Failure): FastifyReply {
+export function sendFailure(reply: FastifyReply, failure: CallFailure): FastifyReply {
   const problem = toProblem(failure, reply.request.id);
   // Generic HTTP clients expect Retry-After with these statuses.
   if (problem.status === 429 || problem.status === 503) {
@@ -87,7 +87,7 @@ function locateInRequest({ path, message }: Issue): Issue {
 }
 
 /** Converts a known kind of error to a failure. Undefined for any other error, whose text must not reach the client. */
-function expectedFailure(error: FastifyError | BrokerError): Failure | undefined {
+function expectedFailure(error: FastifyError | BrokerError): CallFailure | undefined {
   if (error instanceof InvalidFields) return { code: error.code, issues: error.issues.map(locateInRequest) };
   if (error instanceof RefusedCall) return error.failure;
   if (error instanceof BrokerError) return error;
@@ -108,7 +108,7 @@ export function reportFailure(
   call: { readonly requestId: string; readonly method: string; readonly url: string | undefined },
   log: Log,
   metrics: Metrics,
-): Failure {
+): CallFailure {
   const failure = expectedFailure(error) ?? { code: 'internal' };
   metrics.refused(failure.code);
   if (errorCatalogue[failure.code].status === 500) log.error({ err: error, ...call }, 'request failed');
@@ -177,7 +177,7 @@ function ownCode(context: string, error: FastifySchemaValidationError): ErrorCod
 }
 
 /** Converts validator errors to a failure. Issue paths are JSON pointers such as `/body/name` or `/query/limit`. */
-function toValidationFailure(context: string, errors: readonly FastifySchemaValidationError[]): Failure {
+function toValidationFailure(context: string, errors: readonly FastifySchemaValidationError[]): CallFailure {
   const joined = joinChoices(errors).slice(0, issuesMax);
   const codes = new Set(joined.map((error) => ownCode(context, error)));
   const [only] = codes;
@@ -188,7 +188,7 @@ function toValidationFailure(context: string, errors: readonly FastifySchemaVali
   return { code: codes.size === 1 && only !== undefined ? only : 'invalid_request', issues };
 }
 
-const socketFailures: Readonly<Record<string, Failure>> = {
+const socketFailures: Readonly<Record<string, CallFailure>> = {
   HPE_HEADER_OVERFLOW: { code: 'headers_too_large' },
   ERR_HTTP_REQUEST_TIMEOUT: { code: 'request_timeout' },
 };

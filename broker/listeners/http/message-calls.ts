@@ -9,22 +9,22 @@ import type { SendResult, SettleRequest, SettleResult } from '../../router/messa
 import { RefusedCall } from './error-responses.ts';
 import { withInstants } from './instant.ts';
 import { deliveriesJson, packDeliveries } from './message-json.ts';
-import { type BatchContext, type BatchTarget, type IncomingMessage, toOutgoing } from './outgoing-messages.ts';
+import { type BatchContext, type BatchTarget, type BodyMessage, toOutgoing } from './outgoing-messages.ts';
 import { toRuns } from './packed-body.ts';
 import type { HttpEdge } from './request-handling.ts';
 
-interface Call<Body> {
+interface CallWithBody<Body> {
   readonly identity: Identity;
   readonly body: Body;
 }
 
-export interface SendCall extends Call<schemas.SendMessages> {
+export interface SendCall extends CallWithBody<schemas.SendMessages> {
   readonly target: BatchTarget;
   readonly idempotencyKey: string | undefined;
   readonly trace: NonNullable<BatchContext['trace']>;
 }
 
-export interface GroupCall<Body> extends Call<Body> {
+export interface GroupCall<Body> extends CallWithBody<Body> {
   readonly groups: 'queues' | 'subscriptions';
   readonly name: string;
 }
@@ -42,7 +42,7 @@ export interface ReceiveCall extends GroupCall<schemas.ReceiveRequest> {
 }
 
 /** The answer to a call that did not fail as a whole. A `Buffer` is already serialised. */
-export interface Answer {
+export interface CallResult {
   readonly status: number;
   readonly body: object;
 }
@@ -50,11 +50,11 @@ export interface Answer {
 /** Whether the body of a send came as a packed batch. */
 export const isPacked = ({ messages }: schemas.SendMessages): boolean => Array.isArray(messages[0]!.payload);
 
-export async function send({ router, clock, metrics }: HttpEdge, call: SendCall): Promise<Answer> {
+export async function send({ router, clock, metrics }: HttpEdge, call: SendCall): Promise<CallResult> {
   const { body, target, idempotencyKey, trace } = call;
   const sender = { producerId: body.producerId, idempotencyKey, decidedBelow: body.decidedBelow };
   checkSendIdentity(sender, body.messages);
-  const messages = toOutgoing(body.messages as readonly IncomingMessage[], { target, now: clock.now(), trace });
+  const messages = toOutgoing(body.messages as readonly BodyMessage[], { target, now: clock.now(), trace });
   const sent = await router.send(call.identity, messages, sender);
   const results = isPacked(body) ? toRuns(sent) : sent.map(toResultJson);
   const refusals = sent.filter((result) => 'error' in result);
@@ -79,7 +79,7 @@ export function consumerOf(edge: HttpEdge, groups: ReceiveCall['groups'], actor:
   });
 }
 
-export async function receive(edge: HttpEdge, call: ReceiveCall): Promise<Answer> {
+export async function receive(edge: HttpEdge, call: ReceiveCall): Promise<CallResult> {
   const { identity } = call;
   const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, payloadText } = call.body;
   const source = consumerOf(edge, call.groups, identity, call.name);
@@ -96,7 +96,7 @@ function releaser(source: GroupConsumer, deliveries: readonly { readonly lease: 
   return () => void source.settle({ release: leases.splice(0) });
 }
 
-export async function settle(edge: HttpEdge, call: GroupCall<schemas.SettleRequest>): Promise<Answer> {
+export async function settle(edge: HttpEdge, call: GroupCall<schemas.SettleRequest>): Promise<CallResult> {
   const request = checkSettle(call.body);
   const results = await edge.router[call.groups].settle(call.identity, call.name, request);
   edge.streams.settled(request, results);

@@ -2,12 +2,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { InvalidFields } from '../../router/input-checks.ts';
-import { type IncomingMessage, toOutgoing } from './outgoing-messages.ts';
+import { type BodyMessage, toOutgoing } from './outgoing-messages.ts';
 
 const now = Date.UTC(2030, 0, 1);
 /** A message as a client writes it, with the payload as a value. */
-type Sent = Omit<IncomingMessage, 'payload'> & { readonly payload?: unknown };
-const incoming = ({ payload, ...rest }: Sent): IncomingMessage =>
+type Sent = Omit<BodyMessage, 'payload'> & { readonly payload?: unknown };
+const incoming = ({ payload, ...rest }: Sent): BodyMessage =>
   payload === undefined ? rest : { ...rest, payload: Buffer.from(JSON.stringify(payload)) };
 const read = (...messages: Sent[]) => toOutgoing(messages.map(incoming), { target: { queue: 'orders' }, now });
 const textOf = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString();
@@ -35,7 +35,7 @@ test('a JSON payload is stored as its text, null and false too', () => {
 
 test('messages inherit a valid trace of their request unless they have their own', () => {
   const [trace, own] = ['a', 'b'].map((digit) => `00-${digit.repeat(32)}-${digit.repeat(16)}-01`);
-  const headersOf = (headers: IncomingMessage['headers'], traceparent: string | undefined, others = {}) =>
+  const headersOf = (headers: BodyMessage['headers'], traceparent: string | undefined, others = {}) =>
     toOutgoing([incoming({ payload: 1, ...(headers && { headers }) })], {
       target: { queue: 'orders' },
       now,

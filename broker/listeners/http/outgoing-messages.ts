@@ -4,10 +4,10 @@ import { deliveryOptionsOf } from '../../../proto/options.ts';
 import { type TraceName, traceHeadersOf } from '../../../proto/trace-headers.ts';
 import { parseTime } from '../../../proto/typed-time.ts';
 import { contentTypeFault, issuesMax, MessageBatch } from '../../router/input-checks.ts';
-import type { OutgoingMessage } from '../../router/messages/message-types.ts';
+import type { MessageToSend } from '../../router/messages/message-types.ts';
 
 /** A message of a request body. `payload` holds the bytes of its JSON text, or in a packed batch a list of payloads. */
-export type IncomingMessage = Omit<OutgoingJson, 'payload'> & { readonly payload?: Uint8Array | Uint8Array[] };
+export type BodyMessage = Omit<OutgoingJson, 'payload'> & { readonly payload?: Uint8Array | Uint8Array[] };
 
 /** The destination of a whole batch of messages, from the request's URL. Undefined if each message names its own. */
 export type BatchTarget = { readonly queue?: string; readonly topic?: string } | undefined;
@@ -22,7 +22,7 @@ export interface BatchContext {
 const restFieldNames = { payload: 'payloadBase64', dueAt: 'deliverAt' };
 
 /** Converts and checks the messages of a request. Throws `InvalidFields` or `batch_too_large`. */
-export function toOutgoing(incoming: readonly IncomingMessage[], context: BatchContext): readonly OutgoingMessage[] {
+export function toOutgoing(incoming: readonly BodyMessage[], context: BatchContext): readonly MessageToSend[] {
   const { target, now } = context;
   const trace = traceHeadersOf((name) => context.trace?.[name]);
   const batch = new MessageBatch(now, restFieldNames);
@@ -40,7 +40,7 @@ export function toOutgoing(incoming: readonly IncomingMessage[], context: BatchC
   return batch.finish();
 }
 
-function toMessage(json: IncomingMessage, { queue = '', topic }: NonNullable<BatchTarget>, now: number) {
+function toMessage(json: BodyMessage, { queue = '', topic }: NonNullable<BatchTarget>, now: number) {
   const { payload, headers, path = '', key = '', partition, ttlMs, dedupId, sequence } = json;
   return {
     queue,
@@ -61,7 +61,7 @@ function toMessage(json: IncomingMessage, { queue = '', topic }: NonNullable<Bat
 }
 
 /** A message's earliest delivery time in ms since 1970, or 0 for "now". */
-function dueAtOf({ delayMs, deliverAt }: IncomingMessage, now: number): number {
+function dueAtOf({ delayMs, deliverAt }: BodyMessage, now: number): number {
   if (delayMs !== undefined) return delayMs === 0 ? 0 : now + delayMs;
   const at = deliverAt === undefined ? 0 : parseTime(deliverAt);
   return at <= now ? 0 : at;
@@ -70,7 +70,7 @@ function dueAtOf({ delayMs, deliverAt }: IncomingMessage, now: number): number {
 /** An error in the JSON form of a published message, such as bad base64. Undefined if there is none. */
 type FormFault = readonly [field: string, message: string] | undefined;
 
-function payloadFault(json: IncomingMessage, { payload, contentType }: OutgoingMessage): FormFault {
+function payloadFault(json: BodyMessage, { payload, contentType }: MessageToSend): FormFault {
   if ((json.payload === undefined) === (json.payloadBase64 === undefined))
     return ['payload', 'is needed, or payloadBase64, and not both'];
   if (json.payload === undefined) {
@@ -83,7 +83,7 @@ function payloadFault(json: IncomingMessage, { payload, contentType }: OutgoingM
   return ['contentType', 'does not go with payload, which is JSON; send other content as payloadBase64'];
 }
 
-function combinationFault(json: IncomingMessage, { queue, topic }: NonNullable<BatchTarget>): FormFault {
+function combinationFault(json: BodyMessage, { queue, topic }: NonNullable<BatchTarget>): FormFault {
   if (json.deliverAt !== undefined && json.delayMs !== undefined) return ['deliverAt', 'does not go with delayMs'];
   if ((queue === undefined) === (topic === undefined)) return ['queue', 'is needed, or topic, and not both'];
   if (topic !== undefined || (json.path ?? json.partition) === undefined) return undefined;

@@ -96,7 +96,7 @@ export interface HttpEdge extends Pick<ListenerContext, 'router' | 'auth' | 'log
 }
 
 /** One REST endpoint: its method, path, schemas, authentication rule and handler. */
-export interface Route {
+export interface RestRoute {
   readonly options: Omit<RouteOptions, 'handler'>;
   /** The HTTP status of a successful response, unless the handler sets another. */
   readonly status: number;
@@ -111,7 +111,7 @@ export interface Route {
   handle(edge: HttpEdge, request: FastifyRequest, reply: FastifyReply): unknown;
 }
 
-export function addRoute(app: FastifyInstance, edge: HttpEdge, route: Route): void {
+export function addRoute(app: FastifyInstance, edge: HttpEdge, route: RestRoute): void {
   const { options, status, token, identifyByUrl, handle } = route;
   // This hook runs before the body is read, so an anonymous caller cannot make the node parse anything.
   const onRequest = async (request: FastifyRequest, reply: FastifyReply) => {

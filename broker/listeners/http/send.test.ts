@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import type { OutgoingMessage, Refusal, SendIdentity, SendResult } from '../../router/messages/message-types.ts';
+import type { MessageToSend, Refusal, SendIdentity, SendResult } from '../../router/messages/message-types.ts';
 import type { Router } from '../../router/router.ts';
 import { alice, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 
@@ -20,7 +20,7 @@ const refusal = (code: Refusal['error']['code'], more: Partial<Refusal['error']>
 });
 
 /** Answers each message according to its payload: a number is the offset, and a string is an error code. */
-function scriptedSend(sent: OutgoingMessage[][] = [], identities: SendIdentity[] = []): Pick<Router, 'send'> {
+function scriptedSend(sent: MessageToSend[][] = [], identities: SendIdentity[] = []): Pick<Router, 'send'> {
   return {
     send: async (actor, messages, identity) => {
       assert.is(actor, alice);
@@ -81,7 +81,7 @@ test('when none was accepted the answer is the problem of the first, with all re
 
 test('the identity of a request is its Idempotency-Key or its producer id', () => {
   const identities: SendIdentity[] = [];
-  const sent: OutgoingMessage[][] = [];
+  const sent: MessageToSend[][] = [];
   return withHttpEdge({ router: scriptedSend(sent, identities) }, async ({ call }) => {
     await call('POST', path, { json: { messages: [{ payload: 1 }] } });
     await call('POST', path, { json: { messages: [{ payload: 1 }] }, headers: { 'idempotency-key': 'deploy 42' } });
@@ -135,7 +135,7 @@ test('a malformed message refuses the batch before anything is sent', () =>
   }));
 
 test('everything a message can have reaches the broker', () => {
-  const sent: OutgoingMessage[][] = [];
+  const sent: MessageToSend[][] = [];
   const now = () => 1_000_000;
   return withHttpEdge(
     { router: { send: async (_actor, messages) => [receipt(sent.push([...messages]))] }, now },

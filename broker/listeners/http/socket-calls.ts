@@ -8,7 +8,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { GroupParams } from './describe-route.ts';
 import { checkPart, reportFailure, toProblem } from './error-responses.ts';
 import { HeldAcks } from './held-acks.ts';
-import { type Answer, type ReceiveCall, receive, send, settle } from './message-calls.ts';
+import { type CallResult, type ReceiveCall, receive, send, settle } from './message-calls.ts';
 import { readPackedBatch } from './packed-body.ts';
 import { readAny, readBody, readMessages, type Validate } from './request-body.ts';
 import { bearerToken, type HttpEdge, identify, requestIdOf } from './request-handling.ts';
@@ -162,7 +162,7 @@ export class SocketCalls {
     }
   }
 
-  #await(call: OpenCall, answer: Promise<Answer>): void {
+  #await(call: OpenCall, answer: Promise<CallResult>): void {
     answer.then(
       (known) => this.#answer(call, known),
       (error) => this.#refuse(call, error),
@@ -178,7 +178,7 @@ export class SocketCalls {
   }
 
   /** Writes an answer, in parts if it is large and the client reads them. */
-  #answer(call: OpenCall, { status, body }: Answer): void {
+  #answer(call: OpenCall, { status, body }: CallResult): void {
     const { partBytes } = callSocket;
     const protocol = this.#protocol;
     let rest = Buffer.isBuffer(body) ? body : Buffer.from(JSON.stringify(body));

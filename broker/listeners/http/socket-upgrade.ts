@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { callSocket, socketPaths } from '../../../proto/call-socket.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { addRoute, type HttpEdge, type Route } from './request-handling.ts';
+import { addRoute, type HttpEdge, type RestRoute } from './request-handling.ts';
 import { type CallSchemas, compileSchemas, SocketCalls } from './socket-calls.ts';
 import { socketProtocols } from './socket-protocols.ts';
 import { acceptWebSocket } from './web-socket.ts';
@@ -60,16 +60,16 @@ export class CallSockets {
   }
 
   /** Returns the route. If the socket carries it, its answers offer the socket. */
-  offerAt(route: Route): Route {
+  offerAt(route: RestRoute): RestRoute {
     const { method, url } = route.options;
     if (!this.#isOffered || method !== 'POST' || !socketPaths.test(url)) return route;
-    const handle: Route['handle'] = (edge, request, reply) => route.handle(edge, request, reply.headers(offer));
+    const handle: RestRoute['handle'] = (edge, request, reply) => route.handle(edge, request, reply.headers(offer));
     return { ...route, handle };
   }
 
   addRoute(app: FastifyInstance): void {
     const options = { method: 'GET', url: callSocket.path, schema: { hide: true }, exposeHeadRoute: false } as const;
-    const handle: Route['handle'] = (_edge, request, reply) => this.#upgrade(request, reply);
+    const handle: RestRoute['handle'] = (_edge, request, reply) => this.#upgrade(request, reply);
     addRoute(app, this.#edge, { options, status: 101, token: 'required', handle });
   }
 

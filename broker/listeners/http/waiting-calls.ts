@@ -6,7 +6,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { Budget } from '../../core/memory/budget.ts';
 
 /** The reason why a long-poll ended early: an error code, or that the client disconnected. */
-export type EndReason = ErrorCode | typeof clientGone;
+export type PollEndReason = ErrorCode | typeof clientGone;
 export const clientGone = 'client_gone';
 /** The longest delay of `setTimeout`. Node fires a longer timer at once. */
 const longestTimerMs = 2 ** 31 - 1;
@@ -15,7 +15,7 @@ const callBytes = 16_000;
 
 /** One long-poll request, from its start until its answer is ready. */
 interface WaitingCall extends Disposable {
-  /** Aborts with an `EndReason` when the call must stop waiting. The call then returns an empty answer. */
+  /** Aborts with an `PollEndReason` when the call must stop waiting. The call then returns an empty answer. */
   readonly signal: AbortSignal;
   /** Ends the wait, because the client has left. */
   readonly leave: () => void;

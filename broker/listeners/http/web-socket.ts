@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { clearInterval, setInterval } from 'node:timers';
 import type { FastifyReply } from 'fastify';
-import { callSocket, FrameError, frameOf, MessageReader, opcodes } from '../../../proto/call-socket.ts';
+import { acceptKeyOf, callSocket, FrameError, frameOf, MessageReader, opcodes } from '../../../proto/call-socket.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 
 /** How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it. */
@@ -21,7 +21,7 @@ export function acceptWebSocket(reply: FastifyReply, protocol: string): void {
   // The response ends here, so that it does not count as an open request.
   reply.hijack().raw.detachSocket(socket);
   reply.raw.emit('close');
-  const accept = createHash('sha1').update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`).digest('base64');
+  const accept = acceptKeyOf(key, createHash);
   const lines = ['HTTP/1.1 101 Switching Protocols', 'Upgrade: websocket', 'Connection: Upgrade'];
   lines.push(`Sec-WebSocket-Accept: ${accept}`, `Sec-WebSocket-Protocol: ${protocol}`);
   socket.setTimeout(0).setNoDelay();

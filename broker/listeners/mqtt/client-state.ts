@@ -1,9 +1,9 @@
 import type { Identity } from '../../auth/auth.ts';
-import type { Connection as Login } from '../../auth/create-auth.ts';
+import type { LoggedInConnection as Login } from '../../auth/create-auth.ts';
 import type { Holding } from '../../core/memory/budget.ts';
 import type { ClientSession } from '../../router/sessions/client-session.ts';
 import type { ClientCounts } from './client-counts.ts';
-import type { Connection } from './connection.ts';
+import type { MqttConnection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import type { Outbox } from './outbox.ts';
 import type { OutgoingMemory } from './outgoing-memory.ts';
@@ -13,7 +13,7 @@ export interface ClientState {
   /** The MQTT client identifier. */
   readonly id: string;
   readonly context: MqttContext;
-  readonly connection: Connection;
+  readonly connection: MqttConnection;
   readonly login: Login;
   readonly actor: Identity;
   readonly session: ClientSession;

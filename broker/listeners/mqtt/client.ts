@@ -3,12 +3,12 @@ import { addressOfName } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { isAddress } from '../../core/routing/filter.ts';
 import type { ConnectionFacts } from '../../router/client-types.ts';
-import type { EndReason } from '../../router/sessions/client-session.ts';
+import type { SessionEndReason } from '../../router/sessions/client-session.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { bridgeStateName } from './bridge-states.ts';
 import { ClientCounts } from './client-counts.ts';
 import type { ClientState } from './client-state.ts';
-import type { Connection, ConnectionHandler } from './connection.ts';
+import type { ConnectionHandler, MqttConnection } from './connection.ts';
 import { Incoming } from './incoming.ts';
 import type { LiveDelivery } from './live-delivery.ts';
 import { type MqttContext, revivedError } from './mqtt-context.ts';
@@ -36,7 +36,7 @@ export interface ClientHost {
   readonly context: MqttContext;
   readonly live: LiveDelivery;
   readonly stopping: AbortSignal;
-  logProblem(connection: Connection, problem: string): void;
+  logProblem(connection: MqttConnection, problem: string): void;
   /** Closes a client whose id was taken by a connection from the address `by`. Its packets get `waitMs` to be handled. */
   takeOver(client: Client, by: string, waitMs: number): void;
   onClientClosed(client: Client, error: MqttError | undefined): void;
@@ -58,7 +58,7 @@ const disconnectCodes = [0x00, 0x04, 0x80, 0x81, 0x82, 0x83, 0x90, 0x93, 0x94, 0
 export class Client implements ClientState, ConnectionHandler {
   readonly id: string;
   readonly context: MqttContext;
-  readonly connection: Connection;
+  readonly connection: MqttConnection;
   readonly login: ClientState['login'];
   readonly actor: ClientState['actor'];
   readonly outbox: Outbox;
@@ -89,7 +89,7 @@ export class Client implements ClientState, ConnectionHandler {
   #attaching: Promise<ClientState['session']> | undefined;
   #subscriptions: Subscriptions | undefined;
 
-  constructor(host: ClientHost, connection: Connection, login: ClientState['login'], connect: Connect) {
+  constructor(host: ClientHost, connection: MqttConnection, login: ClientState['login'], connect: Connect) {
     const { version, cleanStart, properties } = connect;
     this.id = connect.clientId || `auto-${randomBytes(9).toString('hex')}`;
     this.#host = host;
@@ -268,7 +268,7 @@ export class Client implements ClientState, ConnectionHandler {
     this.connection.close();
   }
 
-  #onSessionEnded(why: EndReason, by: string): void {
+  #onSessionEnded(why: SessionEndReason, by: string): void {
     if (why === 'takenOver') this.#host.takeOver(this, by, handOverMs);
     else if (why === 'removed')
       this.connection.close(new MqttError('administrativeAction', 'The session was removed.'));

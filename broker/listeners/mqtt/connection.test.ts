@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MqttCounts } from '../../metrics/mqtt-counts.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { Connection } from './connection.ts';
+import { MqttConnection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import { pingResponse } from './packets/encode.ts';
@@ -13,7 +13,7 @@ function open(keepAliveSeconds?: number) {
   let time = 0;
   const socket = new Duplex({ read() {}, write() {} });
   const context = { steady: () => time, counts: new MqttCounts() } as MqttContext;
-  const connection: Connection = new Connection(socket, { transport: 'mqtt', ip: '::1', port: 1 }, context, {
+  const connection: MqttConnection = new MqttConnection(socket, { transport: 'mqtt', ip: '::1', port: 1 }, context, {
     onPacket: () => connection.reply(pingResponse),
     onClose: () => socket.destroy(),
   });

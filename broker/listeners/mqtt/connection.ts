@@ -9,17 +9,17 @@ import {
   type PacketType,
   type Properties,
   packetTypes,
-  type Reason,
+  type ReasonName,
   toMqttText,
   type Version,
 } from './packets/packet.ts';
 import { type PacketReader, PacketSplitter } from './packets/packet-reader.ts';
 
-export type Transport = 'mqtt' | 'mqtts' | 'ws' | 'wss';
+export type MqttTransport = 'mqtt' | 'mqtts' | 'ws' | 'wss';
 
 /** The other end of a connection. */
-export interface Peer {
-  readonly transport: Transport;
+export interface RemoteEnd {
+  readonly transport: MqttTransport;
   readonly ip: string;
   readonly port: number;
   /** The origin of the web page that opened the WebSocket. */
@@ -44,7 +44,7 @@ const lingerMs = 2_000;
 /** The memory that one small write takes while it waits, roughly. */
 const writeOverheadBytes = 64;
 /** Faults in a client's MQTT library. The client gets only the reason code, and the node logs the explanation. */
-const packetFaults: ReadonlySet<Reason> = new Set([
+const packetFaults: ReadonlySet<ReasonName> = new Set([
   'malformedPacket',
   'protocolError',
   'topicAliasInvalid',
@@ -55,10 +55,10 @@ const packetFaults: ReadonlySet<Reason> = new Set([
 const urgentTypes: ReadonlySet<PacketType> = new Set(['pingreq', 'puback', 'pubrec', 'pubcomp']);
 
 /** The byte stream of one client: splits it into packets, batches writes, applies back-pressure and detects silence. */
-export class Connection {
+export class MqttConnection {
   /** The connections that have packets to write. */
-  static readonly #due: Connection[] = [];
-  readonly peer: Peer;
+  static readonly #due: MqttConnection[] = [];
+  readonly peer: RemoteEnd;
   handler: ConnectionHandler;
   /** The client's protocol level. Undefined until a valid CONNECT has arrived. */
   version: Version | undefined;
@@ -95,7 +95,7 @@ export class Connection {
   /** The bytes of a WebSocket message that is still arriving. */
   #framedBytes = 0;
 
-  constructor(socket: Duplex, peer: Peer, context: MqttContext, handler: ConnectionHandler) {
+  constructor(socket: Duplex, peer: RemoteEnd, context: MqttContext, handler: ConnectionHandler) {
     this.#socket = socket;
     this.peer = peer;
     this.#context = context;
@@ -156,7 +156,8 @@ export class Connection {
   /** Sends a packet, which may end with a separate `payload`. The packets of one turn share one system call. */
   write(packet: Buffer, payload?: Uint8Array): void {
     if (this.isClosed) return;
-    if (this.#batch.push(packet) === 1 && Connection.#due.push(this) === 1) process.nextTick(Connection.#flushDue);
+    if (this.#batch.push(packet) === 1 && MqttConnection.#due.push(this) === 1)
+      process.nextTick(MqttConnection.#flushDue);
     if (payload !== undefined) this.#batch.push(payload);
     const bytes = packet.length + (payload?.length ?? 0);
     this.#context.counts.packets.out += 1;
@@ -357,7 +358,7 @@ export class Connection {
   }
 
   static #flushDue(): void {
-    void inTurns(Connection.#due.splice(0), (connection) => connection.#flush());
+    void inTurns(MqttConnection.#due.splice(0), (connection) => connection.#flush());
   }
 
   #flush(): void {
@@ -380,4 +381,8 @@ export class Connection {
   }
 }
 
-const disconnectOnly: ReadonlySet<Reason> = new Set(['serverShuttingDown', 'sessionTakenOver', 'administrativeAction']);
+const disconnectOnly: ReadonlySet<ReasonName> = new Set([
+  'serverShuttingDown',
+  'sessionTakenOver',
+  'administrativeAction',
+]);

@@ -1,15 +1,15 @@
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { nodeUri } from '../../../proto/node-uri.ts';
-import type { Connection as Login } from '../../auth/create-auth.ts';
-import type { Connection, Peer } from './connection.ts';
+import type { LoggedInConnection as Login } from '../../auth/create-auth.ts';
+import type { MqttConnection, RemoteEnd } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { type Connect, MqttError } from './packets/packet.ts';
 
 const refusal = (text: string) => new MqttError('notAuthorized', text);
 
 /** Returns the user and the end of a socket's client certificate, or why it is refused. Undefined if there is none. */
-export function certifiedUserOf(socket: Socket): Peer['certifiedUser'] {
+export function certifiedUserOf(socket: Socket): RemoteEnd['certifiedUser'] {
   if (!(socket instanceof TLSSocket)) return undefined;
   const { raw, subject, subjectaltname, valid_to } = socket.getPeerCertificate() ?? {};
   if (raw === undefined) return undefined;
@@ -22,7 +22,7 @@ export function certifiedUserOf(socket: Socket): Peer['certifiedUser'] {
 }
 
 /** Logs a client in: by its certificate if it has one, or else by its password or token, or else as the anonymous user. */
-export async function logIn(context: MqttContext, connection: Connection, connect: Connect): Promise<Login> {
+export async function logIn(context: MqttContext, connection: MqttConnection, connect: Connect): Promise<Login> {
   const { auth, anonymousUser, anonymousOrigins, admitsUnknownUsers } = context;
   const { ip, origin, certifiedUser } = connection.peer;
   const credentials = { name: connect.username ?? '', password: connect.password?.toString() ?? '', from: ip };

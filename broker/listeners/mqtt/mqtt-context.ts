@@ -4,7 +4,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { MqttCounts } from '../../metrics/mqtt-counts.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import type { ListenerContext } from '../listener.ts';
-import { MqttError, type Reason } from './packets/packet.ts';
+import { MqttError, type ReasonName } from './packets/packet.ts';
 
 /** The parts of a node that its MQTT listeners use. */
 export interface MqttContext extends Required<Pick<ListenerContext, 'log' | 'now' | 'steady' | 'version'>> {
@@ -22,7 +22,7 @@ export interface MqttContext extends Required<Pick<ListenerContext, 'log' | 'now
   readonly clientCa: string | undefined;
 }
 
-const reasonsByError: { readonly [Code in ErrorCode]?: Reason } = {
+const reasonsByError: { readonly [Code in ErrorCode]?: ReasonName } = {
   invalid_credentials: 'badUserNameOrPassword',
   invalid_token: 'badUserNameOrPassword',
   token_expired: 'badUserNameOrPassword',

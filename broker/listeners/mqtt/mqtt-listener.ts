@@ -8,7 +8,7 @@ import { createWebSocketStream, WebSocketServer } from 'ws';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import type { ListenerContext, OpenListener } from '../listener.ts';
 import { addressOf, readServerTls, requireTls, toListenAddress, toListenError } from '../server-setup.ts';
-import type { Peer, Transport } from './connection.ts';
+import type { MqttTransport, RemoteEnd } from './connection.ts';
 import { certifiedUserOf } from './log-in.ts';
 import { mqttLimits } from './mqtt-limits.ts';
 import type { MqttService } from './mqtt-service.ts';
@@ -29,7 +29,7 @@ export async function openMqttListener(
   context: ListenerContext,
   service: MqttService,
 ): Promise<OpenListener> {
-  const transport = url.protocol.slice(0, -1) as Transport;
+  const transport = url.protocol.slice(0, -1) as MqttTransport;
   const isWebSocket = transport === 'ws' || transport === 'wss';
   const hasFallback = url.search === '?fallback';
   const at = toListenAddress(hasFallback ? new URL(url.href.replace(url.search, '')) : url, context);
@@ -75,7 +75,7 @@ async function listen(server: net.Server, host: string, [port, ...others]: reado
   });
 }
 
-function peerOf(socket: net.Socket, transport: Transport): Peer {
+function peerOf(socket: net.Socket, transport: MqttTransport): RemoteEnd {
   const { remoteAddress = '', remotePort: port = 0 } = socket;
   const ip = remoteAddress.replace(/^::ffff:(?=\d+\.)/, '');
   return { transport, ip, port, certifiedUser: certifiedUserOf(socket) };

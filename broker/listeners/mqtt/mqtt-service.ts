@@ -4,7 +4,7 @@ import { networkOf, Throttle } from '../../auth/throttle.ts';
 import type { ConnectionFacts, LocalConnections } from '../../router/client-types.ts';
 import { systemAfter, withinTime } from '../../runtime/time/clock.ts';
 import { Client, type ClientHost } from './client.ts';
-import { Connection, type Peer } from './connection.ts';
+import { MqttConnection, type RemoteEnd } from './connection.ts';
 import { LiveDelivery } from './live-delivery.ts';
 import { logIn } from './log-in.ts';
 import type { MqttContext } from './mqtt-context.ts';
@@ -39,7 +39,7 @@ export class MqttService implements ClientHost, LocalConnections {
   readonly live: LiveDelivery;
   readonly #stopping = new AbortController();
   readonly stopping: AbortSignal = this.#stopping.signal;
-  readonly #connections = new Set<Connection>();
+  readonly #connections = new Set<MqttConnection>();
   /** The clients by user and id, until their sessions are detached. */
   readonly #clients = new Map<string, Client>();
   readonly #takeovers = new Map<string, Takeovers>();
@@ -61,8 +61,8 @@ export class MqttService implements ClientHost, LocalConnections {
   }
 
   /** Begins to serve a new socket. */
-  accept(socket: Duplex, peer: Peer): Connection {
-    const connection: Connection = new Connection(socket, peer, this.context, {
+  accept(socket: Duplex, peer: RemoteEnd): MqttConnection {
+    const connection: MqttConnection = new MqttConnection(socket, peer, this.context, {
       onPacket: (packet) => connection.holdUntil(this.#admit(connection, decodeConnect(packet))),
       onClose: (error) => this.#forget(connection, error),
     });
@@ -104,7 +104,7 @@ export class MqttService implements ClientHost, LocalConnections {
     void client.ended.then(() => this.#clients.delete(keyOf(client.actor.user, client.id)));
   }
 
-  logProblem({ peer, from, label }: Connection, problem: string): void {
+  logProblem({ peer, from, label }: MqttConnection, problem: string): void {
     const network = networkOf(peer.ip);
     if (this.#problemLines.waitMs(network) > 0) return;
     this.#problemLines.count(network);
@@ -134,7 +134,7 @@ export class MqttService implements ClientHost, LocalConnections {
     this.live.reader.close();
   }
 
-  async #admit(connection: Connection, connect: Connect): Promise<void> {
+  async #admit(connection: MqttConnection, connect: Connect): Promise<void> {
     connection.version = connect.version;
     connection.packetBytesMax = connect.properties.maximumPacketSize ?? connection.packetBytesMax;
     // The user name is not logged before the log-in, because people sometimes type their password there.
@@ -214,7 +214,7 @@ export class MqttService implements ClientHost, LocalConnections {
     return client?.connection.isClosed ? undefined : client;
   }
 
-  #forget(connection: Connection, error: MqttError | undefined): void {
+  #forget(connection: MqttConnection, error: MqttError | undefined): void {
     this.#connections.delete(connection);
     if (error === undefined || this.#closing !== undefined) return;
     const { closed } = this.context.counts;

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import type { Holding } from '../../core/memory/budget.ts';
 import type { ClientCounts } from './client-counts.ts';
-import type { Connection } from './connection.ts';
+import type { MqttConnection } from './connection.ts';
 import type { MqttContext } from './mqtt-context.ts';
 import { heapBytes, mqttLimits } from './mqtt-limits.ts';
 import { encodeAck } from './packets/encode.ts';
@@ -12,7 +12,7 @@ import type { Publication, Sending } from './publication.ts';
 export type AckStep = 'puback' | 'pubrec' | 'pubcomp' | 'refused';
 
 /** A supplier of messages for one client: live delivery, its persistent session, or a shared subscription. */
-export interface Source {
+export interface MessageSupplier {
   /** Called when the outbox has room again. */
   pump(): void;
   /** Called with the client's answer. The packet id stays in use until the source frees it. */
@@ -20,7 +20,7 @@ export interface Source {
 }
 
 interface Exchange {
-  readonly source: Source;
+  readonly source: MessageSupplier;
   /** The packet that the client must send next. Undefined while it is the source's turn. */
   awaits: Ack['type'] | undefined;
 }
@@ -31,7 +31,7 @@ const stepBytes = windowStep * heapBytes.inFlight;
 
 /** Sends messages to one client. It shares the packet ids and the client's receive maximum among the sources. */
 export class Outbox {
-  readonly #connection: Connection;
+  readonly #connection: MqttConnection;
   readonly #context: MqttContext;
   readonly #counts: ClientCounts;
   readonly #memory: Holding;
@@ -41,11 +41,17 @@ export class Outbox {
   /** The number of packet ids for which the outbox has taken memory. */
   #window = windowStep;
   readonly #exchanges = new Map<number, Exchange>();
-  #sources: readonly Source[] = [];
+  #sources: readonly MessageSupplier[] = [];
   #lastId = 0;
   #isPumpDue = false;
 
-  constructor(connection: Connection, context: MqttContext, counts: ClientCounts, queued: Holding, receiveMaximum = 0) {
+  constructor(
+    connection: MqttConnection,
+    context: MqttContext,
+    counts: ClientCounts,
+    queued: Holding,
+    receiveMaximum = 0,
+  ) {
     const { asked, unasked, unaskedShared } = mqttLimits.inFlightDefaults;
     this.#connection = connection;
     this.#context = context;
@@ -75,11 +81,11 @@ export class Outbox {
     return qos === 0 ? this.#connection.takesMessages : this.room > 0;
   }
 
-  addSource(source: Source): void {
+  addSource(source: MessageSupplier): void {
     this.#sources = this.#sources.concat(source);
   }
 
-  removeSource(source: Source): void {
+  removeSource(source: MessageSupplier): void {
     this.#sources = this.#sources.filter((other) => other !== source);
   }
 
@@ -92,7 +98,7 @@ export class Outbox {
   }
 
   /** Takes a free packet id, or the id that a resumed session has stored. */
-  reserve(source: Source, packetId = this.#freeId()): number {
+  reserve(source: MessageSupplier, packetId = this.#freeId()): number {
     this.#exchanges.set(packetId, { source, awaits: undefined });
     for (; this.#window < this.inFlight; this.#window += windowStep) this.#memory.add(stepBytes);
     return packetId;

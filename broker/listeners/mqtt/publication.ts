@@ -107,7 +107,7 @@ export interface Sending {
 }
 
 /** The place of a message in the log, and its delivery time if it is delayed. */
-export type Position = Pick<LiveMessage, 'partition' | 'offset' | 'dueAt'>;
+export type LogPosition = Pick<LiveMessage, 'partition' | 'offset' | 'dueAt'>;
 
 type Content = Omit<StoredMessage, 'id' | 'key' | 'publishedAt'>;
 

@@ -7,9 +7,9 @@ import type { SessionMessage } from '../../router/sessions/inbox-port.ts';
 import type { InboxSteps, SessionInbox } from '../../router/sessions/session-inbox.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import { heapBytes } from './mqtt-limits.ts';
-import type { AckStep, Outbox, Source } from './outbox.ts';
+import type { AckStep, MessageSupplier, Outbox } from './outbox.ts';
 import { memoryOf, type OutgoingMemory } from './outgoing-memory.ts';
-import { type Position, Publication, type Sending } from './publication.ts';
+import { type LogPosition, Publication, type Sending } from './publication.ts';
 
 /** The parts of a connected client that the delivery of its persistent session uses. */
 export interface PumpedClient {
@@ -17,7 +17,7 @@ export interface PumpedClient {
     Outbox,
     'inFlight' | 'inFlightMax' | 'hasRoomFor' | 'addSource' | 'reserve' | 'free' | 'publish' | 'release'
   >;
-  readonly subscriptions: { match(publication: Publication, position: Position): Sending | undefined };
+  readonly subscriptions: { match(publication: Publication, position: LogPosition): Sending | undefined };
   readonly memory: Pick<Holding, 'add' | 'hasRoom'>;
   readonly outgoing?: OutgoingMemory;
   mayRead(topic: string): boolean;
@@ -117,7 +117,7 @@ interface Prepared {
 }
 
 /** Delivers a session's messages from one partition, and records the steps of their handshakes there. */
-class InboxSource implements Source {
+class InboxSource implements MessageSupplier {
   readonly #inbox: SessionInbox;
   readonly #shared: Shared;
   readonly #outbox: PumpedClient['outbox'];

@@ -5,7 +5,7 @@ import type { SharedSubscription } from '../../router/shared-subscriptions.ts';
 import { pause, systemAfter } from '../../runtime/time/clock.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
-import type { Source } from './outbox.ts';
+import type { MessageSupplier } from './outbox.ts';
 import { memoryOf } from './outgoing-memory.ts';
 import type { Qos } from './packets/packet.ts';
 import { Publication } from './publication.ts';
@@ -27,7 +27,7 @@ interface Held {
 }
 
 /** One client's membership in a shared subscription. It leases messages as a REST consumer does, and acks them at PUBACK. */
-export class SharedConsumer implements Source {
+export class SharedConsumer implements MessageSupplier {
   options: Match;
   readonly #client: ClientState;
   readonly #filter: string;

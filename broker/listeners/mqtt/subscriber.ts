@@ -3,11 +3,11 @@ import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
 import { revivedError } from './mqtt-context.ts';
 import { mqttLimits } from './mqtt-limits.ts';
-import type { AckStep, Source } from './outbox.ts';
+import type { AckStep, MessageSupplier } from './outbox.ts';
 import { memoryOf, smallBytes } from './outgoing-memory.ts';
 import { isTopicName } from './packets/decode.ts';
 import { MqttError, type Qos } from './packets/packet.ts';
-import { type Position, Publication, type Sending } from './publication.ts';
+import { type LogPosition, Publication, type Sending } from './publication.ts';
 
 /** The options of one filter, or the combined options of all of a client's filters that match a message. */
 export interface Match {
@@ -53,7 +53,7 @@ export function sendingOf(publication: Publication, { qos, retainAsPublished, su
 }
 
 /** Whether a filter's message at this position is sent by the persistent session, and not by live delivery. */
-function isDurableAt({ isDurable, liveUntil }: Subscription, { partition, offset, dueAt }: Position): boolean {
+function isDurableAt({ isDurable, liveUntil }: Subscription, { partition, offset, dueAt }: LogPosition): boolean {
   return isDurable && (dueAt > 0 || offset >= (liveUntil?.get(partition) ?? 0));
 }
 
@@ -74,7 +74,7 @@ const triedFiltersMax = 100;
  * Holds one client's filters, and sends it live and retained messages. Messages for a slow client wait in a queue. When
  * the queue is full, the client falls behind and reads on from the log at its own pace. So it never delays other clients.
  */
-export class Subscriber implements Source {
+export class Subscriber implements MessageSupplier {
   /** The number of queued messages. */
   waiting = 0;
   /** The filters that match the message being routed. Only live delivery uses it, to avoid a map for each message. */
@@ -134,7 +134,7 @@ export class Subscriber implements Source {
   }
 
   /** Applies the client's filters and rights to a message of its persistent session. Undefined means: do not send it. */
-  match(publication: Publication, position: Position): Sending | undefined {
+  match(publication: Publication, position: LogPosition): Sending | undefined {
     const subscriptions = this.#subscriptionsOf(publication);
     const match = subscriptions.reduce<Match | undefined>(combine, undefined);
     if (match?.isDurable && !subscriptions.some((one) => isDurableAt(one, position))) return undefined;

@@ -13,7 +13,7 @@ import {
   type FilterRequest,
   MqttError,
   type Qos,
-  type Reason,
+  type ReasonName,
   reasons,
   type Subscribe,
   type Unsubscribe,
@@ -39,7 +39,7 @@ const filtersAtOnce = 100;
 const noIds: readonly number[] = [];
 
 /** The reasons for which one filter is refused. Any other failure ends the connection: clients retry only after a reconnect. */
-const filterRefusals: { readonly [Name in Reason]?: Reason } = {
+const filterRefusals: { readonly [Name in ReasonName]?: ReasonName } = {
   notAuthorized: 'notAuthorized',
   topicFilterInvalid: 'topicFilterInvalid',
   topicNameInvalid: 'topicFilterInvalid',
@@ -74,7 +74,7 @@ export class Subscriptions {
     this.#live = live;
     this.subscriber = new Subscriber(client, live.reader, (topic) => live.matching(topic));
     const { session, outbox, connection, queued: memory, outgoing } = client;
-    const close = (reason: Reason, text: string) => connection.close(new MqttError(reason, text));
+    const close = (reason: ReasonName, text: string) => connection.close(new MqttError(reason, text));
     const mayRead = (topic: string) => client.context.router.mqttTopics.mayRead(client.actor, topic);
     this.#pump = session.isPersistent
       ? new SessionPump(session, { outbox, subscriptions: this.subscriber, mayRead, close, memory, outgoing })

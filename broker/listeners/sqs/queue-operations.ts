@@ -1,7 +1,8 @@
 // The operations that create, read, change and delete queues.
 import { type GroupOptions, type Labels, mergeLabels, noEffectPrefix } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { GroupKind, QueueDefinition } from '../../router/queue-definitions.ts';
+import type { GroupKind } from '../../core/catalog/catalog-record.ts';
+import type { QueueDefinition } from '../../router/queue-definitions.ts';
 import { missing } from './decode-request.ts';
 import { mapOf } from './encode-answer.ts';
 import {

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import type { OutgoingMessage, SendResult } from '../../router/messages/message-types.ts';
+import type { MessageToSend, SendResult } from '../../router/messages/message-types.ts';
 import type { QueueDefinition } from '../../router/queue-definitions.ts';
 import type { Fields } from './decode-request.ts';
 import { digestOf, readContent, type SqsContent, sizeOf, toStored } from './message-content.ts';
@@ -43,7 +43,7 @@ function readId(entry: Fields, name: string): string | undefined {
   throw invalid(`${name} has 1 to 128 ASCII letters, digits and punctuation marks.`);
 }
 
-function toOutgoing(queue: QueueDefinition, entry: Fields, content: SqsContent, call: SqsCall): OutgoingMessage {
+function toOutgoing(queue: QueueDefinition, entry: Fields, content: SqsContent, call: SqsCall): MessageToSend {
   const fifo = isFifo(queue);
   const now = call.now();
   const sizeMax = Number(attributeOf(queue, 'MaximumMessageSize'));
@@ -68,7 +68,7 @@ function toOutgoing(queue: QueueDefinition, entry: Fields, content: SqsContent, 
 }
 
 /** Sends messages in one call. Throws a refusal that is not about single messages, so that the call is retried. */
-async function publish({ router, identity, invocationId }: SqsCall, messages: readonly OutgoingMessage[]) {
+async function publish({ router, identity, invocationId }: SqsCall, messages: readonly MessageToSend[]) {
   if (messages.length === 0) return [];
   const sender = { withUuids: true, ...(invocationId && { idempotencyKey: invocationId }) };
   const results = await router.send(identity, messages, sender);

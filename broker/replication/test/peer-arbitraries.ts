@@ -5,7 +5,7 @@ import type { PeerCall } from '../../cluster/peer-network.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
 import type { PublishMessage, Refused, SettleAction } from '../../core/partition/partition-input.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
-import type { TravellingReply } from '../../runtime/membership/travelling-reply.ts';
+import type { PeerReply } from '../../runtime/membership/peer-reply.ts';
 import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 
@@ -224,7 +224,7 @@ const refused: fc.Arbitrary<Refused> = record({
   detail: maybe(text),
 }).map(({ refused: code, detail }) => (detail === undefined ? { refused: code } : { refused: code, detail }));
 
-export const reply: fc.Arbitrary<TravellingReply> = fc.oneof(
+export const reply: fc.Arbitrary<PeerReply> = fc.oneof(
   record({
     type: of('published'),
     outcomes: fc.array(fc.oneof(refused, record({ offset: natural, duplicate: fc.boolean() }))),

@@ -6,10 +6,10 @@ import {
   parseShare,
   topicOfMqttFilter,
 } from '../../../proto/mqtt-names.ts';
-import { storedActor } from '../../core/catalog/allowed.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { readableParts } from '../../core/catalog/readers.ts';
+import { storedActor } from '../../core/catalog/resource-access.ts';
 import type { ClientView } from '../client-types.ts';
 import { type Directory, Target } from '../directory.ts';
 import { readTopic } from '../messages/read-messages.ts';

@@ -2,8 +2,8 @@
 import type { Receiver } from '../../../proto/http/explain.ts';
 import { limits } from '../../../proto/limits.ts';
 import { firstLevel, matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
-import { storedActor } from '../../core/catalog/allowed.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
+import { storedActor } from '../../core/catalog/resource-access.ts';
 import type { ClientCalls } from '../client-types.ts';
 import type { Directory } from '../directory.ts';
 import type { MqttTopics } from '../mqtt-topics.ts';

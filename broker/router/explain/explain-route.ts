@@ -4,15 +4,15 @@ import { limits } from '../../../proto/limits.ts';
 import { firstLevel, nameOfAddress, reservedTopic } from '../../../proto/mqtt-names.ts';
 import { partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { isShownTo } from '../../core/catalog/allowed.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import { topicToBe } from '../../core/catalog/creation.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
+import { isShownTo } from '../../core/catalog/resource-access.ts';
 import { isAddress, markPrivate, oneLevel } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { GroupPart, TopicPart } from '../../runtime/queries/partition-query.ts';
 import type { Directory } from '../directory.ts';
-import { Survey } from '../lists/survey.ts';
+import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { explainClients, type MqttSources } from './explain-clients.ts';
 import { closeness, type Explanation, filterDiffers, isMeantFor, matches, privateTopic, yes } from './explanation.ts';
 
@@ -38,7 +38,7 @@ export async function explainRoute(
   const spreadBy = key || address.slice(name.length + 1);
   const partition = partitionOfTopicMessage(name, topic?.partitions ?? 1, spreadBy, directory.ports.all.length);
   const ids = subscriptions.flatMap(({ record, explanation }) => (explanation.gets ? [record.id] : []));
-  const survey = new Survey(directory);
+  const survey = new LeaderSurvey(directory);
   const port = directory.ports.of(partition)!;
   const [parts, topicParts, clients] = await Promise.all([
     survey.ask(port, { type: 'groups', ids, symptoms: true }),

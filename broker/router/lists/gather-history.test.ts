@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { Actor } from '../../core/catalog/may.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
-import type { OutgoingMessage } from '../messages/message-types.ts';
+import type { MessageToSend } from '../messages/message-types.ts';
 import { NodeRouter } from '../node-router.ts';
 import { override } from '../test/override.ts';
 
@@ -23,7 +23,7 @@ function tools({ router }: RuntimeRig) {
     );
   return {
     leases,
-    send: (count: number, to: Partial<OutgoingMessage> = { queue: 'q' }) =>
+    send: (count: number, to: Partial<MessageToSend> = { queue: 'q' }) =>
       router.send(
         ann,
         Array.from({ length: count }, (_, n) => ({ ...blank, queue: '', key: `${n}`, ...to })),

@@ -3,15 +3,15 @@ import { historySpans, type Measure } from '../../../proto/history-spans.ts';
 import type { History } from '../../../proto/http/history.ts';
 import { errorWords } from '../../../proto/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { isAllowed, isShownTo } from '../../core/catalog/allowed.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
+import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
 import { type HistoryPart, historyOf, historyPart, marksMax } from '../../runtime/history/read-history.ts';
 import { causesMax, keptSeconds, sameMarkMs } from '../../runtime/history/series.ts';
 import type { Directory, Kind, RecordOf } from '../directory.ts';
 import type { EventsView } from '../gather-events.ts';
+import { LeaderSurvey } from './leader-survey.ts';
 import type { OverviewCalls } from './list-types.ts';
 import { hiddenFrom } from './statistics.ts';
-import { Survey } from './survey.ts';
 
 export type ReadEvents = (actor: Actor, cursor: string | undefined) => Promise<EventsView>;
 type Mark = Omit<History['marks'][number], 'at'> & { readonly at: number };
@@ -91,7 +91,7 @@ async function askPartitions(
   period: Record<'from' | 'until' | 'stepSeconds', number>,
 ) {
   const { ports, runtime, catalog } = directory;
-  const survey = new Survey(directory);
+  const survey = new LeaderSurvey(directory);
   const isShown = isShownTo(catalog, actor);
   const { hidden } = record ? {} : hiddenFrom(directory, actor, (one) => isShown(one) && seesAll(actor, one));
   const asked = (record ? ports.ofRecord(record) : ports.all).map(async (port) => {

@@ -1,19 +1,19 @@
 import { type GroupSort, type ListSearch, oldestScore, parseListSearch } from '../../../proto/list-search.ts';
 import { type Health, troubleScore } from '../../../proto/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { isShownTo, withTopicPrivacy } from '../../core/catalog/allowed.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import type { GroupPart, QueueMeasure, RankedQueue, RankPlace } from '../../runtime/queries/partition-query.ts';
 import { rankAround } from '../../runtime/queries/rank-queues.ts';
 import { formatCursor, parseCursor } from '../cursor.ts';
 import type { Directory, Kind, RecordOf } from '../directory.ts';
 import { type PartitionPort, plainActor } from '../partition-ports.ts';
 import { seenBy } from '../webhook-options.ts';
+import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest } from './list-types.ts';
 import { nameFilter, pageOfNames } from './page-of-names.ts';
 import { type Ranker, rankedPage } from './ranked-page.ts';
-import { Survey } from './survey.ts';
 import type { GroupView, ViewsByKind } from './view-types.ts';
 import { askGroups, diagnosedViews, groupView, groupViews, topicViews } from './views.ts';
 
@@ -30,7 +30,7 @@ export async function listPage<K extends Kind>(
 ): Promise<ListPage<ViewsByKind[K]>> {
   directory.mustServe();
   const { catalog, ports } = directory;
-  const survey = isOverview ? new Survey(directory, query.seconds) : undefined;
+  const survey = isOverview ? new LeaderSurvey(directory, query.seconds) : undefined;
   const page = await new Listing<Kind>(directory, actor, kind, directory.resolveOwner(query), survey).page();
   const records = page.items.map((record) => seenBy(directory.runtime, actor, withTopicPrivacy(catalog, record)));
   let views: Promise<object[]>;
@@ -58,12 +58,12 @@ export class Listing<K extends Kind> {
   readonly #kind: K;
   readonly #query: Selection;
   /** Undefined for a plain list. */
-  readonly #survey: Survey | undefined;
+  readonly #survey: LeaderSurvey | undefined;
   readonly #search: ListSearch;
   readonly #isWanted: (record: RecordOf<K>) => boolean;
   #queuesByPort: Map<PartitionPort, RecordOf<K>[]> | undefined;
 
-  constructor(directory: Directory, actor: Actor, kind: K, query: Selection, survey?: Survey) {
+  constructor(directory: Directory, actor: Actor, kind: K, query: Selection, survey?: LeaderSurvey) {
     const search = parseListSearch(query.search);
     const [state] = search.states;
     const problem = search.problem ?? (kind === 'topic' && state ? `${state} does not apply to topics.` : undefined);

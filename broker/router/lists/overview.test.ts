@@ -5,7 +5,7 @@ import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-a
 import type { Actor } from '../../core/catalog/may.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
-import type { OutgoingMessage } from '../messages/message-types.ts';
+import type { MessageToSend } from '../messages/message-types.ts';
 import { NodeRouter } from '../node-router.ts';
 import { override } from '../test/override.ts';
 import type { ListRequest } from './list-types.ts';
@@ -21,7 +21,7 @@ const blank = {
   dueAt: 0,
   sequence: undefined,
 };
-const messages = (count: number, to: Partial<OutgoingMessage>): OutgoingMessage[] =>
+const messages = (count: number, to: Partial<MessageToSend>): MessageToSend[] =>
   Array.from({ length: count }, (_, n) => ({ ...blank, queue: '', key: String(n), ...to }));
 const shop = { topic: { name: 'shop', path: '' } };
 

@@ -2,17 +2,17 @@ import { type AccessRule, type Action, accessTable } from '../../../proto/access
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { Reason } from '../../../proto/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { isAllowed, mayShare } from '../../core/catalog/allowed.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { mayTakeName } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
+import { isAllowed, mayShare } from '../../core/catalog/resource-access.ts';
 import type { Directory, Kind } from '../directory.ts';
 import { invalidField } from '../input-checks.ts';
 import { historyCall, type ReadEvents } from './gather-history.ts';
+import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest, OverviewCalls } from './list-types.ts';
 import { listPage } from './listing.ts';
-import { Survey } from './survey.ts';
 import type { ViewsByKind } from './view-types.ts';
 import { diagnosedViews } from './views.ts';
 
@@ -28,7 +28,7 @@ export class Overview implements OverviewCalls {
   why(actor: Actor, kind: GroupRecord['kind'], name: string): Promise<readonly Reason[]> {
     const directory = this.#directory;
     return directory.retryIfOutdated(async (isCaughtUp) => {
-      const survey = new Survey(directory);
+      const survey = new LeaderSurvey(directory);
       const [view] = await diagnosedViews(survey, actor, [directory.find(actor, 'see', kind, name)]);
       // A queue that was deleted through another node looks pending.
       if (view!.pending && survey.missing.size === 0 && !isCaughtUp) throw new BrokerError(`${kind}_not_found`);

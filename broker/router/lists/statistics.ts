@@ -1,15 +1,15 @@
 import { fullQuotaText } from '../../../proto/verdict.ts';
-import { isShownTo, withTopicPrivacy } from '../../core/catalog/allowed.ts';
 import type { GroupRecord, QueueRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
+import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import { deletedId } from '../../runtime/history/partition-history.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import { formatCursor, parseNumberCursor } from '../cursor.ts';
 import type { Directory } from '../directory.ts';
 import { seenBy } from '../webhook-options.ts';
+import { LeaderSurvey } from './leader-survey.ts';
 import type { StatsQuery, StatsView } from './list-types.ts';
 import { Listing } from './listing.ts';
-import { Survey } from './survey.ts';
 import { groupViews, sumFields } from './views.ts';
 
 const fullQuotasMax = 100;
@@ -54,7 +54,7 @@ async function chosenQueues(
  */
 async function nodeTotals(directory: Directory, actor: Actor, seconds: number | undefined): Promise<StatsView['node']> {
   const { ports } = directory;
-  const survey = new Survey(directory, seconds);
+  const survey = new LeaderSurvey(directory, seconds);
   const { hidden, queues, topics, subscriptions } = hiddenFrom(directory, actor);
   const answers = ports.all.map((port) => {
     const query = { type: 'totals', hidden: hidden.get(port)!, span: survey.span } as const;

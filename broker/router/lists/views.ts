@@ -3,7 +3,6 @@
 import { firstLevel } from '../../../proto/mqtt-names.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
 import { verdict } from '../../../proto/verdict.ts';
-import { isAllowed, isShownTo } from '../../core/catalog/allowed.ts';
 import {
   type GroupRecord,
   type SubscriptionStart as LoggedStart,
@@ -11,6 +10,7 @@ import {
   type TopicRecord,
 } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
 import { ackPercentiles } from '../../core/dispatch/ack-times.ts';
 import type { GroupOptions as LoggedOptions } from '../../core/group/group-options.ts';
 import type {
@@ -24,7 +24,7 @@ import type {
 import type { Directory } from '../directory.ts';
 import type { PartitionPorts } from '../partition-ports.ts';
 import { shownWebhook, webhookState } from '../webhook-options.ts';
-import type { Survey } from './survey.ts';
+import type { LeaderSurvey } from './leader-survey.ts';
 import type { ConsumerView, SubscriptionStart, TopicView, ViewsByKind } from './view-types.ts';
 
 /**
@@ -41,7 +41,7 @@ export async function groupViews<R extends GroupRecord>(
 }
 
 /** Returns the views of queues or subscriptions with their verdicts and traffic. */
-export async function diagnosedViews(survey: Survey, actor: Actor, records: readonly GroupRecord[]) {
+export async function diagnosedViews(survey: LeaderSurvey, actor: Actor, records: readonly GroupRecord[]) {
   const { directory, span } = survey;
   const [parts, oldest] = await askGroups(directory.ports, records, true, survey, { symptoms: true, span });
   return records.map((record) => {
@@ -69,7 +69,7 @@ function fullQuotaOf({ catalog, fullQuotas }: Directory, actor: Actor, record: G
 export async function topicViews(
   ports: PartitionPorts,
   records: readonly TopicRecord[],
-  survey?: Survey,
+  survey?: LeaderSurvey,
   span?: TrafficSpan,
 ): Promise<ViewsByKind['topic'][]> {
   const parts = await queryById(ports, records, { type: 'topics', span }, survey);
@@ -86,7 +86,7 @@ export function askGroups(
   ports: PartitionPorts,
   records: readonly GroupRecord[],
   withOldest: boolean,
-  survey?: Survey,
+  survey?: LeaderSurvey,
   details?: Omit<QueryOf<'groups'>, 'type' | 'ids'>,
 ) {
   return Promise.all([
@@ -103,7 +103,7 @@ async function queryById<T extends 'groups' | 'topics' | 'oldest'>(
   ports: PartitionPorts,
   records: readonly (GroupRecord | TopicRecord)[],
   query: { readonly type: T; readonly span?: TrafficSpan | undefined },
-  survey: Survey | undefined,
+  survey: LeaderSurvey | undefined,
 ): Promise<ReadonlyMap<number, readonly Answers[T][number][]>> {
   const pairs = records.flatMap((record) => ports.ofRecord(record).map((port) => ({ port, id: record.id })));
   const idOf = ({ id }: { readonly id: number }) => id;

@@ -60,12 +60,12 @@ export async function gatherFeed(nodes: FeedNodes, query: FeedQuery, signal: Abo
 }
 
 /** A node's page of newly published messages, its "not found" error, or undefined if it did not answer in time. */
-type Answer = FeedView | BrokerError | undefined;
+type NodeFeedAnswer = FeedView | BrokerError | undefined;
 
-const isView = (answer: Answer): answer is FeedView => answer !== undefined && !(answer instanceof BrokerError);
+const isView = (answer: NodeFeedAnswer): answer is FeedView => answer !== undefined && !(answer instanceof BrokerError);
 
 /** Awaits one node's new messages. Ends the poll of all nodes if it reports messages, a gap or "not found". */
-async function answerOf(asking: Promise<FeedView | undefined>, round: FeedRound): Promise<Answer> {
+async function answerOf(asking: Promise<FeedView | undefined>, round: FeedRound): Promise<NodeFeedAnswer> {
   try {
     const view = await asking;
     if (view !== undefined && (view.messages.length > 0 || view.dropped > 0 || view.gap)) round.end();
@@ -85,7 +85,7 @@ function ignoreUnavailable(error: unknown): undefined {
 }
 
 /** Saves in `positions` how far a node's live message feed has been read, according to its `answer`. */
-function advance(positions: Map<string, string>, node: string, answer: Answer): void {
+function advance(positions: Map<string, string>, node: string, answer: NodeFeedAnswer): void {
   // The entry moves to the end of the map, so that a full cursor drops live nodes last.
   const position = isView(answer) ? answer.cursor : positions.get(node);
   if (position === undefined) return;

@@ -12,7 +12,7 @@ export interface MessageContent {
 }
 
 /** A message to send. The payload is stored byte for byte; under a JSON content type it must be valid JSON. */
-export interface OutgoingMessage extends MessageContent, DeliveryOptions {
+export interface MessageToSend extends MessageContent, DeliveryOptions {
   /** The destination queue. Empty for a message to a topic. */
   readonly queue: string;
   /** The destination topic, and the path below it that subscription filters match. The path may be empty. */

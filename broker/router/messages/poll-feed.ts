@@ -1,11 +1,11 @@
 import { limits } from '../../../proto/limits.ts';
 import { firstLevel } from '../../../proto/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { allowed, isAllowed } from '../../core/catalog/allowed.ts';
 import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
 import { mustReadPart, privateNamesOf, toMqttFilter } from '../../core/catalog/readers.ts';
+import { allowed, isAllowed } from '../../core/catalog/resource-access.ts';
 import { evenPrivate, formatLevels, parseFilter, topicOfFilter, withoutMark } from '../../core/routing/filter.ts';
-import type { Feed, FeedEntry, FeedSubject } from '../../runtime/feed/feed.ts';
+import type { FeedBuffer, FeedEntry, FeedSubject } from '../../runtime/feed/feed-buffer.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import { formatCursor, parseCursor } from '../cursor.ts';
 import type { Directory } from '../directory.ts';
@@ -76,7 +76,7 @@ function visibleTo(directory: Directory, actor: Actor, subject: FeedSubject): (e
 
 /** A reader's position in a live message feed. `gap`: the reader's cursor was unknown, so messages may be missing. */
 interface FeedPosition {
-  readonly feed: Feed;
+  readonly feed: FeedBuffer;
   readonly position: number;
   readonly gap: boolean;
 }
@@ -174,7 +174,7 @@ function subjectOf(directory: Directory, actor: Actor, query: FeedOf): FeedSubje
   return { kind, name, levels: [...(isGranted ? [evenPrivate] : []), ...name.split('/')] };
 }
 
-function mayWait(feed: Feed): void {
+function mayWait(feed: FeedBuffer): void {
   if (feed.waiting < limits.feedWaitersMax) return;
   const detail = `${limits.feedWaitersMax} calls already wait for this feed (feedWaitersMax).`;
   throw new BrokerError('limit_reached', { detail, retryAfterMs: 1_000 });
@@ -189,7 +189,7 @@ function feedMessage(subject: FeedSubject, { partition, offset, entry }: FeedEnt
   };
 }
 
-function cursorOf({ id }: Feed, position: number): string {
+function cursorOf({ id }: FeedBuffer, position: number): string {
   return formatCursor('f', `${id}.${position}`);
 }
 

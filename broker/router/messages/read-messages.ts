@@ -4,11 +4,11 @@ import { Entry, type IEntry, type IMessage } from '../../../proto/log-messages.t
 import { fromMessageUuid, toMessageUuid } from '../../../proto/message-uuid.ts';
 import { deadHeaderPrefix, decodeOptions, deliveryOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { isAllowed, isShownTo } from '../../core/catalog/allowed.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Action, Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
 import { narrowedFilter } from '../../core/catalog/readers.ts';
+import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { isMoveKey } from '../../core/group/moved-letters.ts';
 import { parseFilter, withoutMark } from '../../core/routing/filter.ts';

@@ -1,5 +1,5 @@
 import { BrokerError } from '../../core/broker-error.ts';
-import type { Grant } from '../../core/dispatch/group-dispatcher.ts';
+import type { Grant } from '../../core/dispatch/lease.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
 import type { Target } from '../directory.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
@@ -16,7 +16,7 @@ interface Consumer extends ReceiveRequest {
   readonly token?: string | undefined;
 }
 
-interface ReceiveCall {
+interface RunningReceive {
   readonly signal: AbortSignal;
   /** A round-robin counter that selects the partition to ask for messages first. */
   readonly turn: number;
@@ -32,7 +32,7 @@ const graceMs = 200;
  * Leases messages from the partitions of a queue or subscription in turn. If none is ready, waits in all partitions
  * until one delivers. Several may deliver at once, so the caller must release messages beyond `consumer.max`.
  */
-export function receiveMessages(target: Target, consumer: Consumer, call: ReceiveCall): Promise<Granted[]> {
+export function receiveMessages(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
   const { ports } = target;
   if (ports.length === 0 || call.signal.aborted) return Promise.resolve([]);
   return ports.length === 1
@@ -40,12 +40,12 @@ export function receiveMessages(target: Target, consumer: Consumer, call: Receiv
     : receiveInAny(target, consumer, call);
 }
 
-async function receiveInAny(target: Target, consumer: Consumer, call: ReceiveCall): Promise<Granted[]> {
+async function receiveInAny(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
   const ready = await takeReady(target, consumer, call, call.turn % target.ports.length);
   return ready.length > 0 || consumer.waitMs === 0 ? ready : waitEverywhere(target, consumer, call);
 }
 
-async function takeReady(target: Target, consumer: Consumer, call: ReceiveCall, first: number): Promise<Granted[]> {
+async function takeReady(target: Target, consumer: Consumer, call: RunningReceive, first: number): Promise<Granted[]> {
   const granted: Granted[] = [];
   let isKnown = false;
   for (const port of [...target.ports.slice(first), ...target.ports.slice(0, first)]) {
@@ -70,7 +70,7 @@ async function takeReady(target: Target, consumer: Consumer, call: ReceiveCall, 
   return granted;
 }
 
-async function waitEverywhere(target: Target, consumer: Consumer, call: ReceiveCall): Promise<Granted[]> {
+async function waitEverywhere(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
   // `AbortSignal.any` would leak: a combined signal keeps its listeners and their closures in memory.
   const enough = new AbortController();
   const cancelled = new Promise((resolve) => enough.signal.addEventListener('abort', resolve));
@@ -100,7 +100,7 @@ async function waitEverywhere(target: Target, consumer: Consumer, call: ReceiveC
 }
 
 /** Waits briefly for messages leased from a partition. On timeout, returns undefined and releases them on arrival. */
-async function withinGrace(answer: Promise<Granted[] | undefined>, { after, giveBack }: ReceiveCall) {
+async function withinGrace(answer: Promise<Granted[] | undefined>, { after, giveBack }: RunningReceive) {
   if (await withinTime(after, graceMs, Promise.allSettled([answer]))) return answer;
   answer.then((granted) => granted && giveBack(granted)).catch(() => undefined);
   return undefined;

@@ -8,7 +8,7 @@ import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import type { Directory } from '../directory.ts';
 import { NodeRouter } from '../node-router.ts';
 import { override } from '../test/override.ts';
-import type { OutgoingMessage, SendResult } from './message-types.ts';
+import type { MessageToSend, SendResult } from './message-types.ts';
 import { sendMessages } from './send-messages.ts';
 
 const recordOf = (name: string, id: number) => ({ id, name, owner: 'ann', options: { private: false } });
@@ -48,7 +48,7 @@ function staleNode(
 const said = (result: SendResult) => ('error' in result ? result.error.code : result.offset);
 
 async function sendTo(node: ReturnType<typeof staleNode>, ...queues: string[]) {
-  const messages = queues.map((queue, sequence): OutgoingMessage => {
+  const messages = queues.map((queue, sequence): MessageToSend => {
     const payload = new Uint8Array();
     return { queue, payload, contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence };
   });
@@ -93,7 +93,7 @@ test('the key a/t of a queue is not the key a of the topic t, and a retry across
       dueAt: 0,
       sequence: undefined,
     };
-    const send = async (idempotencyKey: string, to: Pick<OutgoingMessage, 'queue' | 'topic'>, through = router) => {
+    const send = async (idempotencyKey: string, to: Pick<MessageToSend, 'queue' | 'topic'>, through = router) => {
       const result = (await through.send(ann, [{ ...blank, ...to }], { idempotencyKey }))[0]!;
       return 'error' in result ? result.error.code : result.duplicate;
     };

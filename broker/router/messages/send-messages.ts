@@ -15,7 +15,7 @@ import { formatMessageId } from '../../core/routing/message-id.ts';
 import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import { type Directory, isUnknownName } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import type { OutgoingMessage, Refusal, SendIdentity, SendResult } from './message-types.ts';
+import type { MessageToSend, Refusal, SendIdentity, SendResult } from './message-types.ts';
 
 /** The messages of a request that go to one partition. `indexes` are their positions in the request. */
 interface PartitionBatch {
@@ -33,7 +33,7 @@ export function refusal(code: Refusal['error']['code'], detail?: string, retryAf
 interface Send {
   readonly directory: Directory;
   readonly actor: Actor;
-  readonly messages: readonly OutgoingMessage[];
+  readonly messages: readonly MessageToSend[];
   readonly identity: SendIdentity;
   readonly producer: Producer | undefined;
   readonly results: SendResult[];
@@ -43,7 +43,7 @@ interface Send {
 export async function sendMessages(
   directory: Directory,
   actor: Actor,
-  messages: readonly OutgoingMessage[],
+  messages: readonly MessageToSend[],
   identity: SendIdentity,
 ): Promise<readonly SendResult[]> {
   requireJournalCapacity(directory.runtime);
@@ -79,7 +79,7 @@ async function sendAfterCatchUp(send: Send, hasPublished: boolean): Promise<void
 }
 
 /** Publishes the messages that have a route. Resolves with whether each partition knew their destinations. */
-function publishAll(send: Send, routes: readonly (Route | undefined)[]): Promise<boolean> {
+function publishAll(send: Send, routes: readonly (MessageDestination | undefined)[]): Promise<boolean> {
   const { directory, actor } = send;
   const batches = splitByPartition(send, routes);
   if (actor.token && directory.runtime.featureLevel.current >= resultsFeatureLevel) noteToken(batches, actor.token);
@@ -95,7 +95,7 @@ function noteToken(batches: readonly PartitionBatch[], { id }: { readonly id: st
 }
 
 /** Whether a message's queue or topic exists, but the caller has no right to send to it. */
-function isForbidden({ catalog }: Directory, actor: Actor, { queue, topic }: OutgoingMessage): boolean {
+function isForbidden({ catalog }: Directory, actor: Actor, { queue, topic }: MessageToSend): boolean {
   // Such a message is routed as if its destination did not exist, so it uses up its sequence number. Only the answer
   // differs.
   const record = topic === undefined ? catalog.queues.get(queue) : catalog.topics.get(topic.name);
@@ -132,7 +132,7 @@ function addUuids({ indexes }: PartitionBatch, outcomes: readonly PublishOutcome
 }
 
 /** The destination of one message. */
-interface Route {
+interface MessageDestination {
   readonly port: PartitionPort;
   /** The id of the message's destination queue or topic, or 0 if the message is to be refused. */
   readonly stream: number;
@@ -142,11 +142,15 @@ interface Route {
   readonly replace?: PublishMessage['replace'];
 }
 
-function routeOf(directory: Directory, actor: Actor, message: OutgoingMessage): Route {
+function routeOf(directory: Directory, actor: Actor, message: MessageToSend): MessageDestination {
   return message.topic ? routeToTopic(directory, actor, message) : routeToQueue(directory, actor, message);
 }
 
-function routeToQueue({ catalog, ports }: Directory, actor: Actor, { queue: name, replace }: OutgoingMessage): Route {
+function routeToQueue(
+  { catalog, ports }: Directory,
+  actor: Actor,
+  { queue: name, replace }: MessageToSend,
+): MessageDestination {
   const queue = catalog.queues.get(name);
   const port = queue ? ports.ofQueue(queue) : ports.ofName(name);
   const stream = queue !== undefined && may(actor, 'send', queue) ? queue.id : 0;
@@ -155,7 +159,7 @@ function routeToQueue({ catalog, ports }: Directory, actor: Actor, { queue: name
 }
 
 /** Chooses the partition for a topic message by its key or path, and marks it for refusal if it may not be sent. */
-function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: OutgoingMessage): Route {
+function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: MessageToSend): MessageDestination {
   // A message that its sender numbered for another partition goes there and is refused: in the right one its sequence
   // number could belong to another message. This happens when a topic was deleted and created again.
   const { name, path } = message.topic!;
@@ -176,7 +180,7 @@ function routeToTopic({ catalog, ports }: Directory, actor: Actor, message: Outg
  * Groups the messages of a publish request into batches by partition. A message without a valid destination is refused
  * here, unless a partition must see its sequence number.
  */
-function splitByPartition(send: Send, routes: readonly (Route | undefined)[]): PartitionBatch[] {
+function splitByPartition(send: Send, routes: readonly (MessageDestination | undefined)[]): PartitionBatch[] {
   const { actor, messages, producer, results } = send;
   const batches = new Map<string | number, PartitionBatch>();
   for (const [index, route] of routes.entries()) {
@@ -200,7 +204,7 @@ function splitByPartition(send: Send, routes: readonly (Route | undefined)[]): P
  * Whether a message without a valid destination must still go to a partition, so that the producer's sequence numbers
  * there have no gap.
  */
-function usesUpSequence({ topic }: OutgoingMessage, producer: Producer | undefined): boolean {
+function usesUpSequence({ topic }: MessageToSend, producer: Producer | undefined): boolean {
   // A topic message with an Idempotency-Key does not: its partition is unknown until the topic exists.
   return producer !== undefined && !(producer.oneShot && topic !== undefined);
 }
@@ -209,7 +213,7 @@ function usesUpSequence({ topic }: OutgoingMessage, producer: Producer | undefin
 function batchFor(
   batches: Map<string | number, PartitionBatch>,
   port: PartitionPort,
-  { topic }: OutgoingMessage,
+  { topic }: MessageToSend,
   producer: Producer | undefined,
 ): PartitionBatch {
   // With an Idempotency-Key each topic is numbered separately, under its name. So a topic that is created or deleted
@@ -228,8 +232,8 @@ function batchFor(
 }
 
 export function toEntry(
-  message: OutgoingMessage,
-  { stream, address: plain, isPrivate }: Omit<Route, 'port'>,
+  message: MessageToSend,
+  { stream, address: plain, isPrivate }: Omit<MessageDestination, 'port'>,
   user: string,
 ): IMessage {
   const address = isPrivate ? markPrivate(plain) : plain;
@@ -272,7 +276,7 @@ export function toEntry(
 function producerOf(
   { runtime }: Directory,
   { user }: Actor,
-  messages: readonly OutgoingMessage[],
+  messages: readonly MessageToSend[],
   { producerId, idempotencyKey }: SendIdentity,
 ): Producer | undefined {
   if (producerId !== undefined) return { id: producerId, oneShot: false, fingerprint: 0 };
@@ -282,7 +286,7 @@ function producerOf(
   return { id: `${user}/${key}`, oneShot: true, fingerprint: fingerprintOf(messages) };
 }
 
-function fingerprintOf(messages: readonly OutgoingMessage[]): number {
+function fingerprintOf(messages: readonly MessageToSend[]): number {
   let crc = 0;
   for (const { queue, topic, key, payload } of messages) {
     const target = topic === undefined ? queue : `${topic.name}/${topic.path}`;

@@ -1,13 +1,13 @@
 import { type Filler, fillerText, type StoredKind, storedKinds } from '../../../proto/quotas.ts';
-import { withTopicPrivacy } from '../../core/catalog/allowed.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { quotaRefusal } from '../../core/catalog/quotas.ts';
+import { withTopicPrivacy } from '../../core/catalog/resource-access.ts';
 import type { Refused } from '../../core/partition/partition-input.ts';
 import type { ClientRecord } from '../../core/session/client-record.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 
 /** A user's stored bytes of one kind, and the queue, topic, subscription or session that has the most of them. */
-export interface Use {
+export interface StoredBytesUse {
   readonly stored: StoredKind;
   readonly bytes: number;
   readonly largest: GroupRecord | TopicRecord | ClientRecord;
@@ -20,7 +20,7 @@ interface FullQuota {
   readonly since: number;
   readonly limit: number;
   /** The largest use. Undefined while only nodes of an older release have counted. */
-  use: Use | undefined;
+  use: StoredBytesUse | undefined;
   /** The last count that found the quota full, in monotonic ms. */
   fullAt: number;
   /** The bytes of the wills that this node has seen since the quota last had room. */
@@ -33,7 +33,7 @@ export const willBytesMax = 16 * 1024 * 1024;
 const calmMs = 60_000;
 
 /** Describes a use. Without `isShown`, it is for the user or an admin, who alone learn the name of a session. */
-export function fillerOf({ stored, bytes, largest }: Use, isShown?: IsShown): Filler {
+export function fillerOf({ stored, bytes, largest }: StoredBytesUse, isShown?: IsShown): Filler {
   const isNamed = isShown === undefined || (largest.kind !== 'client' && isShown(largest));
   return {
     stored,
@@ -67,7 +67,7 @@ export class FullQuotas {
   }
 
   /** Takes the result of a count: the users whose quota is full, each with the largest use. */
-  update(full: ReadonlyMap<string, Use | undefined>): void {
+  update(full: ReadonlyMap<string, StoredBytesUse | undefined>): void {
     const { catalog, events, now, steadyNow } = this.#runtime;
     const { byteLimits } = catalog.log.fold.quotaIndex;
     this.users = new Set(full.keys());

@@ -4,23 +4,23 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { payerOf } from '../../core/catalog/catalog-record.ts';
 import { type Actor, mustBeAllowed } from '../../core/catalog/may.ts';
-import { quotaRefusal, type UserView, userView } from '../../core/catalog/quotas.ts';
+import { quotaRefusal, type UserSummary, userView } from '../../core/catalog/quotas.ts';
 import type { Payer } from '../../core/partition/over-quota.ts';
 import type { Refused } from '../../core/partition/partition-input.ts';
-import { Coalesced } from '../../runtime/coalesced.ts';
+import { CoalescedTask } from '../../runtime/coalesced-task.ts';
 import type { StoredPart } from '../../runtime/queries/partition-query.ts';
 import type { RoutedClients } from '../clients/routed-clients.ts';
 import type { Directory } from '../directory.ts';
-import { Survey } from '../lists/survey.ts';
+import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
-import { fillerOf, type Use } from './full-quotas.ts';
+import { fillerOf, type StoredBytesUse } from './full-quotas.ts';
 
 /** The pause between two counts of the stored bytes. */
 const countPauseMs = 500;
 
 type PartsByUser = ReadonlyMap<string, readonly StoredPart[]>;
-type UserWithUse = UserView & { readonly used: Quotas; readonly filledBy?: readonly Filler[] };
+type UserWithUse = UserSummary & { readonly used: Quotas; readonly filledBy?: readonly Filler[] };
 
 export type QuotaCalls = Pick<UserQuotas, 'user' | 'withUse' | 'countBytes'>;
 
@@ -33,7 +33,7 @@ export class UserQuotas {
   readonly #clients: RoutedClients;
   /** The last answer of each partition. It stands in for a partition that does not answer. */
   readonly #sums = new Map<PartitionPort, readonly StoredPart[]>();
-  readonly #counting = new Coalesced(() => this.#count());
+  readonly #counting = new CoalescedTask(() => this.#count());
   /** The number of each user's MQTT connections on this node. */
   readonly #connections = new Map<string, number>();
   /** The partition leaders that know the result of the last count. */
@@ -70,7 +70,7 @@ export class UserQuotas {
   }
 
   /** Returns a user with quotas and use. The name `me` stands for the caller. Only admins may ask about others. */
-  async user(actor: Actor, name: string): Promise<UserView> {
+  async user(actor: Actor, name: string): Promise<UserSummary> {
     this.#directory.mustServe();
     await this.#directory.catchUp().catch(ignoreRefusal);
     const user = this.#directory.catalog.users.find(name === 'me' ? actor.user : name);
@@ -80,7 +80,7 @@ export class UserQuotas {
   }
 
   /** Adds the use of each quota to these users. The caller checks the rights. */
-  async withUse(users: readonly UserView[]): Promise<UserWithUse[]> {
+  async withUse(users: readonly UserSummary[]): Promise<UserWithUse[]> {
     const { catalog, runtime, ports } = this.#directory;
     // Nodes of an older release cannot count bytes.
     const canCount = runtime.featureLevel.current >= teamsFeatureLevel;
@@ -116,7 +116,7 @@ export class UserQuotas {
 
   async #count(): Promise<PartsByUser> {
     const directory = this.#directory;
-    const survey = new Survey(directory);
+    const survey = new LeaderSurvey(directory);
     const ask = async (port: PartitionPort) => {
       const sums = await survey.ask(port, { type: 'storedBytes', inParts: true });
       if (sums !== undefined) this.#sums.set(port, 'get' in sums ? Array.from(sums, toPart) : sums);
@@ -124,7 +124,7 @@ export class UserQuotas {
     await Promise.all(directory.ports.all.map(ask));
     const { catalog } = directory;
     const partsByUser = Map.groupBy([...this.#sums.values()].flat(), ({ payer }) => userOf(catalog, payer));
-    const largestUses = new Map<string, Use | undefined>();
+    const largestUses = new Map<string, StoredBytesUse | undefined>();
     for (const [user, limit] of catalog.quotaIndex.byteLimits) {
       const parts = partsByUser.get(user) ?? [];
       if (sumOf(parts) >= limit) largestUses.set(user, usesOf(catalog, parts)[0]);
@@ -160,13 +160,13 @@ function userOf(catalog: CatalogFold, payer: Payer): string {
   return session?.user ?? payerOf(catalog.definitionById(payer));
 }
 
-/** Converts a sum from a leader of an older release. It names no queue or topic, so it is part of no `Use`. */
+/** Converts a sum from a leader of an older release. It names no queue or topic, so it is part of no `StoredBytesUse`. */
 function toPart([payer, bytes]: readonly [Payer, number]): StoredPart {
   return { payer, stored: 'messages', bytes, largest: { id: 0, bytes: 0 } };
 }
 
 /** Sums a user's parts for each kind of bytes. The largest sum comes first. */
-function usesOf(catalog: CatalogFold, parts: readonly StoredPart[]): Use[] {
+function usesOf(catalog: CatalogFold, parts: readonly StoredPart[]): StoredBytesUse[] {
   const known = parts.filter(({ largest }) => largest.bytes > 0);
   const uses = [...Map.groupBy(known, ({ stored }) => stored)].flatMap(([stored, ofKind]) => {
     const byId = Map.groupBy(

@@ -1,10 +1,10 @@
 import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { mayCreate } from '../../core/catalog/allowed.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { mustTakeName } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import { mayCreate } from '../../core/catalog/resource-access.ts';
 import { replacesToken } from '../../core/catalog/webhook-rights.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { messageOfRun, type ScheduleRecord, scheduleOf } from '../../core/schedule/schedule-record.ts';
@@ -14,9 +14,9 @@ import { ambiguityOf, threeTimes } from '../../runtime/schedules/cron-times.ts';
 import type { SchedulePart } from '../../runtime/schedules/schedule-parts.ts';
 import type { Directory } from '../directory.ts';
 import { checkName } from '../input-checks.ts';
+import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { ListPage } from '../lists/list-types.ts';
 import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
-import { Survey } from '../lists/survey.ts';
 import type { Receipt } from '../messages/message-types.ts';
 import { resultOf } from '../messages/send-messages.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
@@ -169,7 +169,7 @@ export class RoutedSchedules implements api.ScheduleCalls {
   }
 
   async #views(actor: Actor, records: readonly ScheduleRecord[]): Promise<api.ScheduleView[]> {
-    const survey = new Survey(this.#directory);
+    const survey = new LeaderSurvey(this.#directory);
     const answers = [...Map.groupBy(records, (record) => this.#portOf(record))].map(([port, own]) =>
       survey.ask(port, { type: 'schedules', ids: own.map(({ id }) => id) }).catch(ignoreRefusal),
     );

@@ -1,11 +1,11 @@
 import { limits } from '../../../proto/limits.ts';
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { storedActor } from '../../core/catalog/allowed.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import { storedActor } from '../../core/catalog/resource-access.ts';
 import { sessionBytes } from '../../core/memory/catalog-bytes.ts';
 import { type ClientRecord, clientName, clientOf } from '../../core/session/client-record.ts';
-import { Batched } from '../../runtime/batched.ts';
+import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { MqttTopics } from '../mqtt-topics.ts';
 
@@ -23,7 +23,7 @@ export class ClientLog {
   /** The longest time for which the session of an absent client is kept. It is a setting of the node. */
   expiryMsMax = Number.POSITIVE_INFINITY;
   readonly #topics: Pick<MqttTopics, 'publish'>;
-  readonly #entries = new Batched<Uint8Array, undefined>(async (entries) => {
+  readonly #entries = new BatchedTask<Uint8Array, undefined>(async (entries) => {
     await this.runtime.sharedCatalog.appendClientEntries(entries);
     return [];
   });

@@ -16,10 +16,10 @@ export type { SessionFilter };
  * Why the broker ends a connection: a newer one has its id, its session was removed, its node counted as dead, or a
  * partition of its session was revived.
  */
-export type EndReason = 'takenOver' | 'removed' | 'detached' | 'revived';
+export type SessionEndReason = 'takenOver' | 'removed' | 'detached' | 'revived';
 
 /** Closes a client's connection. `by` is the address of the connection that took over, if it is known. */
-export type OnEnded = (why: EndReason, by: string) => void;
+export type OnEnded = (why: SessionEndReason, by: string) => void;
 
 /** Takes a filter that a limit keeps out of a session. */
 type OnRefused = (filter: string, error: unknown) => void;
@@ -132,7 +132,7 @@ export class ClientSession {
   }
 
   /** Tells the MQTT listener, once, to close this connection. `by` is the address of a client that took over. */
-  end(why: EndReason, by = ''): void {
+  end(why: SessionEndReason, by = ''): void {
     const onEnded = this.#onEnded;
     this.#onEnded = undefined;
     onEnded?.(why, by);

@@ -5,7 +5,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { type ClientRecord, clientName } from '../../core/session/client-record.ts';
 import type { InboxCounts } from '../../core/session/inbox.ts';
-import { Batched } from '../../runtime/batched.ts';
+import { BatchedTask } from '../../runtime/batched-task.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { Directory } from '../directory.ts';
 import type { MqttMessage, MqttTopics } from '../mqtt-topics.ts';
@@ -58,7 +58,7 @@ export class ClientSessions implements SessionHost {
   readonly #leaving = new Map<ClientSession, PromiseWithResolvers<void>>();
   /** The epochs of the sessions that a clean start could not end at once. */
   readonly #discarding = new Set<number>();
-  readonly #announcements = new Batched<NewConnection, boolean>((connections) => this.#announce(connections));
+  readonly #announcements = new BatchedTask<NewConnection, boolean>((connections) => this.#announce(connections));
   #serial = 0;
   /** The catalog offset at which this node last checked whether its MQTT connections still own their sessions. */
   #compared = -1;

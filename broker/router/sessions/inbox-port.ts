@@ -2,7 +2,7 @@ import { Entry } from '../../../proto/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { ChangedInbox, InboxChange } from '../../core/partition/partition-input.ts';
-import { Batched } from '../../runtime/batched.ts';
+import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { InboxRead } from '../../runtime/queries/partition-query.ts';
 import { pause } from '../../runtime/time/clock.ts';
@@ -38,12 +38,12 @@ const pollAgainMs = 100;
  */
 export class InboxPort {
   readonly partition: number;
-  readonly changes = new Batched<InboxChange, ChangedInbox>(async (changes) => {
+  readonly changes = new BatchedTask<InboxChange, ChangedInbox>(async (changes) => {
     this.#refuseIfOutdated();
     return expectReply('inboxesChanged', await this.#port.request({ type: 'changeInboxes', changes })).inboxes;
   });
-  readonly reads = new Batched<InboxRead, InboxPage>((reads) => this.#read(reads));
-  readonly #versions = new Batched<number, undefined>(async (versions) => {
+  readonly reads = new BatchedTask<InboxRead, InboxPage>((reads) => this.#read(reads));
+  readonly #versions = new BatchedTask<number, undefined>(async (versions) => {
     const version = Math.max(...versions);
     await this.#port.applyCatalog(version);
     this.#applied = Math.max(this.#applied, version);

@@ -1,5 +1,5 @@
 import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
-import { storedActor } from '../../core/catalog/allowed.ts';
+import { storedActor } from '../../core/catalog/resource-access.ts';
 import { type ClientRecord, filterOf } from '../../core/session/client-record.ts';
 import type { MqttTopics } from '../mqtt-topics.ts';
 import type { ClientLog } from './client-log.ts';

@@ -1,12 +1,12 @@
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ChangedInbox, InboxChange } from '../../core/partition/partition-input.ts';
-import { Batched } from '../../runtime/batched.ts';
+import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { InboxPage, InboxPort } from './inbox-port.ts';
 
 /** Steps of the QoS 1 and 2 handshakes that a connection records. */
 export type InboxSteps = Partial<Pick<InboxChange, 'sent' | 'acked' | 'completed' | 'released' | 'leaves'>>;
 
-interface Connection {
+interface InboxOwner {
   readonly id: number;
   readonly epoch: number;
   retrying<T>(work: () => Promise<T>): Promise<T>;
@@ -23,11 +23,11 @@ const stepBytes = 48;
 export class SessionInbox {
   readonly partition: number;
   readonly #port: InboxPort;
-  readonly #connection: Connection;
-  readonly #steps = new Batched<InboxSteps, ChangedInbox>((steps) => this.#change(steps));
+  readonly #connection: InboxOwner;
+  readonly #steps = new BatchedTask<InboxSteps, ChangedInbox>((steps) => this.#change(steps));
   #sequence = 0;
 
-  constructor(port: InboxPort, connection: Connection) {
+  constructor(port: InboxPort, connection: InboxOwner) {
     this.partition = port.partition;
     this.#port = port;
     this.#connection = connection;

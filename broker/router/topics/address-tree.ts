@@ -10,10 +10,17 @@ import { formatMessageId } from '../../core/routing/message-id.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import type { Directory } from '../directory.ts';
 import { invalidField } from '../input-checks.ts';
+import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { wordSearch } from '../lists/page-of-names.ts';
-import { Survey } from '../lists/survey.ts';
 import type { PartitionPort } from '../partition-ports.ts';
-import { AddressIndex, addressOf, type IndexedAddress, keyOf, rateOf, type TopicPart } from './known-addresses.ts';
+import {
+  AddressIndex,
+  addressOf,
+  type IndexedAddress,
+  keyOf,
+  type PartitionIndexer,
+  rateOf,
+} from './known-addresses.ts';
 
 /** A call waits `waitMs` for unread messages. Reading goes on for `readMs` after it, and the indexes stay for `keepMs`. */
 const times = { waitMs: 150, readMs: 2_000, keepMs: 5 * 60_000 };
@@ -29,7 +36,7 @@ export class AddressTree {
   readonly #directory: Directory;
   readonly #indexes = new Map<number, AddressIndex>();
   /** The one reader of each partition, with the topics that it has yet to read. */
-  readonly #readers = new Map<PartitionPort, { readonly parts: Set<TopicPart>; done?: Promise<void> }>();
+  readonly #readers = new Map<PartitionPort, { readonly parts: Set<PartitionIndexer>; done?: Promise<void> }>();
   #askedAt = 0;
   #expiry: NodeJS.Timeout | undefined;
 
@@ -46,7 +53,7 @@ export class AddressTree {
     await directory.catchUp();
     await directory.runtime.featureLevel.ensure(addressTreeFeatureLevel);
     const topics = this.#topicsOf(actor, under);
-    const survey = new Survey(directory);
+    const survey = new LeaderSurvey(directory);
     const indexes = await this.#refresh(topics, survey);
     const all = topics.map((topic, at) => select(indexes[at]!.sorted, actor, topic, query));
     const addresses = ([] as IndexedAddress[]).concat(...all.filter(({ length }) => length > 0));
@@ -81,7 +88,7 @@ export class AddressTree {
   }
 
   /** Asks the leaders what is new in these topics, and waits a moment for it to be read. Returns their indexes. */
-  async #refresh(topics: readonly TopicRecord[], survey: Survey): Promise<AddressIndex[]> {
+  async #refresh(topics: readonly TopicRecord[], survey: LeaderSurvey): Promise<AddressIndex[]> {
     const { runtime, catalog } = this.#directory;
     this.#askedAt = runtime.steadyNow;
     this.#expiry ??= setTimeout(() => this.#forget(() => true), times.keepMs).unref();
@@ -109,7 +116,7 @@ export class AddressTree {
   }
 
   /** Reads a partition's topics in turns. It rests a third of the time, so that publishing goes on beside it. */
-  async #read(port: PartitionPort, parts: Set<TopicPart>): Promise<void> {
+  async #read(port: PartitionPort, parts: Set<PartitionIndexer>): Promise<void> {
     const { runtime } = this.#directory;
     let restedAt = runtime.steadyNow;
     for (const part of parts) {
@@ -135,7 +142,7 @@ export class AddressTree {
   }
 
   /** Sums the addresses of each row, and fetches the latest values of the row's own address. */
-  async #describe(all: readonly IndexedAddress[], rows: readonly Branch[], count: number, survey: Survey) {
+  async #describe(all: readonly IndexedAddress[], rows: readonly Branch[], count: number, survey: LeaderSurvey) {
     const own = rows.map(({ key, from }) => (all[from]!.key === key ? { ...all[from]! } : undefined));
     const ofPorts = Map.groupBy(own, (address) => address?.part.port);
     const asking = [...ofPorts].map(async ([port, addresses]) => {

@@ -12,7 +12,7 @@ import type { Directory } from '../directory.ts';
 const options = withDefaults(topicOptions, { retentionMs: 3600_000, retentionBytes: 64 * 1024 * 1024 });
 
 /** The use for which a topic is needed. An ordinary filter works without its topic, but a shared subscription does not. */
-export type Use = 'send' | 'browse' | 'share';
+export type TopicPurpose = 'send' | 'browse' | 'share';
 
 /** Creates topics at their first use, because MQTT has no way to create one. */
 export class AutomaticTopics {
@@ -33,7 +33,7 @@ export class AutomaticTopics {
    * Creates a missing topic if the rules allow that, and records a topic's first publisher. The caller has checked the
    * actor's right to this use. Concurrent calls share one attempt.
    */
-  async ensure(actor: Actor, name: string, use: Use): Promise<void> {
+  async ensure(actor: Actor, name: string, use: TopicPurpose): Promise<void> {
     if (this.#directory.catalog.topics.get(name) && !this.#isNeeded(actor, name, use)) return;
     const key = `${use} ${name}`;
     if (!this.#creating.has(key)) {
@@ -58,14 +58,14 @@ export class AutomaticTopics {
   }
 
   /** Whether this use creates or changes the topic. A subscriber creates only a public topic to which it may publish. */
-  #isNeeded(actor: Actor, name: string, use: Use): boolean {
+  #isNeeded(actor: Actor, name: string, use: TopicPurpose): boolean {
     const topic = this.#directory.catalog.topics.get(name);
     if (topic !== undefined) return use === 'send' && topic.awaitsPublisher === true;
     const thing = this.thingOf(name);
     return use !== 'browse' || name === reservedTopic || (!thing.options.private && may(actor, 'send', thing));
   }
 
-  async #create(actor: Actor, name: string, use: Use): Promise<void> {
+  async #create(actor: Actor, name: string, use: TopicPurpose): Promise<void> {
     const directory = this.#directory;
     const { topic: counts } = directory.catalog.quotaIndex.numbers;
     const isFull = !counts.hasShare(actor.user, limits.automaticTopicsMax - this.#creating.size);
@@ -93,7 +93,7 @@ export class AutomaticTopics {
   }
 
   /** Defines a new topic. The built-in topic has no first user. */
-  #definition(actor: Actor, name: string, use: Use): ITopicDefined {
+  #definition(actor: Actor, name: string, use: TopicPurpose): ITopicDefined {
     const { catalog, runtime } = this.#directory;
     const { owner, options: privacy } = this.thingOf(name, use === 'send' ? actor : undefined);
     const hasUser = catalog.featureLevel >= teamsFeatureLevel && name !== reservedTopic;

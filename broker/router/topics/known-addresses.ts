@@ -19,7 +19,7 @@ export const addressOf = (key: string): string => key.replaceAll('\0', '/');
 /** An address and the places of its latest messages. Payloads stay in the log. */
 export interface IndexedAddress {
   readonly key: string;
-  part: TopicPart;
+  part: PartitionIndexer;
   /** The offsets of its latest messages in `part`, newest first. */
   offsets: number[];
   firstAt: number;
@@ -40,7 +40,7 @@ const bytesOf = (key: string, offsets: number) => heapBytes.address + 2 * key.le
 
 /** The addresses of one topic, as far as this node has read them. It is a cache, and nothing of it is stored. */
 export class AddressIndex {
-  readonly parts: readonly TopicPart[];
+  readonly parts: readonly PartitionIndexer[];
   /** Whether an address was left out for lack of memory. */
   isFull = false;
   readonly memory: Holding;
@@ -53,7 +53,7 @@ export class AddressIndex {
     const budget = runtime.memory.addresses;
     this.memory = budget.hold(payerOf(topic), 0);
     this.#hasSpareRoom = () => this.memory.hasRoom(budget.bytesMax / 2);
-    this.parts = ports.ofRecord(topic).map((port) => new TopicPart(this, port, topic.id));
+    this.parts = ports.ofRecord(topic).map((port) => new PartitionIndexer(this, port, topic.id));
   }
 
   /** The addresses in their order, without the cleared ones. */
@@ -63,7 +63,7 @@ export class AddressIndex {
   }
 
   /** Notes a message. Messages may come in any order. */
-  add(part: TopicPart, [address, offset, at, clears]: Sighting): IndexedAddress | undefined {
+  add(part: PartitionIndexer, [address, offset, at, clears]: Sighting): IndexedAddress | undefined {
     const key = keyOf(address);
     const known = this.#byKey.get(key);
     if (known === undefined)
@@ -97,7 +97,7 @@ export class AddressIndex {
   }
 
   /** Notes an old retained message. It is the latest one again when the later ones have been trimmed. */
-  addRetained(part: TopicPart, sighting: Sighting, trimmed: number): IndexedAddress | undefined {
+  addRetained(part: PartitionIndexer, sighting: Sighting, trimmed: number): IndexedAddress | undefined {
     const known = this.add(part, sighting);
     if (known?.part !== part || known.offsets[0]! >= trimmed) return known;
     this.memory.add(heapBytes.offset * (1 - known.offsets.length));
@@ -130,7 +130,7 @@ export class AddressIndex {
 }
 
 /** Reads one partition of a topic into its index, the newest messages first. */
-export class TopicPart {
+export class PartitionIndexer {
   readonly port: PartitionPort;
   readonly topic: number;
   readonly #index: AddressIndex;

@@ -5,7 +5,7 @@ import { payerOf } from '../../core/catalog/catalog-record.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
 import { payerKey, payingPublisher } from '../../core/partition/over-quota.ts';
 import type { Producer, PublishOutcome, Refused } from '../../core/partition/partition-input.ts';
-import { Batched } from '../../runtime/batched.ts';
+import { BatchedTask } from '../../runtime/batched-task.ts';
 import type { Directory } from '../directory.ts';
 import type { SendResult } from '../messages/message-types.ts';
 import { refusal, resultOf } from '../messages/send-messages.ts';
@@ -13,13 +13,13 @@ import type { PartitionPort } from '../partition-ports.ts';
 import { asBrokerError, isTemporary, pauseAfter } from './retry.ts';
 
 /** The origin of an MQTT message. It decides what the message does at a full quota. */
-export type Sender = 'mqtt3' | 'mqtt5' | 'will';
+export type PublishOrigin = 'mqtt3' | 'mqtt5' | 'will';
 
 /** A message on its way to a partition. */
 export interface QueuedMessage {
   message: IMessage;
   readonly ttlMs: number | undefined;
-  readonly sender: Sender | undefined;
+  readonly sender: PublishOrigin | undefined;
   readonly passesQuota: boolean;
   /** Aborts when the publisher has gone. The message then does not wait for an unavailable partition. */
   readonly signal: AbortSignal | undefined;
@@ -54,7 +54,7 @@ const newProducer = (): Producer => ({ id: randomBytes(12).toString('base64url')
 export class PublishQueue {
   readonly #directory: Directory;
   readonly #port: PartitionPort;
-  readonly #batches = new Batched<QueuedMessage, never>((batch) => this.#publish(batch), batchRules);
+  readonly #batches = new BatchedTask<QueuedMessage, never>((batch) => this.#publish(batch), batchRules);
   /** The messages that wait for room in a quota, in order, by `lineOf`. Other messages do not wait for them. */
   readonly #waiting = new Map<string, { readonly detail: string | undefined; readonly messages: QueuedMessage[] }>();
   #producer = newProducer();

@@ -9,7 +9,7 @@ import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import type { OutgoingMessage } from '../messages/message-types.ts';
+import type { MessageToSend } from '../messages/message-types.ts';
 import {
   ann,
   ben,
@@ -130,7 +130,7 @@ test('a retained message needs a topic, and has neither a key nor a delay', () =
         ...fields,
         payload: Uint8Array.of(1),
         retain: true,
-      } as Partial<OutgoingMessage> as OutgoingMessage;
+      } as Partial<MessageToSend> as MessageToSend;
       assert.is(await refusalOf(router.send(ann, [message])), 'invalid_request');
     }
   }));

@@ -1,8 +1,8 @@
 import { BrokerError } from '../../core/broker-error.ts';
 import { definitionChanges } from '../../core/catalog/definition-changes.ts';
-import { countOf } from '../count-of.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
+import { countOf } from '../reply-count.ts';
 import type { Clock } from '../time/clock.ts';
 
 /** Interval at which partition leaders copy changed queue, topic and subscription definitions without being asked. */
@@ -11,7 +11,7 @@ const catchUpMs = 1_000;
 const catalogWaitMs = 5_000;
 
 /** The progress of one partition leader in copying definitions from the catalog. */
-interface Following {
+interface CopyProgress {
   /** The partition leader's state machine when the copying of definitions began. A different one means a new term. */
   machine: QueueRunner['machine'];
   compared: number;
@@ -28,7 +28,7 @@ export class Definitions {
   readonly #hosted: Pick<HostedPartitions, 'catalog' | 'data'>;
   readonly #partitions: () => number;
   readonly #clock: Clock;
-  readonly #following = new WeakMap<QueueRunner, Following>();
+  readonly #following = new WeakMap<QueueRunner, CopyProgress>();
   /** Callers that wait for this node to apply more of the catalog. */
   readonly #waiting = new Set<() => void>();
   #catchUpAt = 0;
@@ -95,7 +95,7 @@ export class Definitions {
     return following.running;
   }
 
-  async #copyChanges(runner: QueueRunner, following: Following): Promise<void> {
+  async #copyChanges(runner: QueueRunner, following: CopyProgress): Promise<void> {
     const target = { partition: runner.partition, partitions: this.#partitions(), fold: runner.log.fold };
     const next = definitionChanges(this.#hosted.catalog.log, { ...target, since: this.#appliedBy(runner) });
     if (next.changes.length > 0 || next.inboxes) countOf(await runner.request({ type: 'applyDefinitions', ...next }));
@@ -103,7 +103,7 @@ export class Definitions {
   }
 
   /** Returns a partition's progress in copying definitions. Each leader term restarts from the offset in the log. */
-  #followingOf(runner: QueueRunner): Following {
+  #followingOf(runner: QueueRunner): CopyProgress {
     let following = this.#following.get(runner);
     if (following === undefined || following.machine !== runner.machine) {
       following = { machine: runner.machine, compared: 0, running: undefined };

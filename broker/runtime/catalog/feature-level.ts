@@ -2,7 +2,7 @@ import { firstFeatureLevel, supportedFeatureLevel } from '../../../proto/feature
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import { Coalesced } from '../coalesced.ts';
+import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { Membership } from '../membership/membership.ts';
 
@@ -21,7 +21,7 @@ export class FeatureLevel {
   /** The highest feature level (version of the stored format) that this node lets the cluster rise to. */
   readonly offered: number;
   readonly #node: LevelNode;
-  readonly #raising = new Coalesced(() => this.#raise());
+  readonly #raising = new CoalescedTask(() => this.#raise());
   /** The feature level that this process last wrote to the coordinator, to keep older nodes out of the cluster. */
   #fenced = firstFeatureLevel;
   #retryAt = 0;

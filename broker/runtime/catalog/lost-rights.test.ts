@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import type { LeaseHolder } from '../../core/dispatch/group-dispatcher.ts';
+import type { LeaseHolder } from '../../core/dispatch/lease.ts';
 import { defaultGroupOptions } from '../../core/group/group-options.ts';
 import { LostRights } from './lost-rights.ts';
 

@@ -1,6 +1,6 @@
-import { maySettle } from '../../core/catalog/allowed.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import type { LeaseHolder } from '../../core/dispatch/group-dispatcher.ts';
+import { maySettle } from '../../core/catalog/resource-access.ts';
+import type { LeaseHolder } from '../../core/dispatch/lease.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import type { SharedCatalog } from './shared-catalog.ts';
 

@@ -2,11 +2,11 @@ import { levelNeededBy, mqttFeatureLevel } from '../../../proto/feature-level.ts
 import { Entry, type IEntry } from '../../../proto/log-messages.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { Coalesced } from '../coalesced.ts';
-import { countOf } from '../count-of.ts';
+import { CoalescedTask } from '../coalesced-task.ts';
 import type { Membership } from '../membership/membership.ts';
 import type { PeerCalls } from '../membership/peer-calls.ts';
 import type { CatalogRunner } from '../partition/partition-runner.ts';
+import { countOf } from '../reply-count.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { FeatureLevel } from './feature-level.ts';
 
@@ -26,7 +26,7 @@ interface CatalogNode {
 /** Writes to the catalog and catches up with it, whichever node leads it. */
 export class SharedCatalog {
   readonly #runtime: CatalogNode;
-  readonly #catchUp = new Coalesced(() => this.#learn());
+  readonly #catchUp = new CoalescedTask(() => this.#learn());
 
   constructor(runtime: CatalogNode) {
     this.#runtime = runtime;

@@ -1,6 +1,6 @@
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { Coalesced } from '../coalesced.ts';
+import { CoalescedTask } from '../coalesced-task.ts';
 import type { Clock } from '../time/clock.ts';
 import { EventLog, type NodeEvent } from './event-log.ts';
 
@@ -16,7 +16,7 @@ export async function openEventLog(
   onEvent: (event: NodeEvent) => void,
 ): Promise<{ readonly events: EventLog; eventsSaved(): Promise<void> }> {
   const file = join(data, 'events.json');
-  const saving = new Coalesced(async () => {
+  const saving = new CoalescedTask(async () => {
     await writeFile(`${file}.new`, JSON.stringify(events.since().events), { mode: 0o600 });
     await rename(`${file}.new`, file);
   });

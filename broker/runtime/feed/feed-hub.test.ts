@@ -4,7 +4,7 @@ import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { Budget } from '../../core/memory/budget.ts';
 import { TestClock } from '../test/with-runtime.ts';
-import type { Feed, FeedSubject } from './feed.ts';
+import type { FeedBuffer, FeedSubject } from './feed-buffer.ts';
 import { FeedHub } from './feed-hub.ts';
 
 const queue = (group: number): FeedSubject => ({ kind: 'queue', name: `q${group}`, group });
@@ -25,7 +25,7 @@ function rig() {
   return { clock, told, hub, budget, accept };
 }
 
-const count = (feed: Feed) => feed.read(0).entries.length;
+const count = (feed: FeedBuffer) => feed.read(0).entries.length;
 
 function refusal(open: () => void): string {
   try {

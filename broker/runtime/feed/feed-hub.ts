@@ -6,7 +6,7 @@ import type { EffectOf, InputOf } from '../../core/partition/partition-input.ts'
 import { formatLevels, type Levels } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { Clock } from '../time/clock.ts';
-import { Feed, type FeedEntry, type FeedSubject, feedEntry } from './feed.ts';
+import { FeedBuffer, type FeedEntry, type FeedSubject, feedEntry } from './feed-buffer.ts';
 
 /**
  * Holds this node's live feeds: in-memory buffers of new messages that clients watch without consuming them. Readers of
@@ -16,10 +16,10 @@ export class FeedHub {
   readonly #clock: Pick<Clock, 'steady'>;
   readonly #tellPartitions: (input: InputOf<'watch'>) => void;
   /** Open feeds by id, least recently polled first. */
-  readonly #feeds = new Map<string, Feed>();
-  readonly #byGroup = new Map<number, Feed>();
-  readonly #byFilter = new Map<string, Feed>();
-  readonly #filters = new FilterTrie<Feed>();
+  readonly #feeds = new Map<string, FeedBuffer>();
+  readonly #byGroup = new Map<number, FeedBuffer>();
+  readonly #byFilter = new Map<string, FeedBuffer>();
+  readonly #filters = new FilterTrie<FeedBuffer>();
   readonly #budget: Budget;
 
   constructor(clock: Pick<Clock, 'steady'>, budget: Budget, tellPartitions: (input: InputOf<'watch'>) => void) {
@@ -37,12 +37,12 @@ export class FeedHub {
    * Returns the live message feed of a queue, subscription or filter, and starts one if there is none. Throws
    * `limit_reached` if too many are open.
    */
-  open(user: string, subject: FeedSubject): Feed {
+  open(user: string, subject: FeedSubject): FeedBuffer {
     const known =
       subject.kind === 'filter' ? this.#byFilter.get(formatLevels(subject.levels)) : this.#byGroup.get(subject.group);
     if (known !== undefined) return known;
     this.#makeRoomFor(user);
-    const feed = new Feed(randomUUID(), user, subject);
+    const feed = new FeedBuffer(randomUUID(), user, subject);
     this.touch(feed);
     if (subject.kind === 'filter') this.#watchFilter(subject.levels, feed);
     else this.#watchGroup(subject.group, feed);
@@ -50,12 +50,12 @@ export class FeedHub {
   }
 
   /** The feed of this id, if it is still open. */
-  find(id: string): Feed | undefined {
+  find(id: string): FeedBuffer | undefined {
     return this.#feeds.get(id);
   }
 
   /** Marks a live message feed as just polled, so that it is not closed as idle. */
-  touch(feed: Feed): void {
+  touch(feed: FeedBuffer): void {
     feed.usedAt = this.#clock.steady();
     this.#feeds.delete(feed.id);
     this.#feeds.set(feed.id, feed);
@@ -95,7 +95,7 @@ export class FeedHub {
   }
 
   /** Adds a message to a feed. Users who are over their share of memory lose their least recently polled feeds' messages. */
-  #add(feed: Feed | undefined, shown: FeedEntry): void {
+  #add(feed: FeedBuffer | undefined, shown: FeedEntry): void {
     if (feed === undefined) return;
     const before = feed.bytes;
     feed.add(shown);
@@ -107,23 +107,23 @@ export class FeedHub {
     }
   }
 
-  #empty(feed: Feed): void {
+  #empty(feed: FeedBuffer): void {
     this.#budget.add(feed.user, -feed.bytes);
     feed.dropAll();
   }
 
-  #watchGroup(group: number, feed: Feed): void {
+  #watchGroup(group: number, feed: FeedBuffer): void {
     this.#byGroup.set(group, feed);
     this.#tellPartitions({ type: 'watch', what: group, on: true });
   }
 
-  #watchFilter(levels: Levels, feed: Feed): void {
+  #watchFilter(levels: Levels, feed: FeedBuffer): void {
     this.#byFilter.set(formatLevels(levels), feed);
     this.#filters.add(levels, feed);
     if (this.#filters.size === 1) this.#tellPartitions({ type: 'watch', what: 'addresses', on: true });
   }
 
-  #close(feed: Feed): void {
+  #close(feed: FeedBuffer): void {
     this.#feeds.delete(feed.id);
     this.#empty(feed);
     const { subject } = feed;

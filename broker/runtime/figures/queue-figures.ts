@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { nameMatcher } from '../../../proto/name-matcher.ts';
-import { isShownTo } from '../../core/catalog/allowed.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import { isShownTo } from '../../core/catalog/resource-access.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { NodeRuntime } from '../node-runtime.ts';

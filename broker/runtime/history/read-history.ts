@@ -1,7 +1,7 @@
 import type { Measure } from '../../../proto/history-spans.ts';
 import type { GroupFold } from '../../core/group/group-fold.ts';
 import { encodeHistory, type PartitionHistory, RecordingFold } from './partition-history.ts';
-import { type Cause, eachRow, type Row, type Series } from './series.ts';
+import { eachRow, type FailureCause, type Series, type StepCounts } from './series.ts';
 
 /** Selects one queue, subscription or topic, or else the whole partition without the `hidden` ones. */
 interface Selection {
@@ -18,7 +18,7 @@ export interface HistoryRead extends Selection, Period {
 /** One partition's share of a history. A step about which nothing is known is null. */
 export interface HistoryPart extends Record<Measure, (number | null)[]> {
   readonly marks: readonly { readonly id: number; readonly at: number; readonly what: string }[];
-  readonly causes: readonly Cause[];
+  readonly causes: readonly FailureCause[];
 }
 
 export const historyOf = (fold: GroupFold | undefined) => (fold instanceof RecordingFold ? fold.history : undefined);
@@ -32,7 +32,7 @@ function countSteps(fold: GroupFold, { total, byId }: PartitionHistory, read: Hi
   const zeros = () => new Array<number>(length + 1).fill(0);
   const sums = { in: zeros(), done: zeros(), failed: zeros(), growth: zeros() };
   const add = (series: Series | undefined, sign: number, inSign = sign) => {
-    const count = (row: Row) => {
+    const count = (row: StepCounts) => {
       const step = row.second < until ? Math.floor((row.second - from) / stepSeconds) : length;
       sums.in[step]! += inSign * row.in;
       sums.done[step]! += sign * row.done;

@@ -6,10 +6,10 @@ import { historySpans } from '../../../proto/history-spans.ts';
 import { VarintReader } from '../../core/group/varint.ts';
 
 /** The counts of one step. `second` is its start since 1970, and `growth` the change of the backlog. */
-export type Row = Record<'second' | 'in' | 'done' | 'failed' | 'growth', number>;
+export type StepCounts = Record<'second' | 'in' | 'done' | 'failed' | 'growth', number>;
 
 /** The failed attempts with one cause. `error` has `#` where their errors differ. */
-export interface Cause {
+export interface FailureCause {
   readonly key: number;
   error: string;
   count: number;
@@ -18,7 +18,7 @@ export interface Cause {
 }
 
 /** The newest row, and the earlier ones as packed numbers. */
-export interface Series extends Row {
+export interface Series extends StepCounts {
   packed: Uint8Array;
   length: number;
   /** The second of the last packed row. */
@@ -27,7 +27,7 @@ export interface Series extends Row {
   oldLength: number;
   oldUntil: number;
   marks: readonly { readonly at: number; readonly what: string }[];
-  causes: readonly Cause[];
+  causes: readonly FailureCause[];
 }
 
 const noBytes = new Uint8Array();
@@ -62,7 +62,7 @@ const toUnsigned = (value: number): number => (value < 0 ? -2 * value - 1 : 2 * 
 const toSigned = (value: number): number => (value % 2 === 0 ? value / 2 : (-1 - value) / 2);
 
 /** Calls `visit` with each row from the second `from` on, oldest first. The row's object is used again. */
-export function eachRow(series: Series, visit: (row: Row) => void, from = 0): void {
+export function eachRow(series: Series, visit: (row: StepCounts) => void, from = 0): void {
   const { packed, length, oldLength, oldUntil } = series;
   const row = { second: from > oldUntil ? oldUntil : 0, in: 0, done: 0, failed: 0, growth: 0 };
   let position = from > oldUntil ? oldLength : 0;
@@ -92,7 +92,7 @@ export function advance(series: Series, second: number): Series {
 
 /** Adds the rows of `other` to a series, with or without their accepted messages. */
 export function addSeries(series: Series, other: Series, withIn: boolean): void {
-  const rows: Row[] = [];
+  const rows: StepCounts[] = [];
   for (const one of [series, other])
     eachRow(one, (row) => rows.push({ ...row, in: withIn || one === series ? row.in : 0 }));
   rows.sort((a, b) => a.second - b.second);
@@ -138,7 +138,7 @@ const scratch = new Uint8Array(
 );
 
 /** Replaces the rows of a series, merged into the steps that their age allows. It leaves room for more rows. */
-function repack(series: Series, now: number, rows: (visit: (row: Row) => void) => void): void {
+function repack(series: Series, now: number, rows: (visit: (row: StepCounts) => void) => void): void {
   const merged = Object.assign(newSeries(0), { packed: scratch });
   rows((row) => {
     const step = tiers.find((tier) => now - row.second < tier.keptSeconds)?.stepSeconds;
@@ -189,7 +189,7 @@ export function addFailure(series: Series, text: string, at: number): void {
   const key = cause?.key ?? crc32(errorPattern(error)) >> 2;
   cause ??= series.causes.find((one) => one.key === key);
   if (cause === undefined || at - cause.lastAt > quietMs) {
-    const weight = ({ count, lastAt }: Cause) => (at - lastAt > quietMs ? 0 : count);
+    const weight = ({ count, lastAt }: FailureCause) => (at - lastAt > quietMs ? 0 : count);
     const others = series.causes.filter((one) => one.key !== key).sort((a, b) => weight(b) - weight(a));
     if (others.every((one) => weight(one) === 0)) addMark(series, 'failing', at);
     cause = { key, error, count: 0, firstAt: at, lastAt: at };

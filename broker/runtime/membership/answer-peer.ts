@@ -2,16 +2,16 @@ import type { PeerAnswer, PeerCall } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Definitions } from '../catalog/definitions.ts';
 import type { SharedCatalog } from '../catalog/shared-catalog.ts';
-import { countOf } from '../count-of.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { NodeHooks } from '../node-hooks.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import { publishInParts } from '../partition/publish-in-parts.ts';
 import type { PartitionQuery } from '../queries/partition-query.ts';
+import { countOf } from '../reply-count.ts';
 import { requireJournalCapacity } from '../store/journal.ts';
 import type { Membership } from './membership.ts';
 import type { NodeDescription } from './node-description.ts';
-import { packReply, type TravellingReply } from './travelling-reply.ts';
+import { type PeerReply, packReply } from './peer-reply.ts';
 
 interface AnsweringNode {
   readonly hooks: NodeHooks;
@@ -76,7 +76,7 @@ async function request(
   runner: QueueRunner,
   input: Extract<PeerCall, { type: 'request' }>['input'],
   signal: AbortSignal,
-): Promise<TravellingReply> {
+): Promise<PeerReply> {
   if (input.type === 'publish') return packReply(await publishInParts(runner, input));
   if (input.type !== 'receive') return packReply(await runner.request(input));
   const { group } = input;

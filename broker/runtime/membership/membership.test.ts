@@ -156,7 +156,7 @@ test('a replica is opened once, even for concurrent callers', async () => {
     boots: ['b'],
     partitions: [],
   } as unknown as StorageIdentity);
-  const both = [membership.hostCatalog(), membership.hostCatalog()];
+  const both = [membership.replicas.openCatalog(), membership.replicas.openCatalog()];
   await settled();
   for (const read of reads) read.resolve(undefined);
   await Promise.all(both);

@@ -1,4 +1,3 @@
-import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import { ControllerDriver } from '../../cluster/controller-driver.ts';
 import type {
@@ -14,14 +13,12 @@ import { assert } from '../../core/assert.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Decision, NodeReport } from '../../core/controller/controller-view.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
-import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import { roomForEntries } from '../../core/replica/room-for-entries.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { ClusterState } from '../events/event-watch.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { Admission, RecordsDistrusted } from '../recovery/admission.ts';
 import { MemberStore } from '../recovery/member-store.ts';
-import { replaceDoubtful } from '../recovery/replace-doubtful.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
 import { type After, pause, withinTime } from '../time/clock.ts';
 import { ClockDoubt, ClockError, type PeerClock, reasonAgainstClock } from '../time/compare-clocks.ts';
@@ -33,6 +30,7 @@ import { missingNodes, wantedCopies } from './missing-nodes.ts';
 import { moveLeader } from './move-leader.ts';
 import { type ClusterDescription, type NodeDescription, nodeReport } from './node-description.ts';
 import { PeerCalls } from './peer-calls.ts';
+import { ReplicaOpener } from './replica-opener.ts';
 import { prepareToRunAlone } from './start-alone.ts';
 
 export interface MembershipOptions extends NodeBasics {
@@ -61,12 +59,13 @@ const clocksAgainMs = 50;
 const readMs = 500;
 
 /**
- * A node's place in its cluster: its session with the coordinator, the replicas that it hosts, and calls to peers. A
- * single node is a cluster of one.
+ * A node's place in its cluster: its session with the coordinator, and what it knows of its peers. A single node is a
+ * cluster of one.
  */
 export class Membership {
   readonly leaders: Leaders;
   readonly calls: PeerCalls;
+  readonly replicas: ReplicaOpener;
   /** The random id of this run of the node. */
   process = '';
   /** Whether the coordinator answers. */
@@ -81,8 +80,6 @@ export class Membership {
   #isClosed = false;
   readonly #options: MembershipOptions;
   readonly #connected = new Set<string>();
-  /** Partitions whose replica is being opened. */
-  readonly #hosting = new Map<number, Promise<void>>();
   #coordinator: Coordinator | undefined;
   #incarnation = '';
   #storageId = '';
@@ -104,6 +101,18 @@ export class Membership {
     this.leaders = new Leaders({ read: (...call) => this.coordinator.read(...call) }, () => clock.steady());
     const isServing = (partition: number) => hosted.runnerOf(partition)?.isServing === true;
     this.calls = new PeerCalls({ name, leaders: this.leaders, network: cluster?.network, after, isServing, answer });
+    this.replicas = new ReplicaOpener({
+      ...options,
+      leaders: this.leaders,
+      calls: this.calls,
+      connected: this.#connected,
+      store: () => this.#store,
+      registration: () => ({ storageId: this.#storageId, incarnation: this.#incarnation }),
+      watch: (partition) => this.coordinator.watch(partition),
+      read: (partition) => this.#read(partition),
+      readAll: () => this.#readAll(),
+      isClosed: () => this.#isClosed,
+    });
   }
 
   get coordinator(): Coordinator {
@@ -209,26 +218,6 @@ export class Membership {
     }
     const reason = reasonAgainstClock(this.#clockLeads);
     if (reason !== undefined) throw new ClockError(reason);
-  }
-
-  async hostCatalog(): Promise<void> {
-    await this.#host(catalogPartition);
-  }
-
-  /** Opens a replica of every partition that is placed on this node. */
-  async hostPlaced(): Promise<void> {
-    let records = await this.#readAll();
-    while (records === undefined && !this.#isClosed) records = await this.#readAll();
-    for (const [partition, versioned] of records ?? []) {
-      const { record } = versioned;
-      this.leaders.heard(partition, versioned);
-      const { name } = this.#options;
-      const isMine = record.replicas.includes(name) || record.target?.includes(name);
-      // A doubtful copy may wait long for a leader, and must not hold up the others.
-      if (isMine && this.#store?.note.doubtful.includes(partition))
-        this.#host(partition).catch(this.#options.onFailure);
-      else if (isMine) await this.#host(partition);
-    }
   }
 
   /** Reads every partition's leader and replicas from the coordinator; undefined after a timeout. */
@@ -390,52 +379,6 @@ export class Membership {
     this.#controller.hear({ type: 'controller', seat: this.#seat }, now);
   }
 
-  /** Opens this node's replica of a partition, once. */
-  #host(partition: number): Promise<void> {
-    // Concurrent callers share one run. A second could delete a suspect replica that the first has just read.
-    const { hosted } = this.#options;
-    if (hosted.runnerOf(partition) !== undefined) return Promise.resolve();
-    let hosting = this.#hosting.get(partition);
-    if (hosting === undefined) {
-      hosting = this.#hostFirst(partition).finally(() => this.#hosting.delete(partition));
-      this.#hosting.set(partition, hosting);
-    }
-    return hosting;
-  }
-
-  async #hostFirst(partition: number): Promise<void> {
-    const { hosted, name, storage } = this.#options;
-    const store = this.#store;
-    if (store?.note.doubtful.includes(partition)) {
-      const read = () => this.#read(partition);
-      await replaceDoubtful(partition, {
-        ...this.#options,
-        store,
-        calls: this.calls,
-        read,
-        isClosed: () => this.#isClosed,
-      });
-      if (this.#isClosed) return;
-    }
-    const state = await storage.readState(partition);
-    const identity: ReplicaIdentity = {
-      node: name,
-      storageId: this.#storageId,
-      incarnation: this.#incarnation,
-      isObserver: partition === catalogPartition,
-      announcesCommits: partition === catalogPartition,
-    };
-    await hosted.host(partition, identity, state);
-    const runner = hosted.runnerOf(partition)!;
-    if (state !== undefined) runner.log.committedBefore = store?.committed(state) ?? 0;
-    // The new runner has missed the earlier events, so it gets the current state.
-    runner.tellReplica({ type: 'registered', incarnation: this.#incarnation });
-    for (const node of this.#connected) runner.tellReplica({ type: 'connected', node });
-    this.coordinator.watch(partition);
-    const known = this.leaders.record(partition);
-    if (known !== undefined) runner.tellReplica({ type: 'record', versioned: known, isCurrent: false });
-  }
-
   #read(partition: number): Promise<VersionedRecord | undefined> {
     return withinTime<VersionedRecord | undefined>(this.#options.after, readMs, (answer) =>
       this.coordinator.read(partition, true, answer),
@@ -468,7 +411,7 @@ export class Membership {
         );
         break;
       case 'placement':
-        if (this.#cluster !== undefined) this.hostPlaced().catch(onFailure);
+        if (this.#cluster !== undefined) this.replicas.openPlaced().catch(onFailure);
         break;
       case 'nodes':
         this.#nodes = event.nodes;

@@ -2,7 +2,8 @@ import { Entry } from '../../../proto/log-messages.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import type { StorageAdapter, StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { ClusterRecord as SharedCluster } from '../../cluster/coordinator.ts';
-import { CatalogFold, type ClusterRecord } from '../../core/catalog/catalog-fold.ts';
+import type { ClusterIdentity } from '../../core/catalog/catalog-contents.ts';
+import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { PartitionLog } from '../../core/log/partition-log.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import { storedLog } from '../store/stored-rows.ts';
@@ -13,7 +14,7 @@ const readLimit = { rows: 1_000, bytes: 4 * 1024 * 1024 };
 export async function storedCluster(
   storage: StorageAdapter,
   { partitions }: StorageIdentity,
-): Promise<ClusterRecord | undefined> {
+): Promise<ClusterIdentity | undefined> {
   const state = partitions.find(({ partition }) => partition === catalogPartition);
   if (state === undefined) return undefined;
   const checkpoint = await storage.loadCheckpoint(catalogPartition, 'newest');

@@ -15,6 +15,7 @@ import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { EffectOf, ReplicaEffect, ReplicaInput } from '../../core/replica/replica-input.ts';
 import { type ReplicaIdentity, ReplicaMachine } from '../../core/replica/replica-machine.ts';
 import { replicaSettings } from '../../core/replica/replica-settings.ts';
+import { ReplicaTrouble } from '../store/store-loss.ts';
 import { GatheredSends } from './gathered-sends.ts';
 import { type ReadEffect, readCached, readStored } from './leader-reads.ts';
 import { LogStore } from './log-store.ts';
@@ -470,15 +471,4 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
 
 function isIntact({ entries, crcs }: RowBatch): boolean {
   return entries.every((entry, index) => crc32(entry) === crcs[index]);
-}
-
-/** The error with which a replica stops its node: its store has lost entries, or contradicts the cluster. */
-export class ReplicaTrouble extends Error {
-  override readonly name = 'ReplicaTrouble';
-  readonly kind: 'rotateStorage' | 'quarantine';
-
-  constructor(kind: 'rotateStorage' | 'quarantine', partition: number, reason: string) {
-    super(`Partition ${partition}: ${reason}.`);
-    this.kind = kind;
-  }
 }

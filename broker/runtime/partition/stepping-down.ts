@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { leasesFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
-import { countOf } from '../count-of.ts';
+import { countOf } from '../reply-count.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { HostedPartitions } from './hosted-partitions.ts';
 import type { QueueRunner } from './partition-runner.ts';

@@ -1,6 +1,6 @@
 import { streamOfEntry } from '../../../proto/encode-entries.ts';
 import { Entry, type ISettled, Outcome } from '../../../proto/log-messages.ts';
-import { droppedReasons, listsMessage } from './event-of.ts';
+import { droppedReasons, listsMessage } from './message-event.ts';
 import type { MessageEnd } from './partition-query.ts';
 import { firstKept, type QuerySource, readEntries } from './query-source.ts';
 

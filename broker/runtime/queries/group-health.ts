@@ -1,7 +1,7 @@
 // The data that a partition's leader supplies for health verdicts.
 import { isSqsConsumer } from '../../../proto/sqs-workers.ts';
 import { fullness, type Health, type Symptoms } from '../../../proto/verdict.ts';
-import type { Lease } from '../../core/dispatch/group-dispatcher.ts';
+import type { Lease } from '../../core/dispatch/lease.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { needsDeadTo } from '../../core/group/moved-letters.ts';
 import type { Meters } from '../../core/partition/activity.ts';

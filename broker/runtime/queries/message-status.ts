@@ -3,8 +3,8 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { type GroupFold, messageSize } from '../../core/group/group-fold.ts';
 import { keyOrderOf } from './browse-group.ts';
-import { droppedReasons, eventOf } from './event-of.ts';
 import { matchesFrom } from './find-matches.ts';
+import { droppedReasons, eventOf } from './message-event.ts';
 import type { Answers, MessageEvent, MessageState, QueryOf, StatusInGroup } from './partition-query.ts';
 import { firstKept, groupIn, type QuerySource, readDeadLetterCauses, readEntries } from './query-source.ts';
 

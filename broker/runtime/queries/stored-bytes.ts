@@ -1,6 +1,6 @@
 import type { IRetainedBlock } from '../../../proto/log-messages.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
-import type { Identity } from '../../core/group/group-definition.ts';
+import type { DefinitionIdentity } from '../../core/group/group-definition.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
 import { type Payer, payerKey, payingPublisher } from '../../core/partition/over-quota.ts';
 import { activeGroups } from './partition-counts.ts';
@@ -45,7 +45,12 @@ async function storedParts(source: QuerySource): Promise<StoredPart[]> {
     retained: new Map(),
     sessions: new Map(),
   };
-  const add = (definition: Pick<Identity, 'id' | 'owner'>, stored: StoredKind, size: number, count: number) => {
+  const add = (
+    definition: Pick<DefinitionIdentity, 'id' | 'owner'>,
+    stored: StoredKind,
+    size: number,
+    count: number,
+  ) => {
     const payer = payerKey(definition);
     const own = { id: definition.id, bytes: size + count * messageOverheadBytes };
     const part = parts[stored].get(payer) ?? { payer, stored, bytes: 0, largest: own };
@@ -65,9 +70,9 @@ async function storedParts(source: QuerySource): Promise<StoredPart[]> {
 }
 
 /** Sums each topic's retained messages that are older than its retention, with their overhead. */
-async function olderRetainedBytes(source: QuerySource): Promise<[payer: Identity, bytes: number][]> {
+async function olderRetainedBytes(source: QuerySource): Promise<[payer: DefinitionIdentity, bytes: number][]> {
   const { topics, retained } = source.log.fold;
-  const parts: [Identity, number][] = [];
+  const parts: [DefinitionIdentity, number][] = [];
   let readBytes = 0;
   for (const block of [...retained.parts.values()]) {
     const topic = topics.get(block.topic!);
@@ -100,7 +105,7 @@ function sizesOf(trimmed: number, offsets: number[], byOffset: ReadonlyMap<numbe
 }
 
 /** Sums a block's sizes for its topic, or for each publisher who pays in place of the topic's owner. */
-function partsOf(topic: Identity, known: KnownSizes | undefined): [Identity, number][] {
+function partsOf(topic: DefinitionIdentity, known: KnownSizes | undefined): [DefinitionIdentity, number][] {
   const sumOf = (sizes: readonly number[] = []) => sizes.reduce((sum, size) => sum + size, 0);
   if (topic.owner !== '' || known?.publishers === undefined) return [[topic, sumOf(known?.sizes)]];
   const byPublisher = Map.groupBy(known.sizes, (_, at) => known.publishers![at] ?? '');

@@ -17,7 +17,7 @@ import { isRestored, type MemberNote, newestRecords } from '../../core/recovery/
 import type { StoreReport } from '../../core/recovery/store-report.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { reasonForNewStorageId } from '../../core/replica/store-identity.ts';
-import { Coalesced } from '../coalesced.ts';
+import { CoalescedTask } from '../coalesced-task.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
 import { ignoreFullDisk } from '../store/journal.ts';
@@ -79,8 +79,8 @@ export class Admission {
   isStamped = false;
   readonly #tools: AdmissionTools;
   readonly #store: MemberStore;
-  readonly #looking = new Coalesced(() => this.#lookWhileRunning());
-  readonly #stamping = new Coalesced(() => this.#stamp());
+  readonly #looking = new CoalescedTask(() => this.#lookWhileRunning());
+  readonly #stamping = new CoalescedTask(() => this.#stamp());
   #stage: 'waiting' | 'admitted' | 'joined' | 'closed' = 'waiting';
   /** The report of the whole store. It is made once, because a waiting node changes nothing. */
   #report: StoreReport | undefined;

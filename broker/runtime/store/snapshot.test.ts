@@ -12,9 +12,9 @@ test('a store filled from snapshots holds what the first one held: every retaine
   const original = await withRuntime(
     async (rig) => {
       await makeHistory(rig);
-      await rig.runtime.withSnapshot(0, (chunks) => installSnapshot(copy, 0, chunks));
+      await installSnapshot(copy, 0, rig.runtime.snapshot(0));
       for (const { partition } of rig.runtime.queueRunners) {
-        await rig.runtime.withSnapshot(partition, (chunks) => installSnapshot(copy, partition, chunks));
+        await installSnapshot(copy, partition, rig.runtime.snapshot(partition));
       }
       assert.ok(
         rig.runtime.queueRunners.some(({ log }) => log.floor > 50),
@@ -40,7 +40,7 @@ test('a snapshot that lacks one retained row is refused, and the partition stays
         for await (const chunk of chunks) yield chunk.type === 'rows' ? { ...chunk, rows: chunk.rows.slice(1) } : chunk;
       }
       try {
-        await rig.runtime.withSnapshot(partition, (chunks) => installSnapshot(copy, partition, withoutOneRow(chunks)));
+        await installSnapshot(copy, partition, withoutOneRow(rig.runtime.snapshot(partition)));
         assert.unreachable();
       } catch (error) {
         assert.instance(error, StorageError);
@@ -66,8 +66,7 @@ test('an interrupted snapshot leaves the partition empty, and a later one is ins
       const copy = new MemoryStorageAdapter();
       await copy.open();
       const partition = rig.runtime.queueRunners.find(({ log }) => log.fold.liveTotal > 5)!.partition;
-      const take = (count: number) =>
-        rig.runtime.withSnapshot(partition, (chunks) => takeSnapshot(copy, partition, brokenOff(chunks, count)));
+      const take = (count: number) => takeSnapshot(copy, partition, brokenOff(rig.runtime.snapshot(partition), count));
       const whole = await take(Number.POSITIVE_INFINITY);
       assert.ok(whole.end > 50);
       for (const count of [0, 1, 2, 3]) {

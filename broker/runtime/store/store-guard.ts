@@ -186,7 +186,7 @@ async function unlessMissing<T>(work: Promise<T>): Promise<T | undefined> {
 }
 
 /** The node's record of its store, kept in `store.json` because the store itself may be lost or damaged. */
-export interface StoreNote {
+export interface StoreFileRecord {
   /** The location of the store. */
   readonly place: string | undefined;
   /** The id of the store's cluster. A single node has one too. Undefined if no node has served from the store. */
@@ -197,7 +197,7 @@ export interface StoreNote {
   readonly hasFailedInCluster?: boolean;
 }
 
-export interface FoundNote extends StoreNote {
+export interface FoundNote extends StoreFileRecord {
   readonly writtenAt: Date;
   /**
    * The code that the operator passes to `--accept-storage` to start on a suspect store. It changes with each recorded
@@ -220,7 +220,7 @@ async function readStoreNote(data: string): Promise<FoundNote | undefined> {
   return { writtenAt, ...(parse(text) ?? unreadable(path, writtenAt)) };
 }
 
-type Written = StoreNote & Pick<FoundNote, 'code'>;
+type Written = StoreFileRecord & Pick<FoundNote, 'code'>;
 
 function parse(text: string): Written | undefined {
   try {
@@ -241,7 +241,7 @@ const unreadable = (path: string, writtenAt: Date): Written => ({
 /**
  * Saves the store's cluster id and failure in `store.json`, atomically. If a sync fails it still writes, then rejects.
  */
-async function writeStoreNote(data: string, note: StoreNote): Promise<void> {
+async function writeStoreNote(data: string, note: StoreFileRecord): Promise<void> {
   const failures: unknown[] = [];
   const sync = (file: FileHandle) => file.sync().catch((error) => failures.push(error));
   const draft = `${pathOf(data)}.new`;

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import type { PeerCall } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { decodeCall, encodeCall } from '../../replication/call-codec.ts';
-import { Malformed } from '../../replication/malformed.ts';
+import { Malformed } from '../../replication/malformed-input.ts';
 import { partitionRequest, peerCall } from '../../replication/test/peer-arbitraries.ts';
 import { answerPeer } from '../../runtime/membership/answer-peer.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';

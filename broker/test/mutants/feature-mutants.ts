@@ -71,7 +71,7 @@ export const featureMutants: readonly Mutant[] = [
   {
     name: 'webhooks: the signature does not cover the body',
     find: '.update(body).digest(',
-    file: 'webhooks/',
+    file: 'webhook-security/',
     replace: '.digest(',
     killer: { test: 'webhooks/request-headers.test' },
   },

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Actor } from '../../core/catalog/may.ts';
-import type { Source } from '../../listeners/mqtt/outbox.ts';
+import type { MessageSupplier } from '../../listeners/mqtt/outbox.ts';
 import { type PumpedClient, SessionPump } from '../../listeners/mqtt/session-pump.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
@@ -41,7 +41,7 @@ class Cluster {
   /** Connects a persistent session. It acks nothing by itself. */
   async connect() {
     const device = { payloads: [] as string[], ends: [] as string[], acks: [] as (() => void)[] };
-    const owners: Source[] = [];
+    const owners: MessageSupplier[] = [];
     const outbox: PumpedClient['outbox'] = {
       inFlight: 0,
       inFlightMax: 100,

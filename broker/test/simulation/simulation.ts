@@ -1,7 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
-import { ReplicaTrouble } from '../../runtime/partition/partition-runner.ts';
 import { RecordsDistrusted } from '../../runtime/recovery/admission.ts';
+import { ReplicaTrouble } from '../../runtime/store/store-loss.ts';
 import { ModelCoordinator } from '../replication/model-coordinator.ts';
 import { ModelNetwork } from '../replication/model-network.ts';
 import { auditCluster } from './checks/audit-cluster.ts';

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { buildConnector } from 'undici/index.js';
-import { callSocket } from '../../../proto/call-socket.ts';
+import { acceptKeyOf, callSocket } from '../../../proto/call-socket.ts';
 import { CallSocket } from './call-socket.ts';
 import { userAgent } from './http-exchange.ts';
 
@@ -65,7 +65,7 @@ function requestOf({ host, pathname }: URL, key: string, token: string): string 
 /** Checks the answer to an upgrade, as section 4.1 of RFC 6455 demands. */
 function isGranted(answer: string, key: string): boolean {
   const header = (name: string) => new RegExp(`^${name}:(.*)`, 'im').exec(answer)?.[1]?.trim();
-  const accept = createHash('sha1').update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`).digest('base64');
+  const accept = acceptKeyOf(key, createHash);
   return (
     /^HTTP\/1\.1 101\b/.test(answer) &&
     header('upgrade')?.toLowerCase() === 'websocket' &&

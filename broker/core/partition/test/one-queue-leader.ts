@@ -1,6 +1,6 @@
 import type { IRetry } from '../../../../proto/log-messages.ts';
 import { hashText } from '../../../../proto/partition-hash.ts';
-import type { Grant } from '../../dispatch/group-dispatcher.ts';
+import type { Grant } from '../../dispatch/lease.ts';
 import { defaultGroupOptions, type GroupOptions } from '../../group/group-options.ts';
 import type { PartitionSizes } from '../leader-state.ts';
 import type { PublishMessage, ReplyValue, SettleAction } from '../partition-input.ts';

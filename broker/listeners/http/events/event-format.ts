@@ -1,8 +1,8 @@
 import { errorCatalogue } from '../../../../proto/error-catalogue.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import type { ListenerContext } from '../../listener.ts';
-import type { Failure } from '../error-responses.ts';
-import type { clientGone, EndReason } from '../waiting-calls.ts';
+import type { CallFailure } from '../error-responses.ts';
+import type { clientGone, PollEndReason } from '../waiting-calls.ts';
 
 /**
  * Response headers for server-sent events. They turn off proxy buffering, and connection reuse so that no request
@@ -12,16 +12,16 @@ export const streamHeaders = { 'content-type': 'text/event-stream', connection: 
 
 export const heartbeat = ':\n\n';
 
-export const endEvent = (error: Failure): string => `event: end\ndata: ${JSON.stringify(error)}\n\n`;
+export const endEvent = (error: CallFailure): string => `event: end\ndata: ${JSON.stringify(error)}\n\n`;
 
 /** Converts the reason why a stream ended to an error for its reader. An unexpected error is logged with `source`. */
-export function failureOf(reason: unknown, log: ListenerContext['log'], source: object): Failure {
+export function failureOf(reason: unknown, log: ListenerContext['log'], source: object): CallFailure {
   if (reason instanceof BrokerError) {
     const { code, detail, retryAfterMs } = reason;
     return { code, detail: detail ?? errorCatalogue[code].sentence, retryAfterMs };
   }
   if (typeof reason === 'string') {
-    const code = reason as Exclude<EndReason, typeof clientGone>;
+    const code = reason as Exclude<PollEndReason, typeof clientGone>;
     return { code, detail: errorCatalogue[code].sentence };
   }
   log.error({ err: reason, ...source }, 'an event stream failed');

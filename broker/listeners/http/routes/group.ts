@@ -15,7 +15,7 @@ import { withInstants } from '../instant.ts';
 import { messageLimit } from '../list-query.ts';
 import { consumerOf, type ReceiveCall, receive, settle } from '../message-calls.ts';
 import { browsePageJson } from '../message-json.ts';
-import type { HttpEdge, Route } from '../request-handling.ts';
+import type { HttpEdge, RestRoute } from '../request-handling.ts';
 
 /** The names with which each shared REST route is generated twice: for queues and for subscriptions. */
 const groupKinds = [
@@ -41,7 +41,7 @@ const Events = Type.String({
 export const groupRoutes = [consumerRoutes, messageRoutes, deliveryRoutes].flatMap((of) => groupKinds.flatMap(of));
 
 /** The routes that consumers use. */
-function consumerRoutes({ noun, Noun, tag }: GroupKind): Route[] {
+function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   const route = routesOf(tag);
   return [
     route(`POST /v1/${tag}/:name/receive`, `receiveFrom${Noun}`, {
@@ -93,7 +93,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): Route[] {
 }
 
 /** The routes that browse, drop and redrive stored messages. */
-function messageRoutes({ noun, Noun, tag }: GroupKind): Route[] {
+function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   const route = routesOf(tag);
   const owner = `the owner of the ${noun} or an admin`;
   const busy: ErrorCode[] = noun === 'queue' ? ['limit_reached'] : ['limit_reached', 'seek_in_progress'];
@@ -152,7 +152,7 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): Route[] {
 }
 
 /** The routes that list consumers, and pause and resume delivery. */
-function deliveryRoutes({ noun, Noun, tag }: GroupKind): Route[] {
+function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   const route = routesOf(tag);
   const owner = `the owner of the ${noun} or an admin`;
   return [

@@ -6,7 +6,7 @@ import type { ScheduleMessage, ScheduleView } from '../../../router/schedules/sc
 import { routesOf } from '../describe-route.ts';
 import { toInstant, withInstants } from '../instant.ts';
 import { toListQuery } from '../list-query.ts';
-import { type IncomingMessage, toOutgoing } from '../outgoing-messages.ts';
+import { type BodyMessage, toOutgoing } from '../outgoing-messages.ts';
 
 const route = routesOf('schedules');
 const fullErrors = ['queue_full', 'limit_reached', 'quota_exceeded'] as const;
@@ -100,7 +100,7 @@ export const scheduleRoutes = [
 /** Checks and converts a schedule's message by the rules of a send. */
 function toMessage({ delayMs, ...json }: schemas.ScheduleMessage): ScheduleMessage {
   try {
-    return { ...toOutgoing([json as IncomingMessage], { target: { queue: '' }, now: 0 })[0]!, delayMs };
+    return { ...toOutgoing([json as BodyMessage], { target: { queue: '' }, now: 0 })[0]!, delayMs };
   } catch (error) {
     if (!(error instanceof InvalidFields)) throw error;
     throw new InvalidFields(error.issues.map((one) => ({ ...one, path: one.path.replace('messages/0', 'message') })));

@@ -7,7 +7,7 @@ import {
   type Publish,
   packetTypes,
   propertyTable,
-  type Reason,
+  type ReasonName,
   reasons,
   type Version,
 } from './packet.ts';
@@ -59,12 +59,12 @@ function packet(type: PacketType, ...parts: Buffer[]): Buffer {
 }
 
 /** The last fields of an MQTT 5 ack or DISCONNECT. */
-function reasonFields(reason: Reason, reasonString: string | undefined): Buffer[] {
+function reasonFields(reason: ReasonName, reasonString: string | undefined): Buffer[] {
   return [integer(reasons[reason], 1), reasonString === undefined ? noBytes : encodeProperties(5, { reasonString })];
 }
 
 /** The CONNACK return codes of MQTT 3. Every other reason becomes 3, "server unavailable". */
-const returnCodes: { readonly [Name in Reason]?: number } = {
+const returnCodes: { readonly [Name in ReasonName]?: number } = {
   success: 0,
   unsupportedProtocolVersion: 1,
   clientIdentifierNotValid: 2,
@@ -75,7 +75,7 @@ const returnCodes: { readonly [Name in Reason]?: number } = {
 
 export function encodeConnack(
   version: Version,
-  reason: Reason,
+  reason: ReasonName,
   sessionPresent: boolean,
   properties: Properties,
 ): Buffer {
@@ -118,7 +118,7 @@ export function encodeAck(type: Ack['type'], packetId: number): Buffer {
 }
 
 /** Encodes the ack of a refused PUBLISH. Only MQTT 5 has one. */
-export function encodeRefusal(type: Ack['type'], packetId: number, reason: Reason, reasonString?: string): Buffer {
+export function encodeRefusal(type: Ack['type'], packetId: number, reason: ReasonName, reasonString?: string): Buffer {
   return packet(type, integer(packetId, 2), ...reasonFields(reason, reasonString));
 }
 
@@ -138,7 +138,7 @@ export function encodeUnsuback(version: Version, packetId: number, codes: readon
 }
 
 /** Encodes a DISCONNECT. Only MQTT 5 lets a server send one. */
-export function encodeDisconnect(reason: Reason, reasonString?: string): Buffer {
+export function encodeDisconnect(reason: ReasonName, reasonString?: string): Buffer {
   return packet('disconnect', ...reasonFields(reason, reasonString));
 }
 

@@ -53,14 +53,14 @@ export const reasons = {
   payloadFormatInvalid: 0x99,
   connectionRateExceeded: 0x9f,
 } as const;
-export type Reason = keyof typeof reasons;
+export type ReasonName = keyof typeof reasons;
 
 /** A refusal that has an MQTT reason code. The message is a sentence for people. */
 export class MqttError extends Error {
   override readonly name = 'MqttError';
-  readonly reason: Reason;
+  readonly reason: ReasonName;
 
-  constructor(reason: Reason, message: string) {
+  constructor(reason: ReasonName, message: string) {
     super(message);
     this.reason = reason;
   }

@@ -25,11 +25,7 @@ export async function auditStandalone(simulation: AuditedCluster, random: Random
     if (!(await simulation.wait('a start', node.start()))) ledger.report('stuck', 'the node does not start');
   };
   // A snapshot prunes all garbage first. A stop would leave it to the next run.
-  const prune = () =>
-    simulation.wait(
-      'pruning',
-      node.runtime!.withSnapshot(catalogPartition, async () => {}),
-    );
+  const prune = () => simulation.wait('pruning', takeFirstChunk(node.runtime!.snapshot(catalogPartition)));
   const stop = [prune, () => stopAndAuditRows(simulation, node)];
   const move = () => {
     simulation.count('move');
@@ -43,6 +39,11 @@ export async function auditStandalone(simulation: AuditedCluster, random: Random
     [prune, () => auditStore(simulation, node), () => ledger.checkLog()],
   ];
   for (const step of steps.flat()) if (ledger.anomalies.length === 0) await step();
+}
+
+async function takeFirstChunk(chunks: AsyncGenerator<unknown>): Promise<void> {
+  await chunks.next();
+  await chunks.return(undefined);
 }
 
 async function stopAndAuditRows(simulation: AuditedCluster, node: SimulatedNode): Promise<void> {
@@ -60,7 +61,7 @@ async function moveToNewStore(node: SimulatedNode): Promise<void> {
   const store = new MemoryStorageAdapter();
   await store.open();
   for (const { partition } of [runtime.catalog, ...runtime.queueRunners]) {
-    await runtime.withSnapshot(partition, (chunks) => installSnapshot(store, partition, chunks));
+    await installSnapshot(store, partition, runtime.snapshot(partition));
   }
   node.crash();
   // Reopening the store reports where the snapshots end.

@@ -1,4 +1,4 @@
-import type { AckStep, Source } from '../../../listeners/mqtt/outbox.ts';
+import type { AckStep, MessageSupplier } from '../../../listeners/mqtt/outbox.ts';
 import type { Publication, Sending } from '../../../listeners/mqtt/publication.ts';
 import { SessionPump } from '../../../listeners/mqtt/session-pump.ts';
 import type { StoredMessage } from '../../../router/messages/message-types.ts';
@@ -28,8 +28,8 @@ export class DeviceConnection {
   readonly #boot: number;
   readonly #random: Random;
   readonly #receiver: Receiver;
-  readonly #sources: Source[] = [];
-  readonly #owners = new Map<number, Source>();
+  readonly #sources: MessageSupplier[] = [];
+  readonly #owners = new Map<number, MessageSupplier>();
   #pump: SessionPump | undefined;
   #isCut = false;
   #isClosed = false;
@@ -110,12 +110,12 @@ export class DeviceConnection {
     return true;
   }
 
-  addSource(source: Source): void {
+  addSource(source: MessageSupplier): void {
     this.#sources.push(source);
   }
 
   /** Takes the lowest free packet id, so that an id which is freed too early collides at once. */
-  reserve(source: Source, stored?: number): number {
+  reserve(source: MessageSupplier, stored?: number): number {
     let packetId = stored ?? 1;
     while (this.#owners.has(packetId)) packetId += 1;
     if (stored && packetId !== stored) this.#world.ledger.report('doubled', `packet id ${stored} is stored twice`);

@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
-import type { OutgoingMessage, SendIdentity, SendResult } from '../../../router/messages/message-types.ts';
+import type { MessageToSend, SendIdentity, SendResult } from '../../../router/messages/message-types.ts';
 import type { Random } from '../random.ts';
 import {
   AnswerLost,
@@ -31,7 +31,7 @@ export type TakeAim = (random: Random) => Aim;
 interface Outgoing {
   readonly text: string;
   readonly aim: Aim;
-  readonly message: OutgoingMessage;
+  readonly message: MessageToSend;
   readonly removals: number;
   readonly mustExist: boolean;
 }

@@ -1,9 +1,4 @@
-import type {
-  OutgoingMessage,
-  SendIdentity,
-  SendResult,
-  SettleResult,
-} from '../../../router/messages/message-types.ts';
+import type { MessageToSend, SendIdentity, SendResult, SettleResult } from '../../../router/messages/message-types.ts';
 import type { Router } from '../../../router/router.ts';
 import { Random } from '../random.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
@@ -18,7 +13,7 @@ interface Numbered {
   /** Position among the messages sent to the queue, from 1. */
   readonly number: number;
   readonly text: string;
-  readonly message: OutgoingMessage;
+  readonly message: MessageToSend;
 }
 
 interface Batch {
@@ -226,7 +221,7 @@ export class ScenarioClient {
   }
 }
 
-function messageOf(queue: string, text: string, sequence: number | undefined): OutgoingMessage {
+function messageOf(queue: string, text: string, sequence: number | undefined): MessageToSend {
   const payload = new TextEncoder().encode(text);
   return { queue, payload, contentType: 'text/plain', headers: [], key: '', dueAt: 0, sequence };
 }

@@ -1,13 +1,13 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { Feed, type FeedEntry, feedEntry } from './feed.ts';
+import { FeedBuffer, type FeedEntry, feedEntry } from './feed-buffer.ts';
 
-const newFeed = () => new Feed('id', 'ann', { kind: 'queue', name: 'q', group: 1 });
+const newFeed = () => new FeedBuffer('id', 'ann', { kind: 'queue', name: 'q', group: 1 });
 const entry = (offset: number, bytes = 0): FeedEntry =>
   feedEntry(1, offset, { message: { stream: 1, payload: new Uint8Array(bytes) } });
 
-function filled(count: number, bytes = 0): Feed {
+function filled(count: number, bytes = 0): FeedBuffer {
   const feed = newFeed();
   for (let offset = 0; offset < count; offset++) feed.add(entry(offset, bytes));
   return feed;

@@ -1,5 +1,5 @@
 /** Runs a task for many callers, one run at a time. Callers that arrive during a run share the next one. */
-export class Coalesced<T> {
+export class CoalescedTask<T> {
   readonly #work: () => Promise<T>;
   #running: Promise<unknown> | undefined;
   #next: Promise<T> | undefined;

@@ -1,6 +1,6 @@
 import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { BrokerError } from '../broker-error.ts';
-import type { LeaseHolder } from '../dispatch/group-dispatcher.ts';
+import type { LeaseHolder } from '../dispatch/lease.ts';
 import { shareOwner } from '../group/group-definition.ts';
 import { topicOfFilter } from '../routing/filter.ts';
 import type { CatalogFold } from './catalog-fold.ts';

@@ -22,7 +22,7 @@ const failedAt = new WeakMap<PartitionPort, number>();
 const unavailableCodes = ['partition_unavailable', 'outcome_unknown', 'shutting_down', 'storage_failed'];
 
 /** Collects statistics from partition leaders for one request, and tolerates partitions that do not answer. */
-export class Survey {
+export class LeaderSurvey {
   /** The partitions that did not answer. They are not asked again. */
   readonly missing = new Set<PartitionPort>();
   /** The time range for which the request wants per-second message counts, if any. */

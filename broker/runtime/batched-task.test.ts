@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Batched } from './batched.ts';
+import { BatchedTask } from './batched-task.ts';
 
 const nextTurn = () => new Promise(setImmediate);
 
@@ -20,7 +20,7 @@ function heldBatches() {
     else running.reject(error);
     await nextTurn();
   };
-  return { batched: new Batched(work, { itemsMax: 3, bytesMax: 10, defer: queueMicrotask }), batches, finish };
+  return { batched: new BatchedTask(work, { itemsMax: 3, bytesMax: 10, defer: queueMicrotask }), batches, finish };
 }
 
 test('items that arrive during a run share the next batch, and each gets its own result', async () => {

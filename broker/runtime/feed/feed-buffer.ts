@@ -28,7 +28,7 @@ export function feedEntry(partition: number, offset: number, entry: IEntry): Fee
   return { partition, offset, entry: { ...entry, message }, bytes: messageSize(message) + overheadBytes };
 }
 
-export interface FeedPage {
+export interface BufferedPage {
   readonly entries: readonly FeedEntry[];
   /** The position in the live feed from which the reader's next poll continues. */
   readonly next: number;
@@ -40,7 +40,7 @@ export interface FeedPage {
  * A ring buffer of the newest messages of one queue, subscription or filter, for clients that watch it live. Each
  * reader keeps its own position, so it can repeat a poll and can tell how many messages it missed.
  */
-export class Feed {
+export class FeedBuffer {
   readonly id: string;
   /** The user who opened the feed. */
   readonly user: string;
@@ -91,7 +91,7 @@ export class Feed {
     while (this.#first < this.end) this.#dropFirst();
   }
 
-  read(position: number): FeedPage {
+  read(position: number): BufferedPage {
     const from = Math.max(position, this.#first);
     const start = this.#head + from - this.#first;
     const entries = this.#entries.slice(start, start + limits.feedPageMax);

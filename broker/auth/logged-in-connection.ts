@@ -6,7 +6,7 @@ import type { Throttle } from './throttle.ts';
 
 /** The state and checks that all connections of a node share. */
 export interface ConnectionHost {
-  readonly open: Set<Connection>;
+  readonly open: Set<LoggedInConnection>;
   /** The users' rate limit, if the node has one. */
   readonly calls: Throttle | undefined;
   /** Returns why a log-in has ended, or undefined while it is valid. */
@@ -20,7 +20,7 @@ const closed = new BrokerError('unauthenticated', { detail: 'The session is clos
  * The log-in of a long-lived connection, which needs no refresh. It ends when the user is disabled, or when the
  * password, session or service token used to log in stops being valid.
  */
-export class Connection {
+export class LoggedInConnection {
   readonly #host: ConnectionHost;
   readonly #claims: AccessClaims;
   readonly #ended = new AbortController();

@@ -1,26 +1,26 @@
 import { encodeEach } from '../../../proto/encode-entries.ts';
 import { Message } from '../../../proto/log-messages.ts';
-import type { Grant } from '../../core/dispatch/group-dispatcher.ts';
+import type { Grant } from '../../core/dispatch/lease.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 
-interface TravellingGrant extends Omit<Grant, 'message'> {
+interface EncodedGrant extends Omit<Grant, 'message'> {
   /** The message, encoded as in the log. */
   readonly message: Uint8Array;
 }
 
 /** A partition's reply in the form that is sent to another node: plain data, with received messages encoded. */
-export type TravellingReply =
+export type PeerReply =
   | Exclude<ReplyValue, { type: 'received' }>
-  | { readonly type: 'received'; readonly grants: readonly TravellingGrant[] };
+  | { readonly type: 'received'; readonly grants: readonly EncodedGrant[] };
 
-export function packReply(value: ReplyValue): TravellingReply {
+export function packReply(value: ReplyValue): PeerReply {
   if (value.type !== 'received') return value;
   const messages = encodeEach(value.grants, ({ message }, writer) => Message.encode(message, writer));
   const grants = value.grants.map((grant, index) => ({ ...grant, message: messages[index]! }));
   return { type: 'received', grants };
 }
 
-export function unpackReply(value: TravellingReply): ReplyValue {
+export function unpackReply(value: PeerReply): ReplyValue {
   if (value.type !== 'received') return value;
   return {
     type: 'received',

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type IEntry, Outcome, PurgeScope } from '../../../proto/log-messages.ts';
-import { eventOf } from './event-of.ts';
+import { eventOf } from './message-event.ts';
 
 const message = { group: 1, offset: 5 };
 const typeOf = (entry: IEntry, before: Parameters<typeof eventOf>[3]) => eventOf(entry, 9, message, before)?.type;

@@ -1,14 +1,14 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../test/rig/wait-until.ts';
-import { Watched } from './watched.ts';
+import { WatchedRead } from './watched-read.ts';
 
-/** A `Watched` whose reads finish only when the test lets them. */
+/** A `WatchedRead` whose reads finish only when the test lets them. */
 function rig() {
   const reads: PromiseWithResolvers<void>[] = [];
   const failures: unknown[] = [];
   let changed: (() => void) | undefined;
-  const watched = new Watched(
+  const watched = new WatchedRead(
     (onChange) => {
       changed = onChange;
       const read = Promise.withResolvers<void>();

@@ -1,12 +1,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Coalesced } from './coalesced.ts';
+import { CoalescedTask } from './coalesced-task.ts';
 import { settled } from './test/runner-rig.ts';
 
 /** A task whose runs end when the test says so. */
 class Runs {
   readonly ends: PromiseWithResolvers<number>[] = [];
-  readonly work = new Coalesced(() => {
+  readonly work = new CoalescedTask(() => {
     const end = Promise.withResolvers<number>();
     this.ends.push(end);
     return end.promise;

@@ -10,7 +10,7 @@ interface BatchRules {
 const defaultRules: BatchRules = { itemsMax: 1_000, bytesMax: 4 * 1024 * 1024, defer: (run) => queueMicrotask(run) };
 
 /** Runs a task for the items of many callers, one batch at a time. Items that arrive during a run share the next one. */
-export class Batched<Item, Result> {
+export class BatchedTask<Item, Result> {
   readonly #work: (items: Item[]) => Promise<readonly Result[]>;
   readonly #rules: BatchRules;
   #waiting: { item: Item; bytes: number; result: PromiseWithResolvers<Result> | undefined }[] = [];

@@ -1,5 +1,5 @@
 /** Runs jobs with the same key one at a time, in call order. Jobs with different keys run concurrently. */
-export class InOrder {
+export class JobsInOrder {
   readonly #last = new Map<string, Promise<unknown>>();
 
   async run<T>(key: string, work: () => Promise<T>): Promise<T> {

@@ -4,7 +4,7 @@ import { inOrder } from './znode.ts';
  * Repeats a read whenever its znodes change. A ZooKeeper watch fires only once, carries no data and may merge quick
  * changes, so everything is read again each time.
  */
-export class Watched {
+export class WatchedRead {
   readonly #read: (changed: () => void) => Promise<void>;
   readonly #failed: (error: unknown) => void;
   #isReading = false;

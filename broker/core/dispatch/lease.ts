@@ -1,0 +1,55 @@
+import type { IMessage } from '../../../proto/log-messages.ts';
+import type { LeaseClaim } from './lease-token.ts';
+import type { Candidate } from './match-window.ts';
+
+/** The user who holds leases in a group, and the id of the service token used, if known. */
+export interface LeaseHolder {
+  readonly group: number;
+  readonly user: string;
+  readonly token?: string | undefined;
+  /** The consumer needs no connection to the node, so a single node keeps its leases across a restart. */
+  readonly outlivesNode?: boolean | undefined;
+  /** The group's `maxAttempts` does not apply to the holder's deliveries. A message's own limit still does. */
+  readonly ignoresMaxAttempts?: boolean | undefined;
+}
+
+/** A consumer's temporary hold on a delivered message. It lives in the leader's memory; only its outcome is logged. */
+export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
+  readonly consumer: string;
+  /** When this leader granted the lease. Absent if an earlier leader did. */
+  readonly grantedAt?: number;
+  readonly publishedAt?: number;
+  deadline: number;
+  /** The visibility timeout that an SQS worker set last. */
+  hiddenMs?: number;
+  /** The progress that the consumer reported last, as JSON. It is never logged. */
+  progress?: string | undefined;
+  /** The action that finishes this lease, such as an ack, while its log entry is uncommitted. */
+  settling: { readonly action: string; readonly entryOffset: number } | undefined;
+}
+
+/** A consumer whose receive waits for messages. */
+export interface Waiter extends LeaseHolder {
+  readonly id: number;
+  readonly max: number;
+  /** How long the consumer may hold each message. Undefined means the default of the group. */
+  readonly leaseMs: number | undefined;
+  deadline: number;
+  readonly consumer: string;
+}
+
+/** A new lease with its message, as the consumer gets it. */
+export interface Grant {
+  readonly lease: Lease;
+  readonly message: IMessage;
+  readonly publishedAt: number;
+  /** The message's leases ran out repeatedly. Handle it alone, or another crash costs other messages an attempt. */
+  readonly isAlone?: true;
+}
+
+/** A message's position and size, as needed to log that it was acked, expired, dropped or dead-lettered. */
+export interface EndingMessage extends Candidate {
+  readonly size: number;
+  /** Whether the message is tracked individually (requeued, scheduled or dead) instead of by the queue's cursor. */
+  readonly isReturned: boolean;
+}

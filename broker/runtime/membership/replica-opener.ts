@@ -1,0 +1,98 @@
+import { catalogPartition } from '../../../proto/partition-hash.ts';
+import type { VersionedRecord } from '../../core/replica/partition-record.ts';
+import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
+import type { EventLog } from '../events/event-log.ts';
+import type { HostedPartitions } from '../partition/hosted-partitions.ts';
+import type { MemberStore } from '../recovery/member-store.ts';
+import { replaceDoubtful } from '../recovery/replace-doubtful.ts';
+import type { After } from '../time/clock.ts';
+import type { NodeBasics } from './enter-cluster.ts';
+import type { Leaders } from './leaders.ts';
+import type { PeerCalls } from './peer-calls.ts';
+
+interface OpenerTools extends Pick<NodeBasics, 'name' | 'storage'> {
+  readonly hosted: HostedPartitions;
+  readonly leaders: Leaders;
+  readonly calls: PeerCalls;
+  readonly events: EventLog;
+  readonly after: After;
+  /** The peers to which this node is connected. */
+  readonly connected: ReadonlySet<string>;
+  readonly onFailure: (error: Error) => void;
+  /** The store with its notes about the cluster. Undefined on a single node. */
+  store(): MemberStore | undefined;
+  /** The ids under which this node is registered. They can change while a replica is being opened. */
+  registration(): Pick<ReplicaIdentity, 'storageId' | 'incarnation'>;
+  /** Asks the coordinator to report each change of the partition's record. */
+  watch(partition: number): void;
+  /** Reads a partition's record from the coordinator. Undefined after a timeout. */
+  read(partition: number): Promise<VersionedRecord | undefined>;
+  readAll(): Promise<ReadonlyMap<number, VersionedRecord> | undefined>;
+  isClosed(): boolean;
+}
+
+/** Opens the replicas that the cluster has placed on this node, each once. */
+export class ReplicaOpener {
+  readonly #tools: OpenerTools;
+  /** The partitions whose replica is being opened. */
+  readonly #opening = new Map<number, Promise<void>>();
+
+  constructor(tools: OpenerTools) {
+    this.#tools = tools;
+  }
+
+  async openCatalog(): Promise<void> {
+    await this.#openOnce(catalogPartition);
+  }
+
+  /** Opens a replica of every partition that is placed on this node. */
+  async openPlaced(): Promise<void> {
+    const { name, leaders, store, readAll, isClosed, onFailure } = this.#tools;
+    let records = await readAll();
+    while (records === undefined && !isClosed()) records = await readAll();
+    for (const [partition, versioned] of records ?? []) {
+      const { replicas, target } = versioned.record;
+      leaders.heard(partition, versioned);
+      if (!replicas.includes(name) && !target?.includes(name)) continue;
+      // A doubtful copy may wait long for a leader, and must not hold up the others.
+      if (store()?.note.doubtful.includes(partition)) this.#openOnce(partition).catch(onFailure);
+      else await this.#openOnce(partition);
+    }
+  }
+
+  #openOnce(partition: number): Promise<void> {
+    if (this.#tools.hosted.runnerOf(partition) !== undefined) return Promise.resolve();
+    // Concurrent callers share one run. A second could delete a suspect replica that the first has just read.
+    let opening = this.#opening.get(partition);
+    if (opening === undefined) {
+      opening = this.#open(partition).finally(() => this.#opening.delete(partition));
+      this.#opening.set(partition, opening);
+    }
+    return opening;
+  }
+
+  async #open(partition: number): Promise<void> {
+    const { hosted, name, storage, leaders, connected, registration, watch, read, isClosed } = this.#tools;
+    const store = this.#tools.store();
+    if (store?.note.doubtful.includes(partition)) {
+      await replaceDoubtful(partition, { ...this.#tools, store, read: () => read(partition) });
+      if (isClosed()) return;
+    }
+    const state = await storage.readState(partition);
+    const identity: ReplicaIdentity = {
+      node: name,
+      ...registration(),
+      isObserver: partition === catalogPartition,
+      announcesCommits: partition === catalogPartition,
+    };
+    await hosted.host(partition, identity, state);
+    const runner = hosted.runnerOf(partition)!;
+    if (state !== undefined) runner.log.committedBefore = store?.committed(state) ?? 0;
+    // The new runner has missed the earlier events, so it gets the current state.
+    runner.tellReplica({ type: 'registered', incarnation: registration().incarnation });
+    for (const node of connected) runner.tellReplica({ type: 'connected', node });
+    watch(partition);
+    const known = leaders.record(partition);
+    if (known !== undefined) runner.tellReplica({ type: 'record', versioned: known, isCurrent: false });
+  }
+}

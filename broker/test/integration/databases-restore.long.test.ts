@@ -1,13 +1,13 @@
 import { randomBytes } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
 import { startNode } from '../../main.ts';
 import { mysqlClientFolder } from '../install-system-packages.ts';
-import { commandsOf } from '../readme/document-commands.ts';
 import { installProgram } from '../readme/install-program.ts';
+import { readShellBlocks } from '../readme/read-shell-blocks.ts';
 import { runCommands } from '../readme/run-commands.ts';
 import { withShell } from '../readme/with-shell.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
@@ -30,9 +30,8 @@ function withSteps(section: string, server: string, home: string, body: (steps: 
   installProgram(join(home, 'bin'), process.cwd());
   const path = [join(home, 'bin'), dirname(process.execPath), join(mysqlClientFolder, 'bin'), process.env.PATH];
   const env = { PATH: path.join(':'), HOME: home, PGHOST: hostname, PGPORT: port, PGUSER: username };
-  const commands = commandsOf('docs/production.md').filter((command) =>
-    command.section.endsWith(`Steps for ${section}`),
-  );
+  const sections = readFileSync('docs/production.md', 'utf8').split(/^#+ /m);
+  const commands = readShellBlocks(sections.find((text) => text.startsWith(`Steps for ${section}`))!);
   const here = (text: string) => text.replace(/\w+:\/\/chasqui:secret@localhost\//, server);
   return withShell({ folder: home, env }, (shell) =>
     body({

@@ -158,7 +158,10 @@ export type EventCode = keyof typeof eventTable;
 const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'node-down': ['node_joined', 'node_left', 'node_down', 'node_paused', 'node_back'],
   'zookeeper-is-unreachable': ['coordinator_away', 'coordinator_back'],
-  'zookeeper-has-lost-its-data': ['node_waits', 'cluster_recovered', 'cluster_founded', 'log_cut'],
+  'zookeeper-has-lost-its-data': ['cluster_recovered', 'cluster_founded'],
+  'a-node-waits': ['node_waits'],
+  'a-node-dropped-entries': ['log_cut'],
+  'a-store-that-stopped-after-a-restore': ['counts_estimated'],
   'a-partition-has-no-copy-left': ['partitions_revived'],
   'a-node-returns-after-a-revival': ['copies_set_aside'],
   'a-store-is-damaged': ['store_set_aside'],
@@ -182,8 +185,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
 /** Returns the link, relative to docs/, to the advice for an event. */
 export function eventHelp(code: string): string | undefined {
   if (code === 'signing_key_replaced') return 'access.md#replace-the-signing-key';
-  if (code === 'moved_letters_wait') return 'queues.md#moved-dead-letters-after-a-restore';
-  if (code === 'counts_estimated') return 'install.md#a-store-that-stopped-after-a-restore';
+  if (code === 'moved_letters_wait') return 'queues.md#after-a-restore';
   if (code === 'topic_created') return 'topics.md#automatic-topics';
   if (code === 'settings_changed' || code === 'option_ignored') return 'cluster.md#settings';
   if (['deleted', 'purged', 'message_deleted'].includes(code)) return 'cluster.md#who-deleted-or-purged';

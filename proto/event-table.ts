@@ -185,7 +185,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
 /** Returns the link, relative to docs/, to the advice for an event. */
 export function eventHelp(code: string): string | undefined {
   if (code === 'signing_key_replaced') return 'access.md#replace-the-signing-key';
-  if (code === 'moved_letters_wait') return 'queues.md#after-a-restore';
+  if (code === 'moved_letters_wait') return 'queues.md#moved-dead-letters-after-a-restore';
   if (code === 'topic_created') return 'topics.md#automatic-topics';
   if (code === 'settings_changed' || code === 'option_ignored') return 'cluster.md#settings';
   if (['deleted', 'purged', 'message_deleted'].includes(code)) return 'cluster.md#who-deleted-or-purged';

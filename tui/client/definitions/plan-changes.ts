@@ -2,7 +2,7 @@
 import { everyUser, nameOfPattern } from '../../../proto/address-pattern.ts';
 import { firstLevel, reservedTopic } from '../../../proto/mqtt-names.ts';
 import { deadChainOf } from '../../../proto/options.ts';
-import { restartsOf } from './restarts.ts';
+import type { WebhookStop } from '../../../proto/verdict.ts';
 import { isSecretSent, Secret } from './secret.ts';
 import {
   type DefinitionSet,
@@ -235,4 +235,20 @@ function planRemovals(extra: ReadonlyMap<string, Existing>, wanted: DefinitionSe
     retain(kind, item);
     return { action: 'keep', ...named, reason };
   });
+}
+
+/**
+ * The fields to send although they do not differ, because sending them takes over a webhook or restarts a schedule.
+ * `createsQueue` is true if the same plan creates the queue of this schedule.
+ */
+function restartsOf(before: Item, after: Item, createsQueue: boolean) {
+  const { webhook, paused, missed = 'once', owner = before.owner } = after;
+  // A hand-over usually takes the right from the user who set the URL.
+  const losesSetter = (before.webhookStopped as WebhookStop | undefined)?.setBy || !isSameUser(owner, before.owner);
+  const same = (field: string, to: unknown) => (to && to === before[field] ? [{ field, from: to, to }] : []);
+  if (webhook) return losesSetter || before.tokenOutdated ? same('webhook', webhook) : [];
+  const resumes = before.paused ? createsQueue && paused === undefined : before.stopped === 'token_ended' && !paused;
+  return resumes
+    ? [{ field: 'paused', from: before.paused, to: false }]
+    : same('missed', before.tokenOutdated && missed);
 }

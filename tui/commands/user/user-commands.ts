@@ -1,4 +1,4 @@
-import type { HandoverCounts, RemovedUser } from '../../../proto/http/users.ts';
+import type { Affected, HandoverCounts, RemovedUser } from '../../../proto/http/users.ts';
 import { quotaNames, quotaOptions, quotaSettings } from '../../../proto/quotas.ts';
 import type { AlteredUser, User, UserPatch } from '../../client/client.ts';
 import { defined } from '../../operations/defined.ts';
@@ -12,7 +12,6 @@ import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { flag, integer, one, optional } from '../option.ts';
 import { flagsOf, forUpdate, readFlags, typedValues } from '../option-flags.ts';
-import { affectedText } from '../print/affected-text.ts';
 import { details, type TableView, table, text } from '../print/view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 
@@ -286,3 +285,13 @@ export const passwd = defineCommand({
     return { username, keptTokens: (await tokens.list(context.call)).length };
   },
 });
+
+/** Lists the webhooks and schedules that a change of a user concerns, each on a new line. */
+function affectedText(affected: readonly Affected[] = []): string {
+  const lines = affected.map(({ kind, name, target, stopped }) => {
+    const subject = kind === 'schedule' ? `Schedule ${name}` : `The webhook of ${kind} ${name}`;
+    const help = `chasqui ${kind === 'subscription' ? 'sub' : kind} info ${name}`;
+    return `\n${subject} (to ${target}) ${stopped ? `is stopped: see ${help}` : 'goes on'}.`;
+  });
+  return lines.join('');
+}

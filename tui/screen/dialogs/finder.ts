@@ -1,6 +1,6 @@
 // The two dialogs that find an action by typing: the palette (`:`) and the help (`?`).
 import { type VerbName, verbs } from '../../commands/verbs.ts';
-import { keysOf, keyTable, noEffectText } from '../keys.ts';
+import { groupOf, keysOf, keyTable, type Meaning, noEffectText } from '../keys.ts';
 import { type Column, tableLines } from '../lists/columns.ts';
 import { matcher, remember } from '../lists/search.ts';
 import { type Action, moveActions, type Pane } from '../page.ts';
@@ -11,7 +11,6 @@ import { keyLabel } from '../terminal/input.ts';
 import { clickable, fitLine, type Line, paragraph, span, spread } from '../terminal/line.ts';
 import { editField, emptyField, fieldKeys, fieldLine, fieldOf, oneLine } from '../terminal/text-field.ts';
 import { formVerbs, namesOf, placeActions } from './command-names.ts';
-import { groupedKeys } from './key-groups.ts';
 
 interface FinderEntry {
   readonly name: string;
@@ -261,4 +260,20 @@ function keyColumns(screen: Screen, actions: readonly Action[], { width, height 
   const rows = Math.ceil(cells.length / columnCount);
   const lines = Array.from({ length: rows }, (_, row) => cells.filter((_cell, index) => index % rows === row).flat());
   return rows < height ? [[], ...lines] : lines;
+}
+
+/** Arranges the keys of the help under headings. Each group goes to the shortest column. */
+function groupedKeys(cells: readonly (readonly [Meaning, Line])[], columnCount: number, width: number): Line[] {
+  const columns = Array.from({ length: columnCount }, (): Line[] => []);
+  for (const [heading, group] of Map.groupBy(cells, ([key]) => groupOf(key))) {
+    const column = columns.reduce((a, b) => (b.length < a.length ? b : a));
+    column.push(
+      ...(column.length > 0 ? [[]] : []),
+      [span(`${' '.repeat(10)}${heading}`, 'title')],
+      ...group.map(([, line]) => line),
+    );
+  }
+  return Array.from({ length: Math.max(...columns.map(({ length }) => length)) }, (_, row) =>
+    columns.flatMap((column) => fitLine(column[row] ?? [], Math.floor(width / columnCount))),
+  );
 }

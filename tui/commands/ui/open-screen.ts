@@ -3,7 +3,7 @@ import { flag } from '../option.ts';
 
 /** Ink and React are imported only here, because loading them takes a second. */
 const load = () => import('../../screen/terminal/run-screen.tsx');
-type OpenScreenOptions = Parameters<Awaited<ReturnType<typeof load>>['runScreen']>[0];
+export type OpenScreenOptions = Parameters<Awaited<ReturnType<typeof load>>['runScreen']>[0];
 
 /** Runs the screen until the user quits. Returns whether the local broker should keep running. */
 export async function openScreen(options: OpenScreenOptions): Promise<{ readonly isKept: boolean }> {

@@ -3,7 +3,7 @@ import { shellWord } from '../../text/shell-line.ts';
 import type { CommandContext } from '../command.ts';
 import { openClient } from '../connection/open-client.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
-import { openScreen, type ScreenFlags } from '../ui/open-screen.ts';
+import { type OpenScreenOptions, openScreen, type ScreenFlags } from '../ui/open-screen.ts';
 import { keepRunning } from './keep-running.ts';
 import { contextForUp, saveLocalContext, shellsNote } from './local-context.ts';
 import { findLocalNode, type LocalNode } from './local-node.ts';
@@ -15,7 +15,6 @@ import { type ChildNode, startChild } from './start-child.ts';
  * the user wants to keep it.
  */
 export async function upOnScreen(plan: NodePlan, context: CommandContext, shown: ScreenFlags): Promise<void> {
-  const { shell, common, note } = context;
   const { data } = plan.settings;
   const node = await attachOrStart(plan, context);
   let isKept = false;
@@ -23,17 +22,26 @@ export async function upOnScreen(plan: NodePlan, context: CommandContext, shown:
     const contextName = await contextForUp(node.address, data);
     const logInAsOwner = () => saveLocalContext([node.address], data, context, contextName);
     await logInAsOwner();
-    const connection = { ...common, url: undefined, token: undefined, context: contextName };
-    await using client = await openClient(connection, shell.env, note);
     const where = node.addresses?.join(', ') ?? node.address;
-    const nodeNote = `${node.child ? 'node started at' : 'attached to'} ${where}${await shellsNote(contextName)}`;
+    const nodeNote = `${node.child ? 'node started at' : 'attached to'} ${where}`;
     const startedHere = node.child && ('node' as const);
     const mqttAddress = node.addresses?.find((address) => address.startsWith('mqtt://'));
-    const screen = { client, contextName, logInAsOwner, mqttAddress, nodeNote, startedHere, note, ...shown };
-    ({ isKept } = await openScreen(screen));
+    const screen = { contextName, logInAsOwner, mqttAddress, nodeNote, startedHere, ...shown };
+    isKept = await openLocalScreen(screen, context);
   } finally {
     if (node.child !== undefined) await (isKept ? keepChild : stopChild)(node.child, data, context);
   }
+}
+
+/** Opens the screen on the saved context of a broker on this machine. Returns whether the broker should keep running. */
+export async function openLocalScreen(
+  options: Omit<OpenScreenOptions, 'client' | 'note'> & { readonly nodeNote: string },
+  { shell, common, note }: CommandContext,
+): Promise<boolean> {
+  const connection = { ...common, url: undefined, token: undefined, context: options.contextName };
+  await using client = await openClient(connection, shell.env, note);
+  const nodeNote = options.nodeNote + (await shellsNote(options.contextName));
+  return (await openScreen({ ...options, client, note, nodeNote })).isKept;
 }
 
 interface FoundNode extends Pick<LocalNode, 'address' | 'addresses'> {

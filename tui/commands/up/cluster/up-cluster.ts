@@ -4,12 +4,12 @@ import type { NodesHere } from '../../../screen/broker-connection.ts';
 import { countText } from '../../../text/numbers.ts';
 import { shellLine } from '../../../text/shell-line.ts';
 import type { CommandContext } from '../../command.ts';
-import { openClient } from '../../connection/open-client.ts';
 import { noteServing } from '../../serve/serving-text.ts';
 import { hasScreen } from '../../shell/shell.ts';
-import { openScreen, type ScreenFlags } from '../../ui/open-screen.ts';
-import { localContextFor, saveLocalContext, shellsNote } from '../local-context.ts';
+import type { ScreenFlags } from '../../ui/open-screen.ts';
+import { localContextFor, saveLocalContext } from '../local-context.ts';
 import { isReady, readNote } from '../local-node.ts';
+import { openLocalScreen } from '../up-on-screen.ts';
 import { attachOrClaim, type HeldCluster } from './attach-cluster.ts';
 import { ClusterClaim, type ServingCluster } from './cluster-note.ts';
 import { type ClusterRow, clusterText } from './local-cluster-text.ts';
@@ -116,19 +116,9 @@ async function showScreen(
   shown: ScreenFlags & { readonly nodeNote: string; readonly nodesHere?: NodesHere; readonly startedHere?: 'cluster' },
   context: CommandContext,
 ): Promise<boolean> {
-  const { shell, common, note } = context;
-  const connection = { ...common, url: undefined, token: undefined, context: row.context };
-  await using client = await openClient(connection, shell.env, note);
-  const { isKept } = await openScreen({
-    client,
-    contextName: row.context!,
-    logInAsOwner: async () => void (await saveContext(row, context)),
-    mqttAddress: row.nodes[0]?.mqtt,
-    note,
-    ...shown,
-    nodeNote: shown.nodeNote + (await shellsNote(row.context!)),
-  });
-  return isKept;
+  const logInAsOwner = async () => void (await saveContext(row, context));
+  const mqttAddress = row.nodes[0]?.mqtt;
+  return openLocalScreen({ contextName: row.context!, logInAsOwner, mqttAddress, ...shown }, context);
 }
 
 async function* announced(row: ClusterRow, context: CommandContext): Rows {

@@ -34,7 +34,7 @@ const rightsTimeoutMs = 1_000;
  */
 export async function refusalOf({ action, kind, name }: Need, context: CommandContext): Promise<string | undefined> {
   const { who, right }: AccessRule = accessTable[action];
-  // A form may not have its name yet.
+  // The name may still be empty in a form.
   if (!name && (kind !== undefined || who === 'owner')) return undefined;
   const { users } = await context.client();
   const call = { ...context.call, timeoutMs: rightsTimeoutMs };

@@ -1,6 +1,6 @@
 import type { Values } from '../commands/verb.ts';
 
-/** The sign and the look of each kind of message. */
+/** The sign and the style of each kind of status message. */
 export const toneSigns = {
   ok: ['✔', 'ok'],
   error: ['✖', 'danger'],

@@ -92,7 +92,7 @@ export function tabsLine(screen: Screen): Line {
     ...more(end, views.length - 1),
   ];
   const open = Math.max(0, views.indexOf(screen.view!));
-  // The first tabs are shown if the open one is among them. Otherwise the last ones are, or those up to the open one.
+  // Shows the first tabs, the last tabs, or the tabs up to the open one: the first choice that includes it.
   const candidates = [
     ...views.map((_, cut) => part(0, Math.max(open + 1, views.length - cut))),
     ...views.map((_, cut) => part(Math.min(open, cut), views.length)),
@@ -153,7 +153,7 @@ function jobText({ command, dueAt, progress }: BackgroundJob): string {
 
 /** The keys that end the footer and always fit. */
 const lastKeys: readonly Meaning[] = ['undo', 'back', 'help', 'quit'];
-/** The keys that all lists have. They follow those of the page. */
+/** The keys that all lists have. They come after the page's keys. */
 const commonKeys: readonly Meaning[] = ['copy', 'search', 'palette', ...lastKeys];
 
 /** The most useful keys that work now, as many as fit. */

@@ -69,7 +69,7 @@ export class BrokerConnection {
     return reading;
   }
 
-  /** Whether a node was shut down on purpose. Only the events tell, and only admins may read them. */
+  /** Whether a node was shut down on purpose. Only the cluster's events show this, and only admins may read them. */
   #wasStopped(name: string): boolean {
     const { client } = this.broker;
     const fetch: PollFetch<boolean> = async (call) => {
@@ -110,7 +110,7 @@ export function isLoggedOut(error: unknown): boolean {
   return isErrorCode(code) && errorCatalogue[code].status === 401;
 }
 
-/** An error in the words that the commands use. */
+/** Describes an error in the same words as the commands. */
 export function errorText(error: unknown): string {
   const { code, message } = describeError(error);
   return code === 'route_not_found' ? 'This node runs an older version without this feature. Upgrade it.' : message;

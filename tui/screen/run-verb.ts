@@ -110,7 +110,7 @@ function refuseConflict({ activity }: Screen, verb: string, { name, id }: Values
     if (runs === undefined || runs.values.name?.trim() !== name?.trim()) continue;
     const ours = idsIn(id);
     const theirs = idsIn(runs.values.id);
-    // A verb without ids concerns all messages.
+    // A verb without ids acts on all messages.
     if (ours.size > 0 && theirs.size > 0 && ![...ours].some((each) => theirs.has(each))) continue;
     if (deletes(verb) && sends(runs.verb)) throw new Error('A redrive is running. Wait for it, or stop it with Esc.');
     if (sends(verb) && deletes(runs.verb))

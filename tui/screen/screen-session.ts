@@ -80,7 +80,7 @@ export class ScreenSession {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#drawnAt = performance.now();
-    // The clock adds a frame only after a second without one.
+    // Restarts the timer that draws a frame after a second without one.
     this.#clock.refresh();
     const { screen } = this;
     const isStarting = screen.view === undefined;
@@ -168,7 +168,7 @@ export class ScreenSession {
     if (!action?.isInstant && (screen.view === undefined || pane?.isLoading?.())) return false;
     if (action !== undefined) this.#run(action);
     else if (otherReading(key).length > 0) this.#typedAhead.unshift(...otherReading(key));
-    // Esc has had its effect: it has cleared the status line.
+    // Esc needs no note, because it has cleared the status line.
     else if (key.name !== 'escape') screen.activity.tell('note', noEffectText(key.name, screen.page.isDialog === true));
     return true;
   }

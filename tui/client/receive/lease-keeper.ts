@@ -79,7 +79,7 @@ export class LeaseKeeper {
     this.#cancelTimer = after(Math.ceil(time - performance.now()), () => this.#look(time));
   }
 
-  /** Gives up the leases that have ended, and extends those that are due. */
+  /** Drops expired leases, and extends the leases that are due. */
   #look(dueAt: number): void {
     const now = performance.now();
     let next = now + this.#leaseMs / 3;

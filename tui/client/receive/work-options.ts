@@ -51,7 +51,7 @@ const names =
   'signal concurrency timeoutMs stopGraceMs onError onDone backoff prefetch leaseMs waitMs consumer retryForMs';
 
 /**
- * Checks the options of a worker, and warns about those that it ignores. `own` is the option that only this method has.
+ * Checks the options of a worker, and warns about ignored ones. `own` is the option that only this method has.
  * @throws ChasquiError `invalid_request`
  */
 export function checkOptions(options: WorkOptions, method: string, own: 'results' | 'size'): CheckedOptions {

@@ -83,7 +83,7 @@ function planRow({ answered, missing, partitions, lacking, change }: RecoveryPla
     risk === undefined ? [] : [[partition, isEmpty]],
   );
   const isSafe = atRisk.length === 0 && lacking.length === 0;
-  // The code fits only this loss, so that it cannot accept a greater one in a later run.
+  // The code is valid for this loss only, so it cannot confirm a greater loss in a later run.
   const loss = JSON.stringify([change.cluster.id, missing, atRisk, lacking]);
   return {
     scope: change.request.partitions === undefined ? 'cluster' : 'partitions',

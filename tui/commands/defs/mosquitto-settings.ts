@@ -51,7 +51,7 @@ export function notesOn(settings: readonly MosquittoSetting[]): Skipped[] {
   ];
 }
 
-/** Groups the settings by listener. Those before the first `listener` line belong to `port`. */
+/** Groups the settings by listener. Settings before the first `listener` line belong to `port`. */
 function listenersOf(settings: readonly MosquittoSetting[]): { start: MosquittoSetting; own: MosquittoSetting[] }[] {
   const groups: MosquittoSetting[][] = [[]];
   for (const setting of settings) {

@@ -43,7 +43,7 @@ const reasons = {
   otherHash: `The password is not imported, because it is not ${mosquittoHashRule}. Set it with \`chasqui user passwd\`. For passwords in plain text, first run \`mosquitto_passwd -U\`.`,
 };
 
-/** Converts the files. They say nothing about options, so users and topics keep those that they have in `broker`. */
+/** Converts the files. They set no options, so users and topics keep their options from `broker`. */
 export const fromMosquitto = (files: MosquittoFiles, broker: DefinitionSet): Conversion =>
   new MosquittoConversion(files, broker);
 

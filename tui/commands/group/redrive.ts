@@ -49,7 +49,7 @@ export const redrive = (kind: GroupKind) =>
     async run({ args: { name, id: ids }, options: { rate: perSecond, search }, context }) {
       if (search !== undefined && ids.length > 0) throw usageError('Name dead letters or search for them, not both.');
       const client = await context.client();
-      // The screen's list may be out of date, so its ids go the way that skips letters that are gone.
+      // The screen's list may be out of date, so its ids are redriven with the call that skips missing letters.
       if (perSecond !== undefined || search !== undefined || (context.screen && ids.length > 1)) {
         const named = ids.length > 0 ? ids : undefined;
         const { signal } = context;

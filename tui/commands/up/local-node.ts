@@ -7,7 +7,7 @@ import { pollUntil } from './poll-until.ts';
 /** The content of node.json, which a running node keeps in its data folder. */
 export interface LocalNode {
   readonly address: string;
-  /** The REST address, then those of other protocols. Older versions do not write it. */
+  /** The REST address, then the addresses of other protocols. Older versions do not write it. */
   readonly addresses?: readonly string[];
   /** The node's CA certificate, as PEM, if the CA is private. */
   readonly ca?: string | undefined;

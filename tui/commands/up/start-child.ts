@@ -10,7 +10,7 @@ import { serveArguments, serveEnvironment } from './serve-command.ts';
 /** A node in a process of its own. */
 export interface ChildNode {
   readonly address: string;
-  /** The REST address, then those of other protocols. */
+  /** The REST address, then the addresses of other protocols. */
   readonly addresses: readonly string[];
   readonly pid: number;
   /** Resolves when the process has exited, for any reason. */

@@ -41,7 +41,7 @@ const resources: readonly DemoResource[] = [
   subscription('demo.alarms', 'demo.sensors/+/alarm'),
 ];
 
-/** Creates the missing demo resources and returns them. Leaves out those that the broker is too old for. */
+/** Creates the missing demo resources and returns them. Skips a resource if the broker is too old for it. */
 export async function createDemoResources(client: Chasqui, call: CallOptions): Promise<readonly DemoResource[]> {
   const made: DemoResource[] = [];
   for (const resource of resources) {
@@ -60,7 +60,7 @@ export async function createDemoResources(client: Chasqui, call: CallOptions): P
   return made;
 }
 
-/** Removes resources in reverse order, so subscriptions go before their topics. Ignores those that are already gone. */
+/** Removes resources in reverse order, so subscriptions go before their topics. Ignores missing resources. */
 export async function removeDemoResources(
   client: Chasqui,
   made: readonly DemoResource[],

@@ -116,7 +116,7 @@ function namedEntries(screen: Screen, here: readonly Action[], typed: string): F
     webhookAction(screen),
     ...placeActions(screen, here),
   ];
-  // Options are many. They are offered only if the last typed word is a part of their name.
+  // There are many options, so one is offered only if its name contains the last typed word.
   const word = typed.toLowerCase().split(' ').at(-1)!;
   const options = word.length < 3 ? [] : actions.flatMap((action) => optionActions(screen, action, word));
   return [...Map.groupBy([...actions, ...options], ({ name, label }) => name ?? label)].map(([name, [action]]) => {

@@ -98,7 +98,7 @@ function distinctWidth(names: readonly string[], tableWidth: number): number {
   return width;
 }
 
-/** Chooses the columns and their widths. Numbers have no say in the choice, unless they are too long to fit at all. */
+/** Chooses the columns and their widths. The choice ignores the length of numbers, unless they do not fit at all. */
 function fitColumns<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],

@@ -53,7 +53,7 @@ export type ListSpec<Row> = ListSource<Row> & {
   readonly isRanking?: boolean;
   /** The text of a line above a row, where the list lacks rows. */
   gapAbove?(row: Row): string | undefined;
-  /** Whether a row takes an unused cursor when it is the first of a ranking. */
+  /** Whether the cursor jumps to this row when it ranks first and the user has not used the cursor. */
   isUrgent?(row: Row): boolean;
   /** Called before the user moves the cursor. */
   onMove?(by: number): void;
@@ -145,7 +145,7 @@ export class List<Row> implements Pane {
 
   holdCursor(): boolean {
     const wasSeen = performance.now() - this.#jumpedAt > reactionMs;
-    // The screen still shows the old row, so the jump is called off.
+    // The screen still shows the old row, so the cursor's jump is cancelled.
     if (this.#jumpedAt === Infinity) this.#reload(this.#here());
     this.#isHeld = true;
     this.#jumpedAt = -Infinity;

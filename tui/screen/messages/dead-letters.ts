@@ -92,7 +92,7 @@ class DeadLetters implements Page {
     this.#list.move(-Infinity);
   }
 
-  /** Whether the list stands for all dead letters, also for those that are not loaded. */
+  /** Whether the list stands for all dead letters, loaded or not. */
   get #isWhole(): boolean {
     return this.#cause === undefined && this.#list.search === '';
   }

@@ -53,7 +53,7 @@ class Feed implements Page {
   readonly #perSecond = new Map<number, number>();
   #openedAt: number | undefined;
   #error: unknown;
-  /** The last search: the rows that it examined, and those that matched. */
+  /** The last search: the examined rows and the matching rows. */
   #found = { search: '', among: this.#rows, rows: this.#rows };
 
   constructor(screen: Screen, source: FeedSource) {
@@ -120,7 +120,7 @@ class Feed implements Page {
       pauseMs: 100,
       onOpen: () => {
         this.#openedAt = connection.now();
-        // The feed also works without them: on an older node, or while its topic does not exist.
+        // The latest messages are optional: an older node has none, and the topic may not exist yet.
         this.#showLatest(source).catch(() => {});
         redraw();
       },

@@ -12,7 +12,7 @@ const perSecondMax = 50;
 /** Whether messages flow through a queue or subscription, and less than `seconds` of work waits. */
 export function isFlowing(group: Queue | Subscription, seconds: number): boolean {
   const { counts, rates, consumers, options, paused, why = [] } = group;
-  // A few messages that the user tries by hand are no flow.
+  // A few messages that the user has acked by hand do not count as traffic.
   const isConsumed = counts.acked >= 10 && (consumers > 0 || options.webhook !== undefined || rates.outPerSecond >= 1);
   const isStuck = paused || !why.every(({ cause }) => ['keeping_up', 'dead_letters', 'failing'].includes(cause));
   return rates.inPerSecond > 0 && isConsumed && !isStuck && counts.ready <= seconds * rates.outPerSecond;
@@ -71,7 +71,7 @@ export class FlowingMessages {
     this.#rows = [message, ...older];
   }
 
-  /** A busy feed is closed after each share of messages. The next one starts at the newest, so none is fetched in vain. */
+  /** Follows a feed. A busy one is closed and reopened at its newest message, so skipped messages are not fetched. */
   async #follow(group: GroupName, perSecond: number, options: { signal: AbortSignal; onOpen(): void }): Promise<void> {
     const pauseMs = Math.min(500, (500 * perSecondMax) / perSecond);
     while (!options.signal.aborted) {

@@ -142,7 +142,7 @@ export class GroupBrowser {
     return this.#passing.isSample ? 'a sample; f shows all' : 'as they pass through';
   }
 
-  /** The tab that tells most. It never changes while the user is in the list, or has searched or marked rows. */
+  /** Chooses the most useful tab. The choice stays while the user is in the list, or has searched or marked rows. */
   #suggest(): GroupTab {
     const { selected } = this.#parent;
     if (selected === undefined) return 'ready';

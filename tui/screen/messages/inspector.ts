@@ -11,7 +11,7 @@ import { type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { factLines } from '../terminal/facts.ts';
 import { type Line, span } from '../terminal/line.ts';
 import { keyOrderText, type Message } from './message.ts';
-import { lifeLines } from './message-history.ts';
+import { historyLines } from './message-history.ts';
 import { formatsOf, payloadLines } from './payload.ts';
 
 /** Builds the actions on some messages of a list. An action that may have removed them calls `onDone`. */
@@ -28,7 +28,7 @@ export function payloadActions(screen: Screen, message: Message): Action[] {
   });
 }
 
-/** The lines above a payload: the message's life, then its key, headers and other facts. */
+/** The lines above a payload: the message's history, then its key, headers and other facts. */
 export function headLines(screen: Screen, message: Message, width: number, format = formatsOf(message)[0]): Line[] {
   const { address, key, headers = {}, contentType, bytes, retain } = message;
   const facts = {
@@ -39,7 +39,7 @@ export function headLines(screen: Screen, message: Message, width: number, forma
     Headers: Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
     Payload: `${contentType}, ${bytesText(bytes.length)}, shown as ${format}`,
   };
-  return [...lifeLines(screen, message, width), [], ...factLines(facts, width), []];
+  return [...historyLines(screen, message, width), [], ...factLines(facts, width), []];
 }
 
 /** Opens the selected message of a list in full. A wide screen keeps the list beside it. */
@@ -59,7 +59,7 @@ export function openInspector(
 }
 
 /**
- * Shows a message's life, headers and payload. If the user's action removes the message from its list, the next one is
+ * Shows a message's history, headers and payload. If the user's action removes the message from its list, the next one is
  * shown. If anything else removes it, it stays readable and its actions are refused.
  */
 class Inspector implements Pane {

@@ -30,10 +30,10 @@ export const preciseTime = (instant: string): string => timeOfDayText(Date.parse
 const dayOf = (instant: string): string => new Date(instant).toLocaleDateString('sv');
 
 /**
- * Draws the life of a message: its publication, what happened in each queue and subscription that got it, and the MQTT
+ * Draws the history of a message: its publication, what happened in each queue and subscription that got it, and the MQTT
  * clients of its address. `isLatest` is for the newest message of an address: it has no history, and changes often.
  */
-export function lifeLines(screen: Screen, message: Message, width: number, isLatest = false): Line[] {
+export function historyLines(screen: Screen, message: Message, width: number, isLatest = false): Line[] {
   const now = screen.connection.now();
   const day = dayOf(message.publishedAt);
   const zone = zoneSuffix(new Date(message.publishedAt));

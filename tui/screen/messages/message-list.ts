@@ -18,7 +18,7 @@ import { clickable, type Line, lineText, lineWidth, span } from '../terminal/lin
 import type { Token } from '../terminal/theme.ts';
 import { headLines, type MessageActions, openInspector, payloadActions } from './inspector.ts';
 import { attemptsOf, errorOf, keyOrderText, type Message } from './message.ts';
-import { lifeLines } from './message-history.ts';
+import { historyLines } from './message-history.ts';
 import type { MessageLoader } from './message-loader.ts';
 import { previewLines } from './payload.ts';
 import { PayloadColumns } from './payload-columns.ts';
@@ -38,7 +38,7 @@ interface MessageListSpec extends Omit<Extract<ListSpec<Message>, { rows: unknow
   streamNote?(): string | undefined;
 }
 
-/** A list of messages, with the life and payload of the selected one below or beside it. */
+/** A list of messages, with the history and payload of the selected one below or beside it. */
 export class MessageList extends List<Message> {
   readonly #screen: Screen;
   readonly #spec: MessageListSpec;
@@ -107,7 +107,7 @@ export class MessageList extends List<Message> {
     const lines = [
       ...Array.from({ length: listHeight }, (_, row) => box.lines[row] ?? []),
       [span(` ${`── ${message.id} `.padEnd(width - 2, '─')}`, 'border')],
-      ...this.#details(message, { width, height: height - listHeight - 1 }, lifeLines),
+      ...this.#details(message, { width, height: height - listHeight - 1 }, historyLines),
     ];
     return { ...box, foot, lines };
   }
@@ -118,14 +118,14 @@ export class MessageList extends List<Message> {
     return { title: [span(`Message ${message.id}`, 'title')], lines: this.#details(message, size, headLines) };
   }
 
-  /** The payload, and above it the life if there is room. A long life loses its middle. */
+  /** Draws the payload, and above it the history if there is room. A long history is cut in the middle. */
   #details(
     message: Message,
     { width, height }: Size,
     headOf: (screen: Screen, message: Message, width: number) => Line[],
   ): Line[] {
     const room = height - Math.min(previewLines(message, { width, height }).length, Math.floor(height / 3));
-    // In a feed that follows its newest message, each life would be replaced before it is loaded.
+    // In a feed that follows its newest message, each history would be replaced before it is loaded.
     const isRacing = this.#spec.follows?.() === (this.#spec.streamNote?.() === undefined ? 'last' : 'first');
     const head = height < 7 || isRacing ? [] : withoutStacks(headOf(this.#screen, message, width));
     if (head.length > room) head.splice(2, head.length - room + 1, [span('     …', 'muted')]);
@@ -172,7 +172,7 @@ export class MessageList extends List<Message> {
   }
 }
 
-/** Leaves out the stack under each error of a life. The inspector shows it. */
+/** Leaves out the stack under each error of a history. The inspector shows it. */
 function withoutStacks(lines: readonly Line[]): Line[] {
   let isStack = false;
   return lines.filter((line) => {

@@ -57,7 +57,7 @@ export interface Chart {
 }
 
 const tokens = { backlog: 'chart-backlog', in: 'chart-in', done: 'chart-out', failed: 'chart-failed' } as const;
-/** The columns before a curve, for its name and present value, and those after it, for its scale. */
+/** The columns beside a curve: before it for its name and present value, and after it for its scale. */
 const labelWidth = 15;
 const scaleWidth = 8;
 

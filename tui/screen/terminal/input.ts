@@ -2,7 +2,7 @@ import type { Key } from 'ink';
 import { graphemes } from './text-width.ts';
 
 export interface KeyEvent {
-  /** Such as `j`, `enter` or `ctrl-d`. */
+  /** The key's name, such as `j`, `enter` or `ctrl-d`. */
   readonly name: string;
   /** The character that the key types, or an empty string. */
   readonly text: string;

@@ -82,7 +82,7 @@ export class ClusterMembers implements NodesHere {
     await Promise.all([...this.#members.values()].map(({ node }) => node.stop()));
   }
 
-  /** Lets the nodes keep running after this process exits. Returns the process ids of those that run. */
+  /** Lets the nodes keep running after this process exits. Returns the process ids of the running nodes. */
   async release(): Promise<number[]> {
     await Promise.allSettled(this.#starts.values());
     const nodes = [...this.#members.values()].map(({ node }) => node).filter((node) => node.endReason() === undefined);

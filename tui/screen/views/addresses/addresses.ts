@@ -8,7 +8,7 @@ import { type Column, nothing, plainTable } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { feedAction } from '../../messages/feed-page.ts';
-import { lifeLines } from '../../messages/message-history.ts';
+import { historyLines } from '../../messages/message-history.ts';
 import { summaryLine, summaryOf } from '../../messages/payload.ts';
 import { type Action, type Page, type Placed, withSpare } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
@@ -131,7 +131,7 @@ export class AddressesPage implements Page {
       area.width >= 160
         ? splitColumns(area, Math.floor(area.width * 0.6))
         : splitRows(area, Math.min(Math.max(5, this.answer!.total + 3), Math.ceil(area.height * 0.55)));
-    // The details of a branch are a short tree. Those of an address fill the pane with plots and changes.
+    // The details of a branch are a short tree. The details of an address fill the pane with plots and changes.
     const { address, addresses, values } = this.list.selected;
     const chart = historyPane(this.#screen, { kind: 'topic', name: topicOfName(address) });
     const needed = values.length === 0 ? 2 * addresses + 3 : Infinity;
@@ -203,7 +203,7 @@ export class AddressesPage implements Page {
     if (values.length === 0) return { title, lines: treeLines(screen, under, width, 200) };
     const rows = readRows(screen, { under, limit: 1, values: limits.addressValuesMax });
     const known = valuesOf(rows[0]?.address === under && rows[0].values.length > 0 ? rows[0] : listed);
-    const life = lifeLines(screen, known[0]!, width, true);
+    const life = historyLines(screen, known[0]!, width, true);
     const lines = valueLines(known, { width, height: height - life.length });
     return { title, lines: [...life, ...lines] };
   }

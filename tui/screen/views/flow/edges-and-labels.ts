@@ -1,4 +1,4 @@
-// The parts that the map is drawn from: edges, bars and the words at their ends.
+// Draws the edges and bars of the map, and their labels.
 import { errorWords, type Reason } from '../../../../proto/verdict.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, shortText } from '../../../text/numbers.ts';
@@ -12,7 +12,7 @@ import { lookOf } from '../queues/verdict.ts';
 import { type Lane, troublesOf } from './lanes.ts';
 import type { Neighbours } from './neighbours.ts';
 
-/** The way of messages between two things on the map. */
+/** The path of messages between two items on the map. */
 export interface Edge {
   /** Messages per second. Undefined if the node does not report it. */
   readonly rate: number | undefined;
@@ -69,7 +69,7 @@ export function backlogLine(group: ListedGroup, width: number, token: Token): Li
   ];
 }
 
-/** The causes that stop messages on their way in, and those that concern dead letters. */
+/** Two sets of causes: a send is refused, or dead letters are concerned. */
 const inCauses = ['no_leader', 'not_enough_copies', 'full', 'dedup_full'];
 const deadCauses = ['dead_letters', 'dead_not_moved'];
 

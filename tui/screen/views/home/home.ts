@@ -124,7 +124,7 @@ class Home implements Page {
       { ...createAction(screen, isOnTopics ? 'topic' : 'queue'), key: 'create' },
       this.#isNarrowed && { key: 'back', label: 'show all', inFooter: true, isInstant: true, run: showAll },
     ];
-    // The keys of the selected queue or topic also work in its feed. Those that delete it do not.
+    // The keys of the selected queue or topic also work in its feed, except the keys that delete it.
     const inFeed = focused === this.#feed.pane ? this.#chosen.actions!() : [];
     const isForFeed = ({ key }: Action) =>
       key === 'send' || key === 'receive' || key === 'subscribe' || key === 'retry';

@@ -18,7 +18,7 @@ import { fetchWindow } from '../resource-page.ts';
 interface Problem {
   readonly id: string;
   readonly isFailure: boolean;
-  /** The order among problems of one severity. Those of the cluster come first. */
+  /** The order among problems of one severity. The cluster's problems come first. */
   readonly rank: number;
   readonly about: string;
   readonly text: string;

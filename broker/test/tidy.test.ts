@@ -8,7 +8,7 @@ import { findImportCycles } from './tidy/import-cycles.ts';
 import { rooms } from './tidy/import-rules.ts';
 import { findLongFunctions } from './tidy/long-functions.ts';
 import { findPackedLines } from './tidy/packed-lines.ts';
-import { reachablePackages } from './tidy/reachable-packages.ts';
+import { reachableFiles, reachablePackages } from './tidy/reachable-packages.ts';
 import { readImports } from './tidy/read-imports.ts';
 import { readSources } from './tidy/read-sources.ts';
 
@@ -67,6 +67,12 @@ test('the SDK loads no package but undici', () => {
   const entry = 'tui/client/client.ts';
   if (!existsSync(entry)) return;
   expectNone([...reachablePackages(sources, entry)].filter((name) => name !== 'undici'));
+});
+
+test('the command line loads no part of the SDK before it runs a command', () => {
+  const files = [...reachableFiles(sources, 'tui/run-cli.ts').keys()];
+  assert.ok(files.includes('tui/commands/print/describe-error.ts'), 'imports are followed');
+  expectNone(files.filter((path) => path.startsWith('tui/client/')));
 });
 
 test('the internal entry of the SDK loads no package', () => {

@@ -1,22 +1,23 @@
 import { packageOf, resolveImport, type Source } from './check-imports.ts';
 import { readImports } from './read-imports.ts';
 
-/** The npm packages that `entry` imports, directly or through our files. Ignores dynamic and type imports. */
-export function reachablePackages(sources: readonly Source[], entry: string): Set<string> {
-  const byPath = new Map(sources.map((source) => [source.path, source]));
-  const packages = new Set<string>();
-  const seen = new Set<string>();
-  const waiting = [entry];
-  for (let path = waiting.pop(); path !== undefined; path = waiting.pop()) {
-    if (seen.has(path)) continue;
-    seen.add(path);
-    for (const { specifier, kind } of readImports(byPath.get(path)?.text ?? '')) {
-      if (kind !== 'value') continue;
-      const target = resolveImport(path, specifier);
-      const external = packageOf(specifier);
-      if (target !== undefined) waiting.push(target);
-      if (external !== undefined) packages.add(external);
-    }
+/** The imports that a file loads at once. Dynamic and type imports are left out. */
+const loadedBy = (text = ''): string[] =>
+  readImports(text).flatMap(({ specifier, kind }) => (kind === 'value' ? specifier : []));
+
+/** Our files that `entry` loads at once, directly or not, each with its text. */
+export function reachableFiles(sources: readonly Source[], entry: string): Map<string, string | undefined> {
+  const texts = new Map(sources.map(({ path, text }) => [path, text]));
+  const files = new Map([[entry, texts.get(entry)]]);
+  for (const [path, text] of files) {
+    for (const target of loadedBy(text).flatMap((specifier) => resolveImport(path, specifier) ?? []))
+      files.set(target, texts.get(target));
   }
-  return packages;
+  return files;
+}
+
+/** The npm packages that `entry` loads at once, directly or through our files. */
+export function reachablePackages(sources: readonly Source[], entry: string): Set<string> {
+  const specifiers = [...reachableFiles(sources, entry).values()].flatMap((text) => loadedBy(text));
+  return new Set(specifiers.flatMap((specifier) => packageOf(specifier) ?? []));
 }

@@ -59,8 +59,8 @@ export function openInspector(
 }
 
 /**
- * Shows a message's history, headers and payload. If the user's action removes the message from its list, the next one is
- * shown. If anything else removes it, it stays readable and its actions are refused.
+ * Shows a message's history, headers and payload. If the user's action removes the message from its list, the next
+ * one is shown. If anything else removes it, it stays readable and its actions are refused.
  */
 class Inspector implements Pane {
   readonly #screen: Screen;

@@ -30,8 +30,9 @@ export const preciseTime = (instant: string): string => timeOfDayText(Date.parse
 const dayOf = (instant: string): string => new Date(instant).toLocaleDateString('sv');
 
 /**
- * Draws the history of a message: its publication, what happened in each queue and subscription that got it, and the MQTT
- * clients of its address. `isLatest` is for the newest message of an address: it has no history, and changes often.
+ * Draws the history of a message: its publication, what happened in each queue and subscription that got it, and the
+ * MQTT clients of its address. `isLatest` is for the newest message of an address: it changes often, so its events are
+ * not fetched.
  */
 export function historyLines(screen: Screen, message: Message, width: number, isLatest = false): Line[] {
   const now = screen.connection.now();
@@ -39,7 +40,7 @@ export function historyLines(screen: Screen, message: Message, width: number, is
   const zone = zoneSuffix(new Date(message.publishedAt));
   const time = isLatest ? '' : `published ${day} ${preciseTime(message.publishedAt)}${zone}, `;
   const lines = hanging([span(' ● ', 'accent')], time + senderText(message, now), width);
-  const { deliveries, result, error } = isLatest ? readLatest(screen, message) : readLife(screen, message.id);
+  const { deliveries, result, error } = isLatest ? readLatest(screen, message) : readHistory(screen, message.id);
   const end = span(' └ ', 'muted');
   if (error !== undefined) return [...lines, ...hanging([end], errorText(error), width)];
   const clients = clientTexts(screen, message, isLatest ? 3 : 20);
@@ -105,7 +106,7 @@ const shortened = (text: string): string =>
   text.length <= resultLengthMax ? text : `${text.slice(0, resultLengthMax)}… (chasqui message wait prints all of it)`;
 
 /** Polls a message's state. The node reads its log for the history, so that is fetched only after a change. */
-function readLife(screen: Screen, id: string) {
+function readHistory(screen: Screen, id: string) {
   const { messages } = screen.client;
   const { value, error } = screen.read(`state ${id}`, async (call) => (await messages.status(id, call)).groups);
   const history =

@@ -69,7 +69,7 @@ export function backlogLine(group: ListedGroup, width: number, token: Token): Li
   ];
 }
 
-/** Two sets of causes: a send is refused, or dead letters are concerned. */
+/** The causes that are drawn on the edge into a lane, and on its branch for dead letters. */
 const inCauses = ['no_leader', 'not_enough_copies', 'full', 'dedup_full'];
 const deadCauses = ['dead_letters', 'dead_not_moved'];
 

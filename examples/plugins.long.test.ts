@@ -45,12 +45,12 @@ test('the commands of the guide start a node with that listener, and receive a d
     const [port] = await freePorts(1);
     const commands = /```text\n(.*?)```/s
       .exec(guide)![1]!
-      .replace(':7470', ':0')
+      .replace('http://127.0.0.1:7470', () => '$ADDRESS')
       .replaceAll('7480', String(port))
       // Waits for the node, as a reader does.
       .replace(' &\n', ' &\n…\n…udp://…\n…\n');
     const page = join(folder, 'plugins.md');
-    writeFileSync(page, `\`\`\`sh\n${commands}\`\`\``);
+    writeFileSync(page, `\`\`\`sh\n$ ADDRESS=http://127.0.0.1:7470\n${commands}\`\`\``);
     const save = {
       command: `cat > udp.mjs <<'END'\n${udpListener}END`,
       expected: [],

@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import type { Logger } from 'pino';
 import { eventHelp } from '../proto/event-table.ts';
 import { limits } from '../proto/limits.ts';
+import type { SettingFields } from '../proto/node-settings.ts';
 import { openStorage } from '../storage-adapters/open-storage.ts';
 import { type StorageAdapter, StorageError } from '../storage-adapters/storage-adapter.ts';
 import type { HashCost } from './auth/password-hasher.ts';
@@ -39,57 +40,18 @@ import { WaitingPages } from './start/waiting-pages.ts';
 import { AddressGuard } from './webhook-security/address-guard.ts';
 import { Webhooks } from './webhooks/webhooks.ts';
 
-export interface NodeSettings {
+/** The settings of a node. proto/node-settings.ts describes those that an operator can set. */
+export interface NodeSettings extends Omit<SettingFields, 'logLevel'> {
   readonly node: string;
   /** The folder for the node's own files. It is created if it is missing. */
   readonly data: string;
   readonly store: string;
-  /** Accepts a database server whose settings may lose confirmed writes. */
-  readonly acceptWeakDurability?: boolean;
-  /** Starts once with a failed or empty store. The value is the code that the refused start printed. */
-  readonly acceptStorage?: string | undefined;
-  /** Paths of plugin files. See docs/plugins.md. */
-  readonly plugins?: readonly string[];
   readonly listen: readonly string[];
   /** Number of data partitions for a new cluster. An existing cluster refuses a number other than its own. */
   readonly partitions: number | undefined;
   /** Writes an admin's token into the data folder, so that local commands need no password. */
   readonly localAdmin: boolean;
   readonly registration: 'open' | 'closed';
-  /** Addresses and ranges of the reverse proxies whose `X-Forwarded-For` header is trusted. */
-  readonly trustedProxies?: readonly string[];
-  /** The origins of the web pages that may call the REST API. Default: none. */
-  readonly allowedOrigins?: readonly string[];
-  /** How long an HTTP connection stays open between requests, in ms. */
-  readonly httpKeepAliveMs?: number;
-  /** Addresses and ranges that webhooks may call although they are not public. */
-  readonly webhookAllow?: readonly string[];
-  /** The most connections of all webhooks of this node. The default follows the limit on open files. */
-  readonly webhookConnections?: number | undefined;
-  /** Calls per second that one user may make. Default: no limit. */
-  readonly rateLimit?: number | undefined;
-  /** How many of the busiest queues and subscriptions have metrics of their own; 0: no queue has any. Default 300. */
-  readonly queueMetrics?: number | undefined;
-  /** The feature level does not rise above this, so that an upgrade can be undone. */
-  readonly maxFeatureLevel?: number | undefined;
-  /** A file with the password for the user `admin`, used only if no admin exists yet. */
-  readonly adminPasswordFile?: string | undefined;
-  /** The user that MQTT clients without a password act as. Default: they are refused. */
-  readonly mqttAnonymousUser?: string | undefined;
-  /** The origins of the web pages that may use MQTT over WebSocket without a password. */
-  readonly mqttAnonymousOrigins?: readonly string[];
-  /** Whether MQTT clients that name an unknown user act as the anonymous user. Default: they are refused. */
-  readonly mqttUnknownUsers?: 'refuse' | 'anonymous' | undefined;
-  /** The PEM file with the CAs whose client certificates log MQTT clients in. */
-  readonly mqttClientCa?: string | undefined;
-  /** Whether the first MQTT publish or subscribe creates a missing topic. Default: on. */
-  readonly mqttAutoTopics?: 'on' | 'off' | undefined;
-  /** The most unacknowledged messages to an MQTT client. */
-  readonly mqttInFlightMax?: number | undefined;
-  /** The longest time for which the session of an absent MQTT client is kept, in ms. Default: no limit. */
-  readonly mqttSessionExpiryMax?: number | undefined;
-  /** The user that SQS clients with a made-up key act as. Default: they are refused. */
-  readonly sqsAnonymousUser?: string | undefined;
   readonly logLevel: string;
   readonly insecure: boolean;
   /** Certificate and key for addresses with TLS, and the CA certificate that local clients should trust. */

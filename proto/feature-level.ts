@@ -2,7 +2,8 @@ import { everyUser, isAddressPattern } from './address-pattern.ts';
 import { limits } from './limits.ts';
 import type { IEntry, IGroupOptions } from './log-messages.ts';
 import { wrappedHashPrefix } from './mosquitto-hash.ts';
-import { groupOptions, type OptionTable, topicOptions } from './options.ts';
+import type { OptionTable } from './option-spec.ts';
+import { groupOptions, topicOptions } from './options.ts';
 import { hasFreePeriod } from './typed-rate.ts';
 
 /**

@@ -2,56 +2,15 @@
 // fields and docs/commands.md#options are derived from these tables. A stored option also needs a field of its name in log.proto.
 // The tables are plain data because the SDK and the command line load them.
 import { limits } from './limits.ts';
-
-interface OptionBase {
-  /** The option's one-line description. It must fit beside the label in a form. */
-  readonly summary: string;
-  /** The option's longer description, for `--help` and the reference pages. */
-  readonly details?: string;
-  /** The option's display name in forms and `info` output, if it differs from its command-line flag. */
-  readonly label?: string;
-  /** The value's name in `--help`, if it differs from the usual one for the type. */
-  readonly placeholder?: string;
-  /** Help text that explains what setting the option to 0 means. */
-  readonly zero?: string;
-  /** The option has no effect unless one of these is set. */
-  readonly needs?: readonly string[];
-  /** Lists show the option as a column, if a listed item has it set. */
-  readonly listed?: true;
-  /** The log format version that the cluster must have enabled before the option can be set. */
-  readonly level?: number;
-  /** The option can be chosen only at creation. */
-  readonly fixed?: true;
-  /** The option can be set, but no response contains it. */
-  readonly secret?: true;
-}
-
-/**
- * The type, default and help of a queue, topic or message option. Durations are milliseconds, sizes are bytes. An
- * option without a default is absent until it is set.
- */
-export type OptionSpec = OptionBase &
-  (
-    | {
-        readonly type: 'duration' | 'size' | 'integer';
-        readonly min: number;
-        readonly max: number;
-        readonly default?: number;
-      }
-    | { readonly type: 'text'; readonly min?: number; readonly max: number; readonly default?: never }
-    | { readonly type: 'choice'; readonly choices: readonly string[]; readonly default?: string }
-    | { readonly type: 'boolean'; readonly default: boolean }
-    | { readonly type: 'headers'; readonly max?: number; readonly default?: never }
-  );
-
-/** Options by their name in REST and the SDK. The flag is that name without `Ms`: `dedupWindowMs` is `--dedup-window`. */
-export type OptionTable = Readonly<Record<string, OptionSpec>>;
+import type { OptionSpec, OptionTable } from './option-spec.ts';
 
 const timeToLive = { type: 'duration', label: 'time to live', max: limits.ttlMsMax } as const;
 const privateOption = {
   type: 'boolean',
   default: false,
+  everyday: true,
   summary: 'Only you, admins and people you allow',
+  formHint: 'Only you, admins and people you allow. The default on a closed broker',
   details: 'On a closed broker, private is the default',
 } as const;
 const description = {
@@ -98,6 +57,7 @@ export const groupOptions = {
     min: limits.leaseMsMin,
     max: limits.leaseMsMax,
     default: limits.leaseMsDefault,
+    everyday: true,
     summary: 'How long a consumer holds a message',
   },
   maxAttempts: {
@@ -105,13 +65,22 @@ export const groupOptions = {
     min: 1,
     max: limits.maxAttemptsMax,
     default: limits.maxAttemptsDefault,
+    everyday: true,
     summary: 'Deliveries before a message is dead',
   },
-  ttlMs: { ...timeToLive, min: 0, default: 0, zero: 'never', summary: 'Messages expire at this age' },
+  ttlMs: {
+    ...timeToLive,
+    min: 0,
+    default: 0,
+    zero: 'never',
+    heading: 'Expiry',
+    summary: 'Messages expire at this age',
+  },
   expiredTo: {
     type: 'choice',
     choices: ['drop', 'dead'],
     default: 'drop',
+    heading: 'Expiry',
     summary: 'Drop expired messages, or keep them as dead',
   },
   deadTo: {
@@ -119,6 +88,7 @@ export const groupOptions = {
     max: limits.nameLengthMax,
     level: 5,
     placeholder: 'queue',
+    heading: 'Retries',
     summary: 'Move dead letters to this queue',
     details: 'The queue must exist. Headers tell why a message died. An empty text keeps dead letters here',
   },
@@ -128,6 +98,7 @@ export const groupOptions = {
     max: limits.dedupWindowMsMax,
     default: limits.dedupWindowMsDefault,
     zero: 'off',
+    heading: 'Limits',
     summary: 'How long a dedup id is remembered',
   },
   dedupUntil: {
@@ -135,6 +106,8 @@ export const groupOptions = {
     choices: ['window', 'end'],
     level: 6,
     fixed: true,
+    subscriptionValue: 'window',
+    heading: 'Limits',
     summary: 'With end: a dedup id lasts as long as its job',
     details:
       'Only for queues, and cannot be changed. The id is free once its message is acked, dead, expired or dropped. The dedup window does not apply',
@@ -145,6 +118,7 @@ export const groupOptions = {
     max: limits.maxLengthMax,
     default: 0,
     zero: 'no limit',
+    everyday: true,
     summary: 'Maximum number of messages',
     details: 'Per partition. Dead letters do not count',
   },
@@ -154,6 +128,7 @@ export const groupOptions = {
     max: limits.maxBytesMax,
     default: 0,
     zero: 'no limit',
+    heading: 'Limits',
     summary: 'Maximum size of all messages',
     details: 'Per partition. Payloads, keys and headers count',
   },
@@ -162,6 +137,8 @@ export const groupOptions = {
     choices: ['reject', 'drop-oldest'],
     default: 'reject',
     needs: ['maxLength', 'maxBytes'],
+    subscriptionValue: 'drop-oldest',
+    heading: 'Limits',
     summary: 'When full: refuse sends or drop messages',
     details:
       'Subscriptions always use drop-oldest. It drops ready messages before scheduled ones, and never a leased or the newest one',
@@ -173,17 +150,24 @@ export const groupOptions = {
     max: 200,
     level: 5,
     label: 'labels',
+    keptIfAbsent: true, // Other tools set labels too. `labels: {}` removes all.
+    shellOnly: true,
     summary: 'Names and values for people and tools',
     details: 'Only the given names change, and an empty value removes one. Together at most 16 KiB',
   },
-  ...retryPauses,
+  retryDelayMs: { ...retryPauses.retryDelayMs, heading: 'Retries' },
+  retryMaxDelayMs: { ...retryPauses.retryMaxDelayMs, heading: 'Retries' },
+  retryJitter: { ...retryPauses.retryJitter, heading: 'Retries' },
   ordered: {
     ...byKey,
+    heading: 'Order',
     summary: 'With key: one message of a key at a time',
     details: 'Cannot be changed. Messages without a key never wait',
   },
   fairBy: {
     ...byKey,
+    singlePartition: true,
+    heading: 'Order',
     summary: 'With key: the keys take turns',
     details: 'Cannot be changed. Messages without a key count as one key. Needs a single partition',
   },
@@ -192,6 +176,8 @@ export const groupOptions = {
     max: 15,
     level: 3,
     placeholder: 'rate',
+    singlePartition: true,
+    heading: 'Limits',
     summary: 'Most deliveries, such as 10/s, 100/10m or 5/d',
     details: 'The period is at most 31d. Retries count. 0 or an empty text removes the limit. Needs a single partition',
   },
@@ -200,6 +186,8 @@ export const groupOptions = {
     min: 0,
     max: limits.leasedMax,
     level: 3,
+    singlePartition: true,
+    heading: 'Limits',
     summary: 'Most messages that consumers hold at once',
     details: 'Counted over all consumers. 0 removes the limit. Needs a single partition',
   },
@@ -208,6 +196,8 @@ export const groupOptions = {
     max: limits.webhookUrlLengthMax,
     level: 4,
     placeholder: 'url',
+    keptIfAbsent: true, // No export could restore its secret.
+    heading: 'Webhook',
     summary: 'Push each message to this URL by POST',
     details: 'Needs a webhook secret. The lease time is the timeout of a request. An empty text removes the webhook',
   },
@@ -217,6 +207,9 @@ export const groupOptions = {
     level: 4,
     secret: true,
     placeholder: 'secret',
+    needs: ['webhook'],
+    heading: 'Webhook',
+    formHint: 'Signs the requests. If a new webhook has none, the form makes one',
     summary: 'Signs the requests: whsec_ and base64',
     details: 'Never shown again. To change it without a gap, give the old and the new one with a space between them',
   },
@@ -224,6 +217,8 @@ export const groupOptions = {
     type: 'headers',
     level: 5,
     secret: true,
+    needs: ['webhook'],
+    heading: 'Webhook',
     summary: 'Request headers, such as Authorization',
     details: 'The values are never shown again. They replace all earlier headers. A new URL needs them again',
   },
@@ -233,6 +228,8 @@ export const groupOptions = {
     max: limits.webhookConcurrencyMax,
     level: 4,
     label: 'concurrency',
+    needs: ['webhook'],
+    heading: 'Webhook',
     summary: `Most open webhook requests; ${limits.webhookConcurrencyDefault} if not set`,
     details: 'Counted over the whole cluster. 0 restores the default',
   },
@@ -269,6 +266,7 @@ export const changeableTopicOptions = {
     min: limits.retentionMsMin,
     max: limits.retentionMsMax,
     default: limits.retentionMsDefault,
+    everyday: true,
     summary: 'How long messages can be read',
   },
   retentionBytes: {
@@ -304,6 +302,7 @@ export const newTopicOptions = {
     min: 1,
     max: limits.topicPartitionsMax,
     default: 1,
+    everyday: true,
     summary: 'Messages are spread over partitions by key',
     details: 'Cannot be changed. With one partition, all messages are in order',
   },
@@ -341,6 +340,7 @@ export const messageOptions = {
     type: 'text',
     max: limits.keyBytesMax,
     placeholder: 'key',
+    everyday: true,
     summary: 'The subject of the message, such as order-42',
     details:
       'A topic keeps messages of one key in order, and uses the path if there is none. Several consumers may handle messages of one key at the same time, unless the queue or subscription is ordered by key',
@@ -352,7 +352,12 @@ export const messageOptions = {
     summary: 'The message expires at this age',
     details: 'A shorter time to live of its queue, topic or subscription wins',
   },
-  headers: { type: 'headers', summary: 'Names and values that travel with the message' },
+  headers: {
+    type: 'headers',
+    everyday: true,
+    formHint: 'One name=value per line',
+    summary: 'Names and values that travel with the message',
+  },
   contentType: {
     type: 'text',
     max: limits.contentTypeLengthMax,
@@ -442,16 +447,4 @@ export function decodeOptions<T extends OptionTable>(
 ): OptionValues<T> {
   const zeroOf = (spec: OptionSpec) => (spec.default === undefined ? undefined : spec.type === 'boolean' ? false : 0);
   return mapOptions(table, (spec, name) => stored?.[name] || zeroOf(spec)) as OptionValues<T>;
-}
-
-/** An option's summary and default as one line of help. `format` writes a value as a user would type it. */
-export function optionHint({ summary, zero, default: value }: OptionSpec, format: (value: unknown) => string): string {
-  if (value === undefined) return summary;
-  const zeroNote = zero === undefined ? '' : `, ${value === 0 ? '' : '0: '}${zero}`;
-  return `${summary}; default ${format(value)}${zeroNote}`;
-}
-
-/** An option's full help text: summary, default and details. */
-export function optionHelp(spec: OptionSpec, format: (value: unknown) => string): string {
-  return optionHint(spec, format) + (spec.details === undefined ? '' : `. ${spec.details}`);
 }

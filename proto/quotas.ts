@@ -1,8 +1,9 @@
 // The quotas of a user. REST schemas, command-line flags, forms and definitions files are derived from this table.
 // A quota also needs a field of its name in `Quotas` of log.proto.
-import type { OptionPatch, OptionTable } from './options.ts';
+import type { OptionTable } from './option-spec.ts';
+import type { OptionPatch } from './options.ts';
 
-const count = { type: 'integer', min: 0, max: 1_000_000_000, zero: 'no limit' } as const;
+const count = { type: 'integer', min: 0, max: 1_000_000_000, zero: 'no limit', everyday: true } as const;
 
 export const quotaOptions = {
   maxBytes: { ...count, type: 'size', max: 2 ** 50, label: 'bytes', summary: 'Bytes of stored messages' },
@@ -24,6 +25,8 @@ export const quotaSettings = {
     choices: ['refuse', 'wait'],
     level: 6,
     needs: ['maxBytes'],
+    keptIfAbsent: true,
+    everyday: true,
     label: 'MQTT 5 when full',
     summary: 'Answer 0x97, or delay the ack',
     details: 'A new quota of bytes refuses. One from before release 0.3.0 waits until you choose',

@@ -1,6 +1,7 @@
 // The options of schedules. As with proto/options.ts, types, REST schemas, flags and form fields are derived from them.
 import { limits } from './limits.ts';
-import { messageOptions, type OptionTable } from './options.ts';
+import type { OptionTable } from './option-spec.ts';
+import { messageOptions } from './options.ts';
 
 /** The options that say when a schedule sends its message. */
 export const scheduleOptions = {
@@ -8,6 +9,7 @@ export const scheduleOptions = {
     type: 'text',
     max: 256,
     placeholder: 'expression',
+    everyday: true,
     summary: 'When to send, such as 0 3 * * *',
     details: 'Minute, hour, day of month, month and day of week. A sixth field in front is the second',
   },
@@ -16,6 +18,8 @@ export const scheduleOptions = {
     max: 64,
     label: 'time zone',
     placeholder: 'zone',
+    needs: ['cron'],
+    everyday: true,
     summary: 'Zone of the cron times, such as America/Lima',
     details: 'If absent, UTC',
   },
@@ -23,6 +27,7 @@ export const scheduleOptions = {
     type: 'duration',
     min: limits.scheduleEveryMsMin,
     max: limits.delayMsMax,
+    everyday: true,
     summary: 'Send at this interval, instead of cron',
   },
   missed: {

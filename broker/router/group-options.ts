@@ -2,7 +2,8 @@
 import { sqsRulesFeatureLevel } from '../../proto/feature-level.ts';
 import { QueueOptionsPatch } from '../../proto/http/queues.ts';
 import { limits } from '../../proto/limits.ts';
-import { type GroupOptions, groupOptions, type Labels, mergeLabels, type OptionSpec } from '../../proto/options.ts';
+import type { OptionSpec } from '../../proto/option-spec.ts';
+import { type GroupOptions, groupOptions, type Labels, mergeLabels } from '../../proto/options.ts';
 import { retryContradiction } from '../../proto/retry-options.ts';
 import { parseRate, rateRule } from '../../proto/typed-rate.ts';
 import { BrokerError } from '../core/broker-error.ts';
@@ -19,6 +20,8 @@ import { checkFields, invalidField } from './input-checks.ts';
 import { toWebhook, withCheckedWebhook } from './webhook-options.ts';
 
 export type GroupPatch = Partial<GroupOptions>;
+
+const specs = Object.entries(groupOptions) as [keyof GroupPatch & keyof LoggedOptions, OptionSpec][];
 
 /**
  * Validates the options of a new queue or subscription, or merges changed ones into `before`. `partitions` is the
@@ -46,7 +49,7 @@ export function toGroupOptions(
   if (merged.rate !== undefined && parseRate(merged.rate) === undefined) {
     throw invalidField('rate', `is not ${rateRule}, or 0 for no limit`);
   }
-  if (merged.dedupUntil && kind !== 'queue') throw invalidField('dedupUntil', 'is for queues only');
+  if (kind !== 'queue') refuseQueueOptions(same);
   const detail =
     (overflow && overflowFault(kind, overflow, merged)) ??
     retryContradiction(merged) ??
@@ -56,14 +59,20 @@ export function toGroupOptions(
   return merged;
 }
 
-/** The options that a patch turns off with a word. The log stores them as an empty text. */
-function unsetBy({ ordered, fairBy, dedupUntil, rate }: GroupPatch) {
-  return {
-    ...(ordered === 'none' && { ordered: '' }),
-    ...(fairBy === 'none' && { fairBy: '' }),
-    ...(dedupUntil === 'window' && { dedupUntil: '' }),
-    ...(rate === '0' && { rate: '' }),
-  };
+/** The options that a patch turns off with their first choice, or `rate` with 0. The log stores an empty text. */
+function unsetBy(patch: GroupPatch) {
+  const isOff = (spec: OptionSpec, value: unknown) =>
+    spec.type === 'choice' && spec.default === undefined && value === spec.choices[0];
+  const names = specs.filter(([name, spec]) => isOff(spec, patch[name])).map(([name]) => name);
+  if (patch.rate === '0') names.push('rate');
+  return Object.fromEntries(names.map((name) => [name, '']));
+}
+
+/** Refuses an option that only a queue can choose. `overflowFault` has a more precise text for `overflow`. */
+function refuseQueueOptions(patch: Omit<GroupPatch, 'overflow'>): void {
+  for (const [name, { subscriptionValue: only }] of specs) {
+    if (only !== undefined && (patch[name] ?? only) !== only) throw invalidField(name, 'is for queues only');
+  }
 }
 
 /** Applies changes to stored labels. Returns the new JSON, or an empty text if no label is left. */
@@ -119,17 +128,13 @@ function overflowFault(kind: GroupKind, overflow: string, { maxLength, maxBytes 
 }
 
 function fixedFault(kind: GroupKind, before: LoggedOptions, after: LoggedOptions): string | undefined {
-  const specs = Object.entries(groupOptions) as [keyof LoggedOptions, OptionSpec][];
   const [changed] = specs.find(([name, { fixed }]) => fixed && before[name] !== after[name]) ?? [];
   return changed && `${changed} cannot be changed. Create a new ${kind} instead.`;
 }
 
-/**
- * Returns an error text if a subscription with several partitions sets `rate`, `maxLeased` or `fairBy`. Each partition
- * would enforce them separately, so they would not hold for the whole subscription.
- */
+/** Returns an error text if a subscription with several partitions has an option that needs a single one. */
 function partitionsFault(partitions: number, options: LoggedOptions): string | undefined {
-  const name = (['rate', 'maxLeased', 'fairBy'] as const).find((one) => options[one] !== undefined);
+  const [name] = specs.find(([one, spec]) => spec.singlePartition && options[one] !== undefined) ?? [];
   if (partitions <= 1 || name === undefined) return undefined;
   return `${name} needs a single partition, and this subscription reads ${partitions}. Use a queue, or a topic with one partition.`;
 }

@@ -1,4 +1,4 @@
-// The headings under which `--help` and the forms of the screen list commands and options.
+// The headings under which `--help` lists commands. The heading of an option is in its row.
 import type { OptionSet } from './option.ts';
 
 /** Headings in their order, each with a pattern for the words below it. The first match wins. */
@@ -24,25 +24,6 @@ export const verbGroups: Groups = {
   More: /./,
 };
 
-/** The groups of the options of queues and subscriptions. The everyday options have none. */
-export const deliveryGroups: Groups = {
-  Expiry: /^(ttl|expiredTo)$/,
-  Retries: /^(retry|deadTo)/,
-  Limits: /^(dedupWindow|dedupUntil|maxBytes|overflow|rate|maxLeased)$/,
-  Order: /^(ordered|fairBy)$/,
-  Webhook: /^webhook/,
-};
-
-/** The groups of the options of `up` and `serve`. The options that a newcomer needs have none. */
-export const nodeGroups: Groups = {
-  MQTT: /^mqtt/,
-  Webhooks: /^webhook/,
-  'Access and TLS': /^(registration|adminPassword|allowOrigin|trustedProxies|rateLimit|tls|insecure|localAdmin)/,
-  Storage: /^(store|partitions|accept)/,
-  Cluster: /^(node$|coordinator|peer|expectNodes|copies|minInSync|cluster)/,
-  Advanced: /^(?!(data|listen|nodes|sqs|config)$)/,
-};
-
 export const groupOf = (groups: Groups, word: string): string | undefined =>
   Object.keys(groups).find((heading) => groups[heading]!.test(word));
 
@@ -52,8 +33,8 @@ export function byGroup<T>(groups: Groups, items: readonly T[], wordOf: (item: T
   return items.toSorted((a, b) => place(a) - place(b));
 }
 
-/** Copies options, gives each its group, and sorts them by it. */
-export function inGroups<S extends OptionSet>(groups: Groups, options: S): S {
-  const sorted = byGroup(groups, Object.entries(options), ([key]) => key);
-  return Object.fromEntries(sorted.map(([key, option]) => [key, { ...option, group: groupOf(groups, key) }])) as S;
+/** Sorts options by the place of their group in `headings`. Options without a group come first. */
+export function byHeading<S extends OptionSet>(headings: readonly string[], options: S): S {
+  const place = ({ group = '' }: OptionSet[string]) => headings.indexOf(group);
+  return Object.fromEntries(Object.entries(options).sort(([, a], [, b]) => place(a) - place(b))) as S;
 }

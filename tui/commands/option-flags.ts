@@ -1,21 +1,12 @@
 // Turns the tables of proto/options.ts into command-line flags, and their values back into text.
 
 import { readFileSync } from 'node:fs';
-import {
-  deliveryOptions,
-  groupOptions,
-  mapOptions,
-  type OptionPatch,
-  type OptionSpec,
-  type OptionTable,
-  type OptionValue,
-  optionHelp,
-  optionHint,
-} from '../../proto/options.ts';
+import { type OptionSpec, type OptionTable, optionHeadings, optionHelp, optionHint } from '../../proto/option-spec.ts';
+import { mapOptions, type OptionPatch, type OptionValue } from '../../proto/options.ts';
 import { notText, textOf } from '../../proto/text-file.ts';
 import { flagKey, optionLabel, optionName, typedText, type ValuesByName } from '../text/option-text.ts';
 import { CommandError } from './command-error.ts';
-import { deliveryGroups, inGroups } from './help-groups.ts';
+import { byHeading } from './help-groups.ts';
 import { choice, duration, type FormHints, integer, type Option, repeated, size, text } from './option.ts';
 import { headerPairs, parseHeaders } from './parse/headers.ts';
 import type { TableColumn } from './print/view.ts';
@@ -35,9 +26,13 @@ type Flags<T extends OptionTable> = {
 
 export const flagName = (name: string): string => `--${optionName(flagKey(name))}`;
 
-export function flagsOf<T extends OptionTable>(table: T): Flags<T> {
-  const all = Object.entries(table).map(([key, spec]) => [flagKey(key), { ...flagOf(spec), ...formHints(key, spec) }]);
-  return inGroups((table as OptionTable) === groupOptions ? deliveryGroups : {}, Object.fromEntries(all));
+/** Builds the flags of a table. `isShellOnly` picks further options that forms leave out. */
+export function flagsOf<T extends OptionTable>(table: T, isShellOnly?: (spec: OptionSpec) => boolean): Flags<T> {
+  const flags = Object.entries(table).map(([name, spec]) => [
+    flagKey(name),
+    { ...flagOf(spec), ...formHints(name, spec), ...(isShellOnly?.(spec) && { shellOnly: true }) },
+  ]);
+  return byHeading(optionHeadings, Object.fromEntries(flags));
 }
 
 /**
@@ -54,19 +49,15 @@ export function forUpdate(table: OptionTable, flags: Readonly<Record<string, Opt
   return { ...flags, ...Object.fromEntries(changed) };
 }
 
-/** The common options, which a form of the terminal UI always shows. The others appear under "more". */
-const everyday = ['leaseMs', 'maxAttempts', 'maxLength', 'private', 'partitions', 'retentionMs', 'key', 'headers'];
-
 const formHints = (name: string, spec: OptionSpec): FormHints => ({
   label: optionLabel(name, spec),
-  hint: optionHint(spec, (value) => typedText(spec, value)),
+  hint: spec.formHint ?? optionHint(spec, (value) => typedText(spec, value)),
   initial: typedText(spec, spec.default),
-  rare: !everyday.includes(name) || spec === deliveryOptions.maxAttempts,
+  rare: !spec.everyday,
+  group: spec.heading,
+  ...(spec.shellOnly && { shellOnly: true }),
+  ...(spec.type === 'headers' && !spec.secret && { label: name, fromForm: headerPairs }),
   ...(spec.secret && { secret: true, fromForm: (typed: string) => [typed.trim()] }),
-  ...(name === 'private' && { hint: `${spec.summary}. The default on a closed broker` }),
-  ...(name === 'webhookSecret' && { hint: 'Signs the requests. If a new webhook has none, the form makes one' }),
-  ...(name === 'labels' && { shellOnly: true }),
-  ...(name === 'headers' && { label: 'headers', hint: 'One name=value per line', fromForm: headerPairs }),
 });
 
 /** Formats a resource's options as text, to prefill a form in the terminal UI. */

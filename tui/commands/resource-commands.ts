@@ -2,7 +2,7 @@
 
 import type { Action } from '../../proto/access-table.ts';
 import { groupSorts, listSearchHelp, topicSorts } from '../../proto/list-search.ts';
-import type { OptionTable } from '../../proto/options.ts';
+import type { OptionTable } from '../../proto/option-spec.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
 import { repeatIfLost } from '../client/internal.ts';
 import { defined } from '../operations/defined.ts';

@@ -1,10 +1,9 @@
 import { limits } from '../../proto/limits.ts';
+import type { OptionSpec, OptionTable } from '../../proto/option-spec.ts';
 import {
   groupOptions,
   messageOptions,
   newTopicOptions,
-  type OptionSpec,
-  type OptionTable,
   queueMessageOptions,
   topicMessageOptions,
 } from '../../proto/options.ts';

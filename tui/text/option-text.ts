@@ -1,4 +1,4 @@
-import type { OptionSpec, OptionTable } from '../../proto/options.ts';
+import type { OptionSpec, OptionTable } from '../../proto/option-spec.ts';
 import { bytesText, durationText, sizeText } from './numbers.ts';
 import { safeText } from './safe-text.ts';
 

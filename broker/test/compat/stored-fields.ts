@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import protobuf from 'protobufjs';
-import type { OptionTable } from '../../../proto/options.ts';
+import type { OptionTable } from '../../../proto/option-spec.ts';
 
 /** A field or enum value of log.proto, an option, or one choice of an option. */
 export interface StoredField {

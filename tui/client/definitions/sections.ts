@@ -3,13 +3,13 @@ import type { Right } from '../../../proto/access-table.ts';
 import type { ScheduleMessage } from '../../../proto/http/schedules.ts';
 import { limits } from '../../../proto/limits.ts';
 import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/mosquitto-hash.ts';
+import type { OptionSpec } from '../../../proto/option-spec.ts';
 import {
   changeableTopicOptions,
   groupOptions,
   mapOptions,
   newTopicOptions,
   type OptionPatch,
-  type OptionSpec,
 } from '../../../proto/options.ts';
 import { type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
@@ -101,16 +101,13 @@ const filter = text(
 export type Kind = 'user' | 'topic' | 'queue' | 'subscription' | 'schedule' | 'grant';
 export type DefinitionFields = Readonly<Record<string, DefinitionField>>;
 
-/** A webhook that a file leaves out is kept, because no export could restore its secret. An empty text removes it. */
-const groupFields = {
-  ...groupOptions,
-  // Other tools set labels too. `labels: {}` removes all.
-  labels: { ...groupOptions.labels, keptIfAbsent: true },
-  webhook: { ...groupOptions.webhook, keptIfAbsent: true },
-  webhookSecret: { ...groupOptions.webhookSecret, needs: ['webhook'] },
-  webhookHeaders: { ...groupOptions.webhookHeaders, needs: ['webhook'] },
-  webhookConcurrency: { ...groupOptions.webhookConcurrency, needs: ['webhook'] },
-} satisfies DefinitionFields;
+/** An option as a field of a subscription. An option for queues only can have just one value. */
+function subscriptionField(spec: OptionSpec): DefinitionField {
+  const { subscriptionValue: value } = spec;
+  if (value === undefined) return spec;
+  const range = spec.type === 'choice' ? { choices: [value] } : { min: value, max: value };
+  return { ...spec, ...range, ...(spec.default !== undefined && { default: value }) } as DefinitionField;
+}
 
 export const messageFields: DefinitionFields = {
   payload: { type: 'json' },
@@ -125,7 +122,6 @@ export const fieldsOf: Readonly<Record<Kind, DefinitionFields>> = {
     admin: flag,
     disabled: flag,
     ...quotaSettings,
-    mqtt5WhenFull: { ...quotaSettings.mqtt5WhenFull, keptIfAbsent: true },
     passwordHash: { ...text(mosquittoHashPattern, mosquittoHashRule), secret: true, onlyAtCreation: true },
   },
   topic: {
@@ -136,20 +132,17 @@ export const fieldsOf: Readonly<Record<Kind, DefinitionFields>> = {
       (spec, name): DefinitionField => (name in changeableTopicOptions ? spec : { ...spec, fixed: true }),
     ),
   },
-  queue: { ...owned, ...groupFields },
+  queue: { ...owned, ...groupOptions },
   subscription: {
     ...owned,
     filter: { ...filter, required: true, fixed: true },
     start: { type: 'choice', choices: ['latest', 'earliest'], summary: '', onlyAtCreation: true },
-    ...groupFields,
-    dedupUntil: { ...groupOptions.dedupUntil, choices: ['window'] },
-    overflow: { ...groupOptions.overflow, choices: ['drop-oldest'], default: 'drop-oldest' },
+    ...mapOptions(groupOptions, subscriptionField),
   },
   schedule: {
     ...owned,
     queue: { ...resourceName, required: true, fixed: true },
     ...scheduleOptions,
-    timezone: { ...scheduleOptions.timezone, needs: ['cron'] },
     paused: { ...flag, keptIfAbsent: true },
     message: { type: 'message', required: true },
   },

@@ -2,11 +2,11 @@ import { encodeUtf8, isAnyArrayBuffer, joinBytes, utf8Length } from '../../../pr
 import { jobNameHeader } from '../../../proto/job-name.ts';
 import { isJsonContent } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
+import type { OptionSpec } from '../../../proto/option-spec.ts';
 import {
   type MessageOptions,
   mapOptions,
   messageOptions,
-  type OptionSpec,
   queueMessageOptions,
   topicMessageOptions,
 } from '../../../proto/options.ts';

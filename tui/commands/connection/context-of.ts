@@ -1,9 +1,9 @@
+import { defaultUrl } from '../../../proto/node-settings.ts';
 import type { CallOptions, Chasqui, Credentials } from '../../client/client.ts';
 import { type Context, ContextStore, type Contexts, markOf } from '../../client/internal.ts';
 import type { NamedContext } from '../../operations/saved-contexts.ts';
 import type { CommonValues } from '../common-options.ts';
 import type { Env } from '../shell/shell.ts';
-import { defaultUrl } from './default-url.ts';
 import { authorityOf, nodesOf } from './open-client.ts';
 
 /**

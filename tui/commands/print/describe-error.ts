@@ -1,7 +1,7 @@
 import { type ErrorCode, errorCatalogue, isErrorCode } from '../../../proto/error-catalogue.ts';
+import { defaultUrl } from '../../../proto/node-settings.ts';
 import type { ChasquiErrorOptions } from '../../client/internal.ts';
 import { CommandError, exitCodeOf } from '../command-error.ts';
-import { defaultUrl } from '../connection/default-url.ts';
 
 /** An error as a command reports it. */
 export interface ErrorReport {

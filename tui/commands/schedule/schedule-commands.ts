@@ -24,7 +24,7 @@ const named = { name: one('Name of the schedule', 'schedule') };
 const mapFlags = <S extends OptionSet>(flags: S, change: (option: OptionSet[string]) => object): S =>
   Object.fromEntries(Object.entries(flags).map(([key, one]) => [key, { ...one, ...change(one) }])) as S;
 
-const timingFlags = mapFlags(flagsOf(scheduleOptions), ({ choices }) => ({ rare: choices !== undefined }));
+const timingFlags = flagsOf(scheduleOptions);
 const messageFlags = {
   file: sendOptions.file,
   raw: sendOptions.raw,

@@ -1,24 +1,14 @@
 import { readFileSync } from 'node:fs';
 import type { ClusterSettings } from '../../../broker/config/cluster-settings.ts';
+import { clusterSettingTable, clusterDefaults as defaults } from '../../../proto/node-settings.ts';
 import { usageError } from '../command-error.ts';
-import { integer, type OptionSet, text, type ValuesOf } from '../option.ts';
+import type { ValuesOf } from '../option.ts';
+import { settingFlags } from './setting-rows.ts';
 
-const defaults = { peerListen: '127.0.0.1:7471', expectNodes: 3, copies: 3, minInSync: 2 };
 const copiesMax = 7;
 
 /** The options of a node in a cluster. */
-export const clusterOptions = {
-  coordinator: text('url', 'The coordinator: standalone: (a single node; default) or zookeeper://HOST,HOST/PATH'),
-  peerListen: text('host:port', `Address to listen on for other nodes; default ${defaults.peerListen}`),
-  peerAdvertise: text('host:port', 'Address that other nodes connect to; default --peer-listen'),
-  expectNodes: integer(`Number of nodes that a new cluster waits for; default ${defaults.expectNodes}`),
-  copies: integer(`Copies of each partition of a new cluster; default ${defaults.copies}`),
-  minInSync: integer(`Copies that must have a message before it is confirmed; default ${defaults.minInSync}`),
-  clusterSecretFile: text('file', 'A secret that all nodes of the cluster share, or $CHASQUI_NODE_CLUSTER_SECRET'),
-  peerCa: text('file', 'CA certificate that nodes trust; with --peer-cert and --peer-key nodes talk over TLS'),
-  peerCert: text('file', 'The certificate of this node, for other nodes'),
-  peerKey: text('file', 'Private key for --peer-cert'),
-} satisfies OptionSet;
+export const clusterOptions = settingFlags(clusterSettingTable);
 
 /** The coordinator URL that means: run as a single node, without ZooKeeper. */
 export const alone = 'standalone:';

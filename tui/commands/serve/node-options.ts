@@ -1,99 +1,20 @@
-import { isIP } from 'node:net';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { NodeSettings } from '../../../broker/main.ts';
-import { limits } from '../../../proto/limits.ts';
-import { defined } from '../../operations/defined.ts';
+import { defaultUrl, settingTable, storeSettingTable } from '../../../proto/node-settings.ts';
 import { type CommandError, usageError } from '../command-error.ts';
-import { defaultUrl } from '../connection/default-url.ts';
-import {
-  choice,
-  duration,
-  flag,
-  integer,
-  type Option,
-  type OptionSet,
-  repeated,
-  text,
-  type ValuesOf,
-} from '../option.ts';
-import { parseOrigin } from './allowed-origin.ts';
-import { clusterOptions, clusterSettings, secretVariable } from './cluster-options.ts';
+import type { Option, OptionSet, ValuesOf } from '../option.ts';
+import { clusterSettings, secretVariable } from './cluster-options.ts';
 import { refuseForgottenStore, type StorePlace } from './forgotten-store.ts';
 import { type ConfigFile, type Env, fromHome, mergeVariables, readConfigFile, variableName } from './node-variables.ts';
 import { unlessRefused } from './run-node.ts';
-
-const registrations = ['open', 'closed'] as const;
-const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
-const keepAliveRange = { min: 5_000, max: 3_600_000 };
+import { settingFlags, toFields } from './setting-rows.ts';
 
 /** Options that say where a node keeps its data. */
-export const storeOptions = {
-  data: text('folder', 'Data folder; default $XDG_DATA_HOME/chasqui or ~/.local/share/chasqui'),
-  store: text('url', 'Where messages are kept; default sqlite: in the data folder'),
-  config: text(
-    'file',
-    'Settings, one CHASQUI_NODE_…=value a line; default node.env in $XDG_CONFIG_HOME/chasqui or ~/.config/chasqui, if it is there; none: no file',
-  ),
-} satisfies OptionSet;
-
-export const acceptWeakDurability = flag('Accept a database server whose settings may lose confirmed messages');
+export const storeOptions = settingFlags(storeSettingTable);
 
 /** The command-line options of a node. Each has an environment variable, such as `CHASQUI_NODE_LOG_LEVEL`. */
-export const nodeOptions = {
-  ...storeOptions,
-  plugin: repeated('file', 'A module with one more kind of --store or --listen, repeatable'),
-  listen: repeated(
-    'url',
-    `Address to listen on, repeatable: http, https, for MQTT mqtt, mqtts, ws, wss, and for SQS sqs, sqss; default ${defaultUrl}`,
-  ),
-  node: text('name', 'Name of the node; default node1, and none in a cluster'),
-  partitions: integer(
-    `Number of partitions, fixed at the first start; default ${limits.partitionsDefault}`,
-    1,
-    limits.partitionsMax,
-  ),
-  registration: choice('who', registrations, 'Who may register; default open on loopback without a proxy, else closed'),
-  trustedProxies: repeated(
-    'address',
-    'IP address or range of a reverse proxy whose X-Forwarded-For is trusted, repeatable',
-  ),
-  httpKeepAlive: duration('How long an HTTP connection stays open between requests; default 72s', keepAliveRange),
-  allowOrigin: repeated('origin', 'A web site whose pages may call the REST API (CORS), repeatable; default none'),
-  webhookAllow: repeated('address', 'IP address or range that webhooks may call although it is not public, repeatable'),
-  webhookConnections: integer(
-    `Most connections of all webhooks of this node; default a quarter of the limit on open files, up to ${limits.webhookConnectionsDefaultMax}`,
-    1,
-    limits.webhookRequestsMax,
-  ),
-  mqttAnonymousUser: text('user', 'The user that MQTT clients without a password act as; default: they are refused'),
-  mqttAnonymousOrigin: repeated('origin', 'A web site whose pages may use MQTT without a password, repeatable'),
-  mqttUnknownUsers: choice('action', ['refuse', 'anonymous'] as const, 'For unknown MQTT user names; default refuse'),
-  mqttClientCa: text('file', 'CA of the certificates that log MQTT clients in; the common name is the user'),
-  mqttAutoTopics: choice('state', ['on', 'off'] as const, 'Whether MQTT clients create missing topics; default on'),
-  mqttInFlightMax: integer('Most unacknowledged messages to an MQTT client; default 256 to 1024', 1, 10_000),
-  mqttSessionExpiryMax: duration('Ends MQTT sessions after this long an absence; default never', { min: 1_000 }),
-  sqsAnonymousUser: text('user', 'For tests: SQS clients with any key act as this user; default: they are refused'),
-  rateLimit: integer('Calls per second that one user may make; default no limit'),
-  queueMetrics: integer(
-    `How many of the busiest queues and subscriptions have metrics of their own; default ${limits.queueMetricsDefault}, 0: no queue has any`,
-    0,
-    limits.queueMetricsMax,
-  ),
-  maxFeatureLevel: integer('Do not raise the feature level above this, so that an upgrade can be undone'),
-  adminPasswordFile: text('file', 'The password of the user admin, who is created at the first start'),
-  logLevel: choice('level', logLevels, 'Log level; default info'),
-  tlsCert: text('file', 'Certificate for https, mqtts and wss, with --tls-key; a renewed one is loaded automatically'),
-  tlsKey: text('file', 'Private key for --tls-cert'),
-  tlsCa: text('file', 'Private CA of --tls-cert, for commands on this machine'),
-  acceptWeakDurability,
-  acceptStorage: text(
-    'code',
-    'Start once on a store that failed, is empty or belongs to a cluster; the refusal prints the code',
-  ),
-  insecure: flag('Listen without TLS on an address that others can reach'),
-  ...clusterOptions,
-} satisfies OptionSet;
+export const nodeOptions = settingFlags(settingTable);
 export type NodeOptions = ValuesOf<typeof nodeOptions>;
 
 /** The options that locate a node's database for the `storage` commands, with --plugin for other database types. */
@@ -132,52 +53,31 @@ export function nodeVariables(typed: Partial<StoreOptions>, env: Env): Env {
  */
 export function nodeSettings(typed: NodeOptions, env: Env, localAdmin: boolean): NodeSettings {
   const given = withFilesFromHome({ ...typed, ...fromVariables(nodeOptions, typed, env) }, env);
-  const { webhookConnections, rateLimit, queueMetrics, maxFeatureLevel, adminPasswordFile } = given;
   const listen = given.listen.length === 0 ? [defaultUrl] : given.listen;
   const loopback = listen.every((address) => isLoopback(listenUrl(address).hostname));
+  checkMqtt(given);
   return {
-    node: nodeName(given.node),
+    ...toFields(given),
     ...storePlace(typed, env),
-    ...(given.plugin.length === 0 ? {} : { plugins: given.plugin }),
-    acceptWeakDurability: given.acceptWeakDurability,
-    ...(given.acceptStorage === undefined ? {} : { acceptStorage: given.acceptStorage }),
+    ...tlsOf(given),
+    node: nodeName(given.node),
     listen,
     partitions: given.partitions,
     localAdmin,
     registration: given.registration ?? (loopback && given.trustedProxies.length === 0 ? 'open' : 'closed'),
-    ...(given.allowOrigin.length === 0 ? {} : { allowedOrigins: given.allowOrigin.map(parseOrigin) }),
-    ...(given.trustedProxies.length === 0 ? {} : { trustedProxies: ranges('trusted-proxies', given.trustedProxies) }),
-    ...(given.webhookAllow.length === 0 ? {} : { webhookAllow: ranges('webhook-allow', given.webhookAllow) }),
-    ...defined({ webhookConnections, rateLimit, queueMetrics, maxFeatureLevel, adminPasswordFile }),
-    ...defined({ httpKeepAliveMs: given.httpKeepAlive, sqsAnonymousUser: given.sqsAnonymousUser }),
     logLevel: given.logLevel ?? 'info',
     insecure: given.insecure,
-    ...tlsOf(given),
-    ...mqttOf(given),
-    ...defined({ mqttInFlightMax: given.mqttInFlightMax, mqttSessionExpiryMax: given.mqttSessionExpiryMax }),
     cluster: clusterSettings(given, env),
   };
 }
 
-function mqttOf(given: NodeOptions): Partial<NodeSettings> {
-  const { mqttAnonymousUser, mqttAnonymousOrigin, mqttUnknownUsers, mqttClientCa, mqttAutoTopics } = given;
+/** Refuses MQTT settings that lack another setting. */
+function checkMqtt({ mqttAnonymousUser, mqttUnknownUsers, mqttClientCa, listen }: NodeOptions): void {
   if (mqttUnknownUsers === 'anonymous' && mqttAnonymousUser === undefined)
     throw usageError('--mqtt-unknown-users anonymous needs --mqtt-anonymous-user USER.');
   if (mqttClientCa === '') throw usageError('--mqtt-client-ca is empty: name a file, or leave it out.');
-  if (mqttClientCa !== undefined && !given.listen.some((url) => /^(mqtts|wss):$/.test(listenUrl(url).protocol)))
+  if (mqttClientCa !== undefined && !listen.some((url) => /^(mqtts|wss):$/.test(listenUrl(url).protocol)))
     throw usageError('--mqtt-client-ca needs an address with TLS: add --listen mqtts://… or wss://…');
-  const origins = mqttAnonymousOrigin.map((text) => {
-    const origin = URL.parse(text)?.origin ?? 'null';
-    if (origin !== 'null') return origin;
-    throw usageError(`--mqtt-anonymous-origin: "${text}" is not a web site; write https://dashboard.example.com.`);
-  });
-  return defined({
-    mqttAnonymousUser,
-    mqttUnknownUsers,
-    mqttClientCa,
-    mqttAutoTopics,
-    mqttAnonymousOrigins: origins.length === 0 ? undefined : origins,
-  });
 }
 
 function tlsOf({ tlsCert: cert, tlsKey: key, tlsCa: ca }: NodeOptions): Pick<NodeSettings, 'tls'> {
@@ -278,20 +178,4 @@ function listenUrl(address: string): URL {
 
 function isLoopback(hostname: string): boolean {
   return hostname === 'localhost' || hostname === '[::1]' || /^127(\.\d+){3}$/.test(hostname);
-}
-
-/** Parses the IP addresses and ranges of an option. @throws CommandError `usage` */
-function ranges(option: string, typed: readonly string[]): readonly string[] {
-  const addresses = typed.flatMap((list) => list.split(',')).map((address) => address.trim());
-  const wrong = addresses.find((address) => !isAddressOrRange(address));
-  if (wrong === undefined) return addresses;
-  throw usageError(`--${option}: "${wrong}" is not an IP address or range; write 10.0.0.7 or 10.0.0.0/8.`);
-}
-
-function isAddressOrRange(text: string): boolean {
-  const [address = '', bits, ...more] = text.split('/');
-  const family = isIP(address);
-  if (family === 0 || more.length > 0) return false;
-  if (bits === undefined) return true;
-  return /^\d{1,3}$/.test(bits) && Number(bits) <= (family === 4 ? 32 : 128);
 }

@@ -6,7 +6,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { defaultUrl } from '../connection/default-url.ts';
+import { defaultUrl } from '../../../proto/node-settings.ts';
 import { runCommandLine, type Started, startCommandLine, withCommands } from '../test/with-commands.ts';
 
 const quiet = ['--log-level', 'silent'];

@@ -1,12 +1,12 @@
 import { defineCommand } from '../command.ts';
-import { inGroups, nodeGroups } from '../help-groups.ts';
 import { flag } from '../option.ts';
 import { text } from '../print/view.ts';
 import { followParent } from './follow-parent.ts';
-import { nodeOptions, nodeSettings, nodeVariables } from './node-options.ts';
+import { nodeSettings, nodeVariables } from './node-options.ts';
 import { configLine, configRows } from './print-config.ts';
 import { runNode } from './run-node.ts';
 import { announceOwnNode } from './serving-text.ts';
+import { withAllSettings } from './setting-rows.ts';
 
 export const serve = defineCommand({
   name: 'serve',
@@ -14,11 +14,12 @@ export const serve = defineCommand({
   details:
     'Ctrl-C or SIGTERM stops the node cleanly, and a second signal stops it at once. Without a terminal, SIGHUP reloads the certificates. Every option has a variable, such as CHASQUI_NODE_DATA for --data. --config reads a file of such variables. Options override variables, and variables override the file.',
   arguments: {},
-  options: inGroups(nodeGroups, {
-    ...nodeOptions,
-    printConfig: flag('Print each setting and where it comes from, and start nothing'),
-    localAdmin: flag('Keep a session as admin in the data folder, for chasqui up on this machine'),
-    stopWithParent: flag('Stop when the parent process ends; needs an IPC channel'),
+  options: withAllSettings({
+    printConfig: flag('Print each setting and where it comes from, and start nothing', { group: 'Advanced' }),
+    localAdmin: flag('Keep a session as admin in the data folder, for chasqui up on this machine', {
+      group: 'Access and TLS',
+    }),
+    stopWithParent: flag('Stop when the parent process ends; needs an IPC channel', { group: 'Advanced' }),
   }),
   examples: [
     'chasqui serve',

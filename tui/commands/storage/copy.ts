@@ -7,7 +7,7 @@ import { usageError } from '../command-error.ts';
 import { text as textOption } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
 import { text } from '../print/view.ts';
-import { acceptWeakDurability, anyStoreOptions, prepareStore } from '../serve/node-options.ts';
+import { anyStoreOptions, nodeOptions, prepareStore } from '../serve/node-options.ts';
 import { unlessRefused } from '../serve/run-node.ts';
 import { withoutPassword } from './without-password.ts';
 
@@ -28,7 +28,7 @@ export const copy = defineCommand({
       'file',
       'A file with the URL to copy to; a password in --to is visible to all users of this machine',
     ),
-    acceptWeakDurability,
+    acceptWeakDurability: nodeOptions.acceptWeakDurability,
   },
   examples: ['chasqui storage copy --to-file new-store.url', 'chasqui storage copy --to sqlite:/mnt/new/chasqui.db'],
   client: false,

@@ -15,15 +15,8 @@ import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import { startOption } from './start-position.ts';
 
-const groupFlags = flagsOf(groupOptions);
-/**
- * The option flags of subscriptions. Forms hide two, because a subscription cannot refuse a publish or hold its id.
- */
-const flags = {
-  ...groupFlags,
-  overflow: { ...groupFlags.overflow, shellOnly: true },
-  dedupUntil: { ...groupFlags.dedupUntil, shellOnly: true },
-};
+/** The option flags of subscriptions. Forms leave out the options that only a queue can choose. */
+const flags = flagsOf(groupOptions, (spec) => spec.subscriptionValue !== undefined);
 
 function startText(start: SubscriptionStart): string {
   if (typeof start === 'string') return start;

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { defaultUrl } from '../connection/default-url.ts';
+import { defaultUrl } from '../../../proto/node-settings.ts';
 import { type NodeOptions, nodeOptions } from '../serve/node-options.ts';
 import { localMqttAddress, planNode } from './plan-node.ts';
 import { serveArguments } from './serve-command.ts';

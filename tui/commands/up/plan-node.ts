@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
+import { defaultUrl } from '../../../proto/node-settings.ts';
 import type { CommandContext } from '../command.ts';
-import { defaultUrl } from '../connection/default-url.ts';
 import { type NodeOptions, nodeSettings, nodeVariables, type ServeSettings } from '../serve/node-options.ts';
 import { variableName } from '../serve/node-variables.ts';
 

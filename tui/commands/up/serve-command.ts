@@ -1,65 +1,13 @@
 import { secretVariable } from '../serve/cluster-options.ts';
 import type { ServeSettings } from '../serve/node-options.ts';
 import { noFile, variableName } from '../serve/node-variables.ts';
+import { toFlagValues } from '../serve/setting-rows.ts';
 
 /** The options of `chasqui serve` that reproduce these settings, except the cluster secret. */
-export function serveOptions({ cluster, tls, ...settings }: ServeSettings): Readonly<Record<string, unknown>> {
-  const { data, store, node, partitions, registration, logLevel, insecure, listen, localAdmin } = settings;
-  const {
-    acceptWeakDurability,
-    acceptStorage,
-    adminPasswordFile,
-    rateLimit,
-    queueMetrics,
-    trustedProxies,
-    plugins: plugin,
-  } = settings;
-  return {
-    data,
-    store,
-    plugin,
-    node,
-    partitions,
-    registration,
-    'log-level': logLevel,
-    listen,
-    insecure,
-    'tls-cert': tls?.cert,
-    'tls-key': tls?.key,
-    'tls-ca': tls?.ca,
-    'local-admin': localAdmin,
-    'mqtt-anonymous-user': settings.mqttAnonymousUser,
-    'mqtt-anonymous-origin': settings.mqttAnonymousOrigins,
-    'mqtt-unknown-users': settings.mqttUnknownUsers,
-    'mqtt-client-ca': settings.mqttClientCa,
-    'mqtt-auto-topics': settings.mqttAutoTopics,
-    'mqtt-in-flight-max': settings.mqttInFlightMax,
-    'mqtt-session-expiry-max': settings.mqttSessionExpiryMax && `${settings.mqttSessionExpiryMax}ms`,
-    'sqs-anonymous-user': settings.sqsAnonymousUser,
-    'rate-limit': rateLimit,
-    'max-feature-level': settings.maxFeatureLevel,
-    'queue-metrics': queueMetrics,
-    'allow-origin': settings.allowedOrigins,
-    'trusted-proxies': trustedProxies,
-    'http-keep-alive': settings.httpKeepAliveMs && `${settings.httpKeepAliveMs}ms`,
-    'webhook-allow': settings.webhookAllow,
-    'webhook-connections': settings.webhookConnections,
-    'admin-password-file': adminPasswordFile,
-    'accept-weak-durability': acceptWeakDurability,
-    'accept-storage': acceptStorage,
-    ...(cluster && {
-      coordinator: cluster.coordinator,
-      'peer-listen': cluster.peerListen,
-      'peer-advertise': cluster.peerAdvertise,
-      'expect-nodes': cluster.expectNodes,
-      copies: cluster.copies,
-      'min-in-sync': cluster.minInSync,
-      'peer-ca': cluster.tls?.ca,
-      'peer-cert': cluster.tls?.cert,
-      'peer-key': cluster.tls?.key,
-    }),
-  };
-}
+export const serveOptions = (settings: ServeSettings): Readonly<Record<string, unknown>> => ({
+  ...toFlagValues(settings),
+  'local-admin': settings.localAdmin,
+});
 
 /**
  * The arguments that run a node with these settings. Secrets are left out, because all users of a machine can see

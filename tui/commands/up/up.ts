@@ -1,10 +1,10 @@
 import { type CommandContext, defineCommand } from '../command.ts';
-import { inGroups, nodeGroups } from '../help-groups.ts';
 import { flag, integer } from '../option.ts';
 import { text } from '../print/view.ts';
-import { nodeOptions, nodeVariables } from '../serve/node-options.ts';
+import { nodeVariables } from '../serve/node-options.ts';
 import { runNode, type Serving } from '../serve/run-node.ts';
 import { announceOwnNode, noteServing, servingText } from '../serve/serving-text.ts';
+import { withAllSettings } from '../serve/setting-rows.ts';
 import { hasScreen } from '../shell/shell.ts';
 import { noMouse } from '../ui/open-screen.ts';
 import { findRunningCluster } from './cluster/attach-cluster.ts';
@@ -27,14 +27,16 @@ export const up = defineCommand({
     'If ZooKeeper or Java is missing, up names the packages. It installs them only with CHASQUI_INSTALL=yes, as root on Debian.',
   ].join('\n'),
   arguments: {},
-  options: inGroups(nodeGroups, {
-    ...nodeOptions,
-    noMouse,
-    mqttPort: integer(
-      'The MQTT port instead of 1883; further nodes take the next ones; 0 takes any free port',
-      0,
-      65_536 - nodesMax,
-    ),
+  options: withAllSettings({
+    noMouse: { ...noMouse, group: 'Advanced' },
+    mqttPort: {
+      ...integer(
+        'The MQTT port instead of 1883; further nodes take the next ones; 0 takes any free port',
+        0,
+        65_536 - nodesMax,
+      ),
+      group: 'MQTT',
+    },
     sqs: flag('Also serve SQS clients, at http://127.0.0.1:9324; further nodes take the next ports'),
     nodes: integer(`Start this many nodes, n1, n2 and so on, as one cluster; 1 to ${nodesMax}`),
   }),

@@ -11,7 +11,7 @@ import { usageError } from '../command-error.ts';
 import { namesOptions } from '../common-options.ts';
 import { confirmFlag } from '../confirm.ts';
 import { flag, integer, one, optional } from '../option.ts';
-import { flagsOf, forUpdate, readFlags, typedValues } from '../option-flags.ts';
+import { forUpdate, readFlags, typedValues } from '../option-flags.ts';
 import { details, type TableView, table, text } from '../print/view.ts';
 import { newPassword, passwordReader, passwordStdin } from '../shell/read-password.ts';
 
@@ -69,15 +69,12 @@ export const info = defineCommand({
   run: async ({ args, context: { client, call } }) => (await client()).users.info(args.username, call),
 });
 
-/** The flags for quotas. A form shows them all at once. */
-const quotaFlags = Object.entries(flagsOf(quotaSettings)).map(([name, one]) => [name, { ...one, rare: false }]);
-
 export const quota = defineCommand({
   name: 'user quota',
   summary: 'Set or remove quotas of a user; for admins',
   details: 'Only the given quotas change. 0 removes a quota.',
   arguments: { username: one('Name of the user', 'user') },
-  options: forUpdate(quotaSettings, Object.fromEntries(quotaFlags)),
+  options: forUpdate(quotaSettings),
   examples: ['chasqui user quota ana --max-bytes 1GiB --max-queues 50', 'chasqui user quota ana --max-bytes 0'],
   client: true,
   needs: () => ({ action: 'manageUsers' }),

@@ -40,7 +40,7 @@ const fatalForWrites = ['failed', 'doubtful', 'corrupt'] as const;
 /** The read errors that make the whole store unusable. Corruption is not one: other rows may still be readable. */
 const fatalForReads = ['failed', 'doubtful'] as const;
 
-/** A store in an SQL database. The statements are in `queries/`, and the dialect runs them. */
+/** A store in an SQL database. Knex builds its `statements/`, the `queries/` combine them, and the dialect runs them. */
 export class KnexStorageAdapter implements StorageAdapter {
   readonly supports: StorageAdapter['supports'];
   readonly #dialect: Dialect;

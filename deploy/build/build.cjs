@@ -1,4 +1,4 @@
-// Generates the protobuf code where a .proto file changed, compiles the TypeScript into dist/, bundles the program,
+// Generates the protobuf code and the SQL if their sources changed, compiles the TypeScript into dist/, bundles the program,
 // copies the script of the page /docs, and links the SDK.
 // After `install-once.cjs --runtime` it compiles only the program, without tests and without checking types.
 const { spawnSync } = require('node:child_process');
@@ -27,20 +27,40 @@ function run(program, args) {
 }
 
 /**
- * Runs pbjs unless its output is current. It takes seconds, and `npm start` builds each time.
- * @type {(name: string, ...options: string[]) => void}
+ * Calls `make` unless `output` was made from the same inputs. Generators take seconds, and `npm start` builds each time.
+ * @type {(output: string, inputs: string[], options: string[], make: () => void) => void}
  */
+function unlessCurrent(output, inputs, options, make) {
+  const hash = createHash('sha256');
+  for (const input of [...inputs, 'package-lock.json', __filename]) hash.update(readFileSync(input));
+  const wanted = hash.update(options.join(' ')).digest('hex');
+  const stamp = output.replace(/\.\w+$/, '.sha256');
+  if (existsSync(stamp) && existsSync(output) && readFileSync(stamp, 'utf8') === wanted) return;
+  rmSync(stamp, { force: true });
+  make();
+  writeFileSync(stamp, wanted);
+}
+
+/** @type {(name: string, ...options: string[]) => void} */
 function generate(name, ...options) {
   const source = `proto/${name}.proto`;
-  const output = `proto/generated/${name}`;
-  const hash = createHash('sha256');
-  for (const input of [source, 'package-lock.json', __filename]) hash.update(readFileSync(input));
-  const wanted = hash.update(options.join(' ')).digest('hex');
-  const stamp = `${output}.sha256`;
-  if (existsSync(stamp) && existsSync(`${output}.js`) && readFileSync(stamp, 'utf8') === wanted) return;
-  rmSync(stamp, { force: true });
-  run('node_modules/protobufjs-cli/bin/pbjs', [...pbjsOptions.split(' '), ...options, '-o', `${output}.js`, source]);
-  writeFileSync(stamp, wanted);
+  const output = `proto/generated/${name}.js`;
+  const args = [...pbjsOptions.split(' '), ...options, '-o', output, source];
+  unlessCurrent(output, [source], options, () => run('node_modules/protobufjs-cli/bin/pbjs', args));
+}
+
+/** Runs Knex's query builder. The compiler needs the result, so esbuild translates the builder's program. */
+function generateSql() {
+  const folder = 'storage-adapters/statements';
+  const output = 'storage-adapters/generated/sql.ts';
+  const inputs = [...readdirSync(folder).map((name) => `${folder}/${name}`), 'storage-adapters/queries/query.ts'];
+  unlessCurrent(output, inputs, [], () => {
+    const outfile = 'storage-adapters/generated/write-sql.cjs';
+    const entryPoints = [`${folder}/write-sql.ts`];
+    require('esbuild').buildSync({ entryPoints, outfile, bundle: true, platform: 'node', packages: 'external' });
+    run(outfile, [output]);
+    rmSync(outfile);
+  });
 }
 
 /** Bundles the program, unless the bundle is newer than all that it is made of. */
@@ -85,6 +105,7 @@ const declarations = isRuntimeOnly ? [] : ['--dts'];
 generate('log', ...declarations);
 // Both files declare the package `chasqui`, so the second needs its own protobufjs root.
 generate('peer', ...declarations, '-r', 'chasqui-peer');
+generateSql();
 run('node_modules/typescript/bin/tsc', ['-b', isRuntimeOnly ? 'deploy/build/tsconfig.runtime.json' : 'tsconfig.json']);
 cpSync('proto/generated', 'dist/proto/generated', {
   recursive: true,

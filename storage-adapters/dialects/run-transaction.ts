@@ -28,7 +28,8 @@ export async function runUncommitted<T>(connection: ServerConnection, begin: str
     let step = query.next([]);
     while (!step.done) {
       let rows: SqlRow[] = [];
-      if ('into' in step.value) for (const part of insertions(step.value)) send(connection.run(part.sql, part.values));
+      if ('insert' in step.value)
+        for (const part of insertions(step.value)) send(connection.run(part.sql, part.values));
       else if (step.value.returnsRows) ({ rows } = await connection.run(step.value.sql, step.value.values));
       else send(change(connection, step.value));
       step = query.next(rows);
@@ -49,12 +50,11 @@ async function change(connection: ServerConnection, { sql, values, unlessChanged
 }
 
 /** Groups the rows into as few `insert` statements as the limits allow. */
-function* insertions({ into, rows }: Insertion): Generator<{ sql: string; values: SqlValue[] }> {
-  const place = `(${rows[0]!.map(() => '?').join(', ')})`;
+function* insertions({ insert, rows }: Insertion): Generator<{ sql: string; values: SqlValue[] }> {
+  const furtherRow = `, ${insert.slice(insert.lastIndexOf('('))}`;
   for (let at = 0; at < rows.length; ) {
     const count = countThatFits(rows, at);
-    const places = Array.from({ length: count }, () => place).join(', ');
-    yield { sql: `insert into ${into} values ${places}`, values: rows.slice(at, at + count).flat() };
+    yield { sql: insert + furtherRow.repeat(count - 1), values: rows.slice(at, at + count).flat() };
     at += count;
   }
 }

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
+import { sql } from '../generated/sql.ts';
 import { isUpToDate, migrateStore, requireUpToDate } from '../migrate-store.ts';
 import { LogStore, type WriteOperation } from '../queries/log-store.ts';
 import { beginBoot, numberWrite, openedByAnother, readIdentity, readWriteMark } from '../queries/node-row.ts';
@@ -207,7 +208,7 @@ export class ServerDialect implements Dialect {
       throw new StorageError('invalid', `There is no store in ${place}.`);
     }
     if (rows.length > 0) {
-      const answer = await connection.run('select name from knex_migrations', []);
+      const answer = await connection.run(sql.readMigrations().sql, []);
       const applied = answer.rows as unknown as { name: string }[];
       if (this.#options.readOnly) requireUpToDate(applied, place);
       if (isUpToDate(applied)) return;

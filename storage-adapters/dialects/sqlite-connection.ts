@@ -2,6 +2,7 @@ import { closeSync, existsSync, fsyncSync, openSync, realpathSync, statSync, uti
 import { statfs } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
 import Database, { type Database as Connection } from 'better-sqlite3';
+import { sql } from '../generated/sql.ts';
 import { StorageError } from '../storage-adapter.ts';
 
 // `openUnchanged` needs file names in the form of URIs. SQLite reads this variable once, when it opens its first file.
@@ -157,7 +158,7 @@ export function appliedMigrations(connection: Connection, path: string): { name:
   if (tables.length === 0) return [];
   if (!tables.includes('knex_migrations'))
     throw new StorageError('invalid', `${path} is a database of another program`);
-  return connection.prepare<[], { name: string }>('select name from knex_migrations').all();
+  return connection.prepare<[], { name: string }>(sql.readMigrations().sql).all();
 }
 
 /** The space that a database can still use: its free pages, and the free space of its disk. */

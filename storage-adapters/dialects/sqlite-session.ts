@@ -96,10 +96,8 @@ export class SqliteSession {
   }
 
   #execute(statement: Statement | Insertion): SqlRow[] {
-    if ('into' in statement) {
-      const { into, rows } = statement;
-      const prepared = this.#prepare(into, () => `insert into ${into} values (${rows[0]!.map(() => '?').join(', ')})`);
-      for (const row of rows) prepared.run(row as SqlValue[]);
+    if ('insert' in statement) {
+      for (const row of statement.rows) this.#prepare(statement.insert).run(row as SqlValue[]);
       return [];
     }
     const { sql, values, returnsRows, unlessChanged } = statement;
@@ -110,13 +108,12 @@ export class SqliteSession {
     return [];
   }
 
-  /** Returns a prepared statement. `key` is its SQL, unless `sqlOf` builds that. */
-  #prepare(key: string, sqlOf = () => key): Prepared<unknown[], SqlRow> {
-    let prepared = this.#prepared.get(key);
+  #prepare(sql: string): Prepared<unknown[], SqlRow> {
+    let prepared = this.#prepared.get(sql);
     if (prepared === undefined) {
       // SQLite plans a statement anew for each value of a bare parameter, which takes longer than running it.
-      prepared = this.#connection.prepare<unknown[], SqlRow>(sqlOf().replaceAll('?', '+?'));
-      this.#prepared.set(key, prepared);
+      prepared = this.#connection.prepare<unknown[], SqlRow>(sql.replaceAll('?', '+?'));
+      this.#prepared.set(sql, prepared);
     }
     return prepared;
   }

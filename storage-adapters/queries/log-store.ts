@@ -1,3 +1,4 @@
+import { sql } from '../generated/sql.ts';
 import {
   headsChecksum,
   type LogSegment,
@@ -35,10 +36,10 @@ import type {
   StorageIdentity,
 } from '../storage-adapter.ts';
 import { deleteIncomplete, deleteSuperseded, insertHeader, insertSlice, pruneBlocks } from './checkpoint-rows.ts';
-import { deleteOlderBoots, guardBootSequence, type NodeIdentity, setStorageId } from './node-row.ts';
+import { guardBootSequence, type NodeIdentity } from './node-row.ts';
 import { readLogEnd, savePartition } from './partition-rows.ts';
-import { execute, insertAll, type Query, type SqlValue, selectFirst } from './query.ts';
-import { headColumns, SegmentsAhead, selectSegment } from './read-operation.ts';
+import { type Query, selectFirst } from './query.ts';
+import { SegmentsAhead, selectSegment } from './read-operation.ts';
 
 /** Turns store writes into SQL statements, and caches each partition's committed metadata. */
 export class LogStore {
@@ -59,7 +60,8 @@ export class LogStore {
     yield* guard;
     if (operation.kind === 'append') return yield* append(this.#records, operation.packed);
     if (operation.kind === 'renewStorageId' || operation.kind === 'forgetOlderBoots') {
-      yield* operation.kind === 'forgetOlderBoots' ? deleteOlderBoots() : setStorageId(operation.storageId);
+      // The newest recorded start is this process, because no older one can write.
+      yield operation.kind === 'forgetOlderBoots' ? sql.deleteOlderBoots() : sql.setStorageId(operation);
       return { records: [] };
     }
     const known = this.#records.get(operation.partition);
@@ -138,8 +140,8 @@ function* append(records: PartitionRecords, packed: PackedBatches): Query<Writte
     const record = next.get(batch.partition) ?? records.get(batch.partition) ?? emptyPartition(batch.partition);
     next.set(batch.partition, afterAppend(record, batch));
   }
-  const rows = batches.flatMap(({ partition, segments }) => segments.map((s) => segmentValues(partition, s)));
-  if (rows.length > 0) yield { into: segmentTable, rows };
+  const rows = batches.flatMap(({ partition, segments }) => segments.map((s) => segmentRow(partition, s)));
+  yield sql.insertSegments(rows);
   for (const record of next.values()) yield* savePartition(records.get(record.partition), record);
   return { records: [...next.values()] };
 }
@@ -222,17 +224,14 @@ function* prune(record: PartitionRecord, slice: PruneSlice): Query<PartitionWrit
   return { record: next };
 }
 
-const segmentTable = 'log_segments (partition_id, first_offset, last_offset, leader_epoch, heads, bodies, heads_crc)';
-
-function insertRows(partition: number, rows: readonly LogRow[]): Query<void> {
-  const values = packRows(rows).map((segment) => segmentValues(partition, segment));
-  return insertAll(segmentTable, values);
+function* insertRows(partition: number, rows: readonly LogRow[]): Query<void> {
+  yield sql.insertSegments(packRows(rows).map((segment) => segmentRow(partition, segment)));
 }
 
 function* deleteFrom(partition: number, end: number): Query<void> {
   const straddling = yield* selectSegment(partition, end);
   if (straddling === undefined) return;
-  yield* execute('delete from log_segments where partition_id = ? and last_offset >= ?', partition, end);
+  yield sql.deleteSegmentsFrom({ partition, offset: end });
   yield* insertKept(straddling, (offset) => offset < end);
 }
 
@@ -245,7 +244,7 @@ const deletedBytesMax = 2 * 1024 * 1024;
  */
 function* deleteRows(partition: number, offsets: readonly number[]): Query<number> {
   const doomed = new Set(offsets);
-  const ahead = new SegmentsAhead<StoredHeads>(partition, { offsets }, headColumns);
+  const ahead = new SegmentsAhead<StoredHeads>(partition, { offsets }, sql.readHeads);
   /** The last offsets of the adjacent segments that are empty now, and not deleted yet. */
   const emptied: number[] = [];
   let at = 0;
@@ -286,8 +285,8 @@ function countIn(open: OpenHeads, offsets: ReadonlySet<number>): number {
 
 /** Deletes adjacent log segments, given by their ascending last offsets. */
 function* deleteSegments(partition: number, lastOffsets: readonly number[]): Query<void> {
-  const sql = 'delete from log_segments where partition_id = ? and last_offset between ? and ?';
-  if (lastOffsets.length > 0) yield* execute(sql, partition, lastOffsets[0]!, lastOffsets.at(-1)!);
+  if (lastOffsets.length === 0) return;
+  yield sql.deleteSegmentsBetween({ partition, firstEnd: lastOffsets[0]!, lastEnd: lastOffsets.at(-1)! });
 }
 
 function* rewriteSegment(partition: number, last: number, isKept: (offset: number) => boolean): Query<void> {
@@ -306,35 +305,31 @@ function insertKept(segment: StoredSegment, isKept: (offset: number) => boolean)
   return insertRows(segment.partition, rows);
 }
 
-function segmentValues(partition: number, segment: LogSegment): SqlValue[] {
+function segmentRow(partition: number, segment: LogSegment): StoredSegment {
   const { firstOffset, lastOffset, leaderEpoch, heads, bodies } = segment;
-  return [partition, firstOffset, lastOffset, leaderEpoch, heads, bodies, headsChecksum(partition, segment)];
+  return {
+    partition,
+    firstOffset,
+    lastOffset,
+    leaderEpoch,
+    heads,
+    bodies,
+    headsCrc: headsChecksum(partition, segment),
+  };
 }
 
 /** Table rows deleted per transaction when a partition is emptied. The number is low because rows can be large. */
 const rowsPerSlice = 100;
 
-const tables = [
-  { name: 'log_segments', column: 'last_offset' },
-  { name: 'checkpoint_parts', column: 'group_id' },
-  { name: 'index_blocks', column: 'group_id' },
-  { name: 'checkpoints', column: 'checkpoint_offset' },
-  { name: 'epochs', column: 'leader_epoch' },
-];
-
 /** Deletes the next batch of rows while a partition is emptied. Returns true if more may be left. */
 function* deleteSliceOfAll(partition: number): Query<boolean> {
-  for (const { name, column } of tables) {
-    const last = yield* selectFirst<{ value: number }>(
-      `select ${column} as "value" from ${name} where partition_id = ? order by ${column} limit 1 offset ?`,
-      partition,
-      rowsPerSlice,
-    );
+  for (const table of sql.emptyTables) {
+    const last = yield* selectFirst<{ value: number }>(table.readValueAfter({ partition, rows: rowsPerSlice }));
     if (last === undefined) {
-      yield* execute(`delete from ${name} where partition_id = ?`, partition);
+      yield table.deleteAll({ partition });
       continue;
     }
-    yield* execute(`delete from ${name} where partition_id = ? and ${column} <= ?`, partition, last.value);
+    yield table.deleteUpTo({ partition, value: last.value });
     return true;
   }
   return false;

@@ -1,17 +1,16 @@
+import { sql } from '../generated/sql.ts';
 import { withBoot } from '../known-boots.ts';
 import { partitionStates } from '../partition-rules.ts';
 import { StorageError, type StorageIdentity } from '../storage-adapter.ts';
 import { readPartitions } from './partition-rows.ts';
-import { execute, type Query, select, selectFirst } from './query.ts';
+import { type Query, select, selectFirst } from './query.ts';
 
 type NodeRow = Pick<StorageIdentity, 'storageId' | 'bootSequence'>;
 export type NodeIdentity = Omit<StorageIdentity, 'partitions'>;
 
 function* readNode(): Query<NodeIdentity | undefined> {
-  const found = yield* selectFirst<NodeRow>(
-    'select storage_id as "storageId", boot_sequence as "bootSequence" from node where id = 1',
-  );
-  const rows = yield* select<{ name: string }>('select name from boots order by boot_sequence');
+  const found = yield* selectFirst<NodeRow>(sql.readNode());
+  const rows = yield* select<{ name: string }>(sql.readBoots());
   return found && { ...found, boots: rows.map(({ name }) => name) };
 }
 
@@ -27,30 +26,21 @@ export function* beginBoot(newStorageId: string, boot: string): Query<NodeIdenti
   const found = yield* readNode();
   const storageId = found?.storageId ?? newStorageId;
   const bootSequence = (found?.bootSequence ?? 0) + 1;
-  if (found) yield* execute('update node set boot_sequence = ? where id = 1', bootSequence);
-  else yield* execute('insert into node (id, storage_id, boot_sequence) values (1, ?, 1)', storageId);
+  if (found) yield sql.setBootSequence({ bootSequence });
+  else yield sql.insertNode([{ storageId }]);
   const before = found?.boots ?? [];
   const boots = withBoot(before, boot);
   const kept = new Set(boots);
   for (const name of before) {
-    if (!kept.has(name)) yield* execute('delete from boots where name = ?', name);
+    if (!kept.has(name)) yield sql.deleteBoot({ name });
   }
-  yield* execute('insert into boots (boot_sequence, name) values (?, ?)', bootSequence, boot);
+  yield sql.insertBoots([{ bootSequence, name: boot }]);
   return { storageId, bootSequence, boots };
-}
-
-/** Deletes all recorded process starts but the newest. That is this process, because no older one can write. */
-export function deleteOlderBoots(): Query<void> {
-  return execute('delete from boots where boot_sequence < (select boot_sequence from node where id = 1)');
-}
-
-export function setStorageId(storageId: string): Query<void> {
-  return execute('update node set storage_id = ? where id = 1', storageId);
 }
 
 /** Throws if another process opened the store after this one. Every write checks this, in case the lock was lost. */
 export function* guardBootSequence(mine: number): Query<void> {
-  const found = yield* selectFirst<NodeRow>('select boot_sequence as "bootSequence" from node where id = 1');
+  const found = yield* selectFirst<NodeRow>(sql.readBootSequence());
   if (found?.bootSequence !== mine) throw openedByAnother();
 }
 
@@ -60,12 +50,7 @@ export function* guardBootSequence(mine: number): Query<void> {
  * and would write one more page per commit.
  */
 export function* numberWrite(bootSequence: number, number: number): Query<void> {
-  yield {
-    sql: 'update node set last_write = ? where id = 1 and boot_sequence = ? and last_write = ?',
-    values: [number, bootSequence, number - 1],
-    returnsRows: false,
-    unlessChanged: openedByAnother,
-  };
+  yield { ...sql.setLastWrite({ bootSequence, previous: number - 1, next: number }), unlessChanged: openedByAnother };
 }
 
 export interface WriteMark {
@@ -74,8 +59,7 @@ export interface WriteMark {
 }
 
 export function* readWriteMark(): Query<WriteMark> {
-  const sql = 'select boot_sequence as "bootSequence", last_write as "lastWrite" from node where id = 1';
-  return (yield* selectFirst<WriteMark>(sql)) ?? { bootSequence: 0, lastWrite: 0 };
+  return (yield* selectFirst<WriteMark>(sql.readWriteMark())) ?? { bootSequence: 0, lastWrite: 0 };
 }
 
 export function openedByAnother(): StorageError {

@@ -14,8 +14,8 @@ export interface Statement {
 
 /** Rows to insert into one table. SQLite inserts them one by one. Servers get many at once, to save round trips. */
 export interface Insertion {
-  /** The target, as `TABLE (COLUMN, …)`. */
-  readonly into: string;
+  /** The SQL that inserts one row. It ends with that row's values in brackets. */
+  readonly insert: string;
   readonly rows: readonly (readonly SqlValue[])[];
 }
 
@@ -26,27 +26,16 @@ export interface Insertion {
  */
 export type Query<Result> = Generator<Statement | Insertion, Result, SqlRow[]>;
 
-export function* select<Row extends object>(sql: string, ...values: SqlValue[]): Query<Row[]> {
-  return (yield { sql, values, returnsRows: true }) as unknown as Row[];
+export function* select<Row extends object>(statement: Statement): Query<Row[]> {
+  return (yield statement) as unknown as Row[];
 }
 
-export function* selectFirst<Row extends object>(sql: string, ...values: SqlValue[]): Query<Row | undefined> {
-  return (yield* select<Row>(sql, ...values))[0];
-}
-
-export function* execute(sql: string, ...values: SqlValue[]): Query<void> {
-  yield { sql, values, returnsRows: false };
-}
-
-export function* insertAll(into: string, rows: Insertion['rows']): Query<void> {
-  if (rows.length > 0) yield { into, rows };
+export function* selectFirst<Row extends object>(statement: Statement): Query<Row | undefined> {
+  return ((yield statement) as unknown as Row[])[0];
 }
 
 /** The fixed length of an `in (…)` list. Each different length would be another statement to prepare. */
 export const inListLength = 64;
-
-/** The placeholders of an `in (…)` list. */
-export const inList = Array.from({ length: inListLength }, () => '?').join(', ');
 
 /** Pads the numbers to the length of an `in (…)` list by repeating the last one. */
 export function padInList(numbers: readonly number[]): number[] {

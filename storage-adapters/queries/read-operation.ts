@@ -1,9 +1,10 @@
+import { sql } from '../generated/sql.ts';
 import { OpenHeads, OpenSegment, type StoredHeads, type StoredSegment } from '../log-segment.ts';
 import { type RowSum, retainedChecksum } from '../retained-checksum.ts';
 import type { LogRow, ReadLimit } from '../storage-adapter.ts';
 import { loadCheckpoint, readBlocks } from './checkpoint-rows.ts';
 import { readMarks, readState } from './partition-rows.ts';
-import { inList, inListLength, padInList, type Query, select, selectFirst } from './query.ts';
+import { inListLength, padInList, type Query, select, selectFirst } from './query.ts';
 
 /** Maps each kind of store read to the function that generates its SQL statements. */
 const reads = {
@@ -41,14 +42,9 @@ export function performReadAhead(operation: ReadOperation): Query<ReadResult> {
 
 type Range = { readonly from: number; readonly until: number };
 
-export const headColumns = `partition_id as "partition", first_offset as "firstOffset", last_offset as "lastOffset",
-  leader_epoch as "leaderEpoch", heads, heads_crc as "headsCrc"`;
-const segmentColumns = `${headColumns}, bodies`;
-const place = 'from log_segments where partition_id = ? and last_offset >= ? order by last_offset limit 1';
-
 /** Selects the segment that contains `offset`, or else the next segment. */
 export function selectSegment(partition: number, offset: number): Query<StoredSegment | undefined> {
-  return selectFirst<StoredSegment>(`select ${segmentColumns} ${place}`, partition, offset);
+  return selectFirst<StoredSegment>(sql.readSegments.first({ partition, offset }));
 }
 
 /** Collects rows up to a limit. Takes at least one row, and includes the row that reaches the byte limit. */
@@ -119,7 +115,7 @@ function* readOffsets(
 /** Calls `visit` for the header of each log entry in [from, until), until it returns false. No body is read. */
 function* scanHeads(partition: number, from: number, until: number, visit: (heads: OpenHeads, i: number) => boolean) {
   for (let next = from; next < until; ) {
-    const segment = yield* selectFirst<StoredHeads>(`select ${headColumns} ${place}`, partition, next);
+    const segment = yield* selectFirst<StoredHeads>(sql.readHeads.first({ partition, offset: next }));
     if (segment === undefined) return;
     const heads = new OpenHeads(segment);
     const end = heads.indexOf(until);
@@ -158,7 +154,7 @@ type Wanted = { readonly offsets: readonly number[] } | { readonly until: number
 /** Prefetches the log segments that a read will need, to save database round trips. The wanted offsets must ascend. */
 export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
   readonly #partition: number;
-  readonly #columns: string;
+  readonly #read: typeof sql.readSegments;
   readonly #offsets: readonly number[] | undefined;
   readonly #until: number;
   #fetched: Row[] = [];
@@ -166,9 +162,9 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
   /** The average number of log offsets that one table row covered in the last query. It sizes the next query. */
   #span = 1;
 
-  constructor(partition: number, wanted: Wanted, columns = segmentColumns) {
+  constructor(partition: number, wanted: Wanted, read = sql.readSegments) {
     this.#partition = partition;
-    this.#columns = columns;
+    this.#read = read;
     if ('until' in wanted) {
       this.#until = wanted.until;
       return;
@@ -200,40 +196,22 @@ export class SegmentsAhead<Row extends StoredHeads = StoredSegment> {
 
   /** Fetches a batch of consecutive log segments from `offset` on. */
   #fetchRange(offset: number): Query<Row[]> {
-    // A condition on `first_offset` has no index and would scan the rest of the log.
-    return select<Row>(
-      `select ${this.#columns} from log_segments where partition_id = ? and last_offset >= ? order by last_offset limit ?`,
-      this.#partition,
-      offset,
-      Math.min(this.#atOnce, Math.ceil((this.#until - offset) / this.#span)),
-    );
+    const limit = Math.min(this.#atOnce, Math.ceil((this.#until - offset) / this.#span));
+    return select<Row>(this.#read.some({ partition: this.#partition, offset, limit }));
   }
 
   /** Fetches a batch of the log segments that hold the far-apart `offsets`, beginning at `offset`. */
   *#fetchScattered(offsets: readonly number[], offset: number): Query<Row[]> {
     const wanted = offsets.slice(offsets.indexOf(offset)).slice(0, this.#atOnce);
     const ends = yield* selectFirst<Record<string, number | null>>(
-      `select ${findEnds}`,
-      ...padInList(wanted).flatMap((each) => [this.#partition, each]),
+      sql.readSegmentEnds({ partition: this.#partition, offsets: padInList(wanted) }),
     );
     const found = [...new Set(Object.values(ends ?? {}))].filter((end) => end !== null);
     if (found.length === 0) return [];
-    const segments = yield* select<Row>(
-      `select ${this.#columns} from log_segments where partition_id = ? and last_offset in (${inList})`,
-      this.#partition,
-      ...padInList(found),
-    );
+    const segments = yield* select<Row>(this.#read.endingAt({ partition: this.#partition, ends: padInList(found) }));
     return segments.sort((a, b) => a.lastOffset - b.lastOffset); // Sorting here is cheaper than `order by`.
   }
 }
 
 const bytesOf = ({ heads, bodies }: StoredHeads & Partial<StoredSegment>): number =>
   heads.length + (bodies?.length ?? 0);
-
-// SQL that finds the segment key for each offset. It avoids `min()`: PostgreSQL would plan that as a full scan while
-// the table is small, and keep the plan.
-const findEnds = Array.from(
-  { length: inListLength },
-  (_, i) =>
-    `(select last_offset from log_segments where partition_id = ? and last_offset >= ? order by last_offset limit 1) as "end${i}"`,
-).join(', ');

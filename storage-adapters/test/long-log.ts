@@ -134,10 +134,11 @@ async function runWatched<Result>(
   what: string,
   query: Query<Result>,
 ): Promise<Result> {
+  const counting = { sql: count, values: [], returnsRows: true };
   const watched = function* (): Query<Result> {
-    const before = (yield* selectFirst<{ count: number }>(count))!.count;
+    const before = (yield* selectFirst<{ count: number }>(counting))!.count;
     const result = yield* explained(query);
-    const read = (yield* selectFirst<{ count: number }>(count))!.count - before;
+    const read = (yield* selectFirst<{ count: number }>(counting))!.count - before;
     assert.ok(read < rowsMax, `${read} rows were read: ${what}`);
     return result;
   };
@@ -148,7 +149,7 @@ async function runWatched<Result>(
 function* explained<Result>(query: Query<Result>): Query<Result> {
   let step = query.next([]);
   while (!step.done) {
-    if ('sql' in step.value && /(from|update) (log_segments|index_blocks|checkpoint_parts)/.test(step.value.sql)) {
+    if ('sql' in step.value && /"(log_segments|index_blocks|checkpoint_parts)"/.test(step.value.sql)) {
       const { sql, values } = step.value;
       const plan: SqlRow[] = yield { sql: `explain ${sql}`, values, returnsRows: true };
       const text = `${sql}: ${JSON.stringify(plan)}`;

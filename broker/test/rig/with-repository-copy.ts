@@ -16,7 +16,7 @@ export function withRepositoryCopy<T>(body: (folder: string) => Promise<T>): Pro
     for (const path of listed.split('\0')) {
       if (path !== '' && existsSync(path)) cpSync(path, join(folder, path), { preserveTimestamps: true });
     }
-    for (const built of ['dist', 'proto/generated']) {
+    for (const built of ['dist', 'proto/generated', 'storage-adapters/generated']) {
       cpSync(built, join(folder, built), { recursive: true, preserveTimestamps: true });
     }
     symlinkSync(realpathSync('node_modules'), join(folder, 'node_modules'));

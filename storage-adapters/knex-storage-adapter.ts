@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { BusyMap } from '../proto/busy-map.ts';
 import type { Dialect } from './dialects/dialect.ts';
 import { packBatches } from './log-segment.ts';
 import {
@@ -52,7 +53,7 @@ export class KnexStorageAdapter implements StorageAdapter {
   #phase: Phase = 'closed';
   #transition: Promise<unknown> = Promise.resolve();
   #failure: StorageError | undefined;
-  readonly #calls = new Set<Promise<unknown>>();
+  readonly #calls = new BusyMap<object, Promise<unknown>>();
 
   constructor(dialect: Dialect) {
     this.#dialect = dialect;
@@ -80,7 +81,7 @@ export class KnexStorageAdapter implements StorageAdapter {
     if (this.#phase === 'opening') await this.#transition;
     if (this.#phase === 'open') {
       this.#phase = 'closing';
-      this.#transition = Promise.allSettled(this.#calls).then(async () => {
+      this.#transition = Promise.allSettled(this.#calls.values()).then(async () => {
         await this.#dialect.close();
         this.#phase = 'closed';
       });
@@ -226,7 +227,7 @@ export class KnexStorageAdapter implements StorageAdapter {
     if (this.#phase !== 'open') throw new StorageError('closed', 'the store is not open');
     if (this.#failure !== undefined) throw new StorageError('failed', this.#failure.message, this.#failure);
     const call = action();
-    this.#calls.add(call);
+    this.#calls.set(call, call);
     try {
       return await call;
     } catch (error) {

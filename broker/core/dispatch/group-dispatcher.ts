@@ -1,3 +1,4 @@
+import { BusyMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import { Entry, type IMessage } from '../../../proto/log-messages.ts';
 import { assert, fail } from '../assert.ts';
@@ -72,7 +73,7 @@ type Reading =
 export class GroupDispatcher {
   readonly group: DeliveryGroup;
   /** Leases by offset. Invariant: a message that is here or in `ending` is not picked for delivery. */
-  readonly leases = new Map<number, Lease>();
+  readonly leases = new BusyMap<number, Lease>();
   /** Offsets of unleased messages whose expiry or removal is appended but not committed. */
   readonly ending = new Set<number>();
   readonly waiters = new Map<number, Waiter>();

@@ -1,4 +1,5 @@
 import type { FastifyRequest } from 'fastify';
+import { BusyMap } from '../../../proto/busy-map.ts';
 import { type Frame, type FrameHead, frameKinds } from '../../../proto/call-frames.ts';
 import { callSocket, FrameError } from '../../../proto/call-socket.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
@@ -60,7 +61,7 @@ export class SocketCalls {
   readonly #edge: HttpEdge;
   readonly #schemas: CallSchemas;
   readonly #protocol: SocketProtocol;
-  readonly #open = new Map<number, OpenCall>();
+  readonly #open = new BusyMap<number, OpenCall>();
   /** The latest answered calls that leased messages. A cancellation may have crossed the answer. */
   readonly #cancellable = new Map<number, OpenCall>();
   readonly #acks = new HeldAcks();

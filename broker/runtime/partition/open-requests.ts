@@ -1,3 +1,4 @@
+import { BusyMap } from '../../../proto/busy-map.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { EffectOf, ReplyValue, SettleOutcome } from '../../core/partition/partition-input.ts';
@@ -26,7 +27,7 @@ const undecidedMs = 2_000;
  * The node then learns as a follower whether they were committed (docs/replication.md, rule 16).
  */
 export class OpenRequests {
-  readonly #requests = new Map<number, OpenRequest>();
+  readonly #requests = new BusyMap<number, OpenRequest>();
   readonly #undecided = new Set<Undecided & { readonly until: number }>();
   #nextId = 1;
 

@@ -1,3 +1,4 @@
+import { BusyMap } from '../../../proto/busy-map.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { after } from '../transport/timers.ts';
 import { ReceivedMessage } from './received-message.ts';
@@ -24,7 +25,7 @@ const lastChanceMs = 1_000;
 export class LeaseKeeper {
   readonly #leaseMs: number;
   /** The leases by the id of their message. */
-  readonly #held = new Map<string, KeptLease>();
+  readonly #held = new BusyMap<string, KeptLease>();
   #cancelTimer: (() => void) | undefined;
 
   constructor(leaseMs: number) {

@@ -1,3 +1,4 @@
+import { BusyMap } from '../../../proto/busy-map.ts';
 import type { Settled, SettleRefused, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
@@ -85,7 +86,7 @@ export class Settler {
   /** Acks and other settlements that wait for a retry, or for a lookup of their outcome after a lost response. */
   readonly #pausing = new Set<Promise<void>>();
   /** A worker's acks that have no outcome yet, by the id of their message. */
-  readonly #acks = new Map<string, Pending>();
+  readonly #acks = new BusyMap<string, Pending>();
   /** Ends the open requests and pauses. */
   #aborter = new Aborter();
   #hurry: { readonly since: number; readonly ms: number; readonly cancel: () => void } | undefined;

@@ -1,3 +1,4 @@
+import { BusyMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import { ChasquiError, shareAcrossCopies } from '../chasqui-error.ts';
 import { releaseTimeoutMs } from '../resources/group-messages.ts';
@@ -77,7 +78,8 @@ export class Worker implements WorkerControls {
   readonly #waiting: ReceivedMessage[] = [];
   /** The number of places that are taken: by a running handler, or by a job whose settlement has not left. */
   #taken = 0;
-  readonly #jobs = new Set<Job>();
+  /** The running jobs, by their first message. */
+  readonly #jobs = new BusyMap<ReceivedMessage, Job>();
   /** The number of acks without an answer. */
   #unconfirmed = 0;
   /** The number of jobs that wait for their turn of the event loop. */
@@ -179,7 +181,7 @@ export class Worker implements WorkerControls {
     const interrupt = () => {
       this.#isInterrupted = true;
       if (stopGraceMs !== undefined) this.#parts?.settler.hurry(releaseTimeoutMs);
-      for (const job of this.#jobs)
+      for (const job of this.#jobs.values())
         if (stopGraceMs !== undefined) job.expire(reason);
         else job.aborter.abort(timeoutMs === undefined ? cause : reason);
     };
@@ -287,7 +289,7 @@ export class Worker implements WorkerControls {
 
   async #handle(messages: readonly ReceivedMessage[]): Promise<void> {
     const job = new Job(this.#options.closing);
-    this.#jobs.add(job);
+    this.#jobs.set(messages[0]!, job);
     for (const message of messages)
       this.#keeper.hold(message, (error) => void this.#lost(job, messages, message, error));
     const failed: JobEnd[] = [];
@@ -310,9 +312,9 @@ export class Worker implements WorkerControls {
     trace?.end();
     if (end.abandoned !== undefined) this.#abandon(end.abandoned, messages[0]!);
     // The ack of a result may wait for disk space. Until it is done, a stop must reach it.
-    if (!this.#options.results) this.#jobs.delete(job);
+    if (!this.#options.results) this.#jobs.delete(messages[0]!);
     for (const ending of endings) await ending;
-    this.#jobs.delete(job);
+    this.#jobs.delete(messages[0]!);
   }
 
   /** Turns a return into a failure if the lease is lost and the handler was told: it may have left its work undone. */

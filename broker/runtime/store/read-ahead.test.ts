@@ -90,6 +90,14 @@ test('a receiver of one message at a time gets many read at once, after the firs
   );
 });
 
+test('a receiver of 50 messages at a time finds every request whole', async () => {
+  const store = await new StoredRows().open();
+  const ahead = new ReadAhead(store, 1_000_000);
+  await ahead.begin(1, 1, -1, 50, true);
+  for (const first of [0, 50])
+    assert.equal(found(await ahead.take(1, 1, offsetsFrom(first, 50))), offsetsFrom(first, 50));
+});
+
 test('while something is left nothing more is read', async () => {
   const store = await new StoredRows().open();
   const ahead = new ReadAhead(store, 1_000_000);

@@ -54,7 +54,9 @@ export class ReadAhead {
   async begin(partition: number, group: number, offset: number, asked: number, wasHit: boolean): Promise<void> {
     const key = keyOf(partition, group);
     if (this.#reading.has(key) || this.#ahead.has(key)) return;
-    const reading = this.#read(partition, group, offset + 1, wasHit ? Math.max(asked, usefulRows) : asked);
+    // With a multiple of the request's size, no request finds only a part of its messages.
+    const count = wasHit ? Math.ceil(usefulRows / asked) * asked : asked;
+    const reading = this.#read(partition, group, offset + 1, count);
     this.#reading.set(key, reading);
     try {
       await reading;

@@ -192,7 +192,7 @@ export class RoutedGroups implements GroupCalls {
   async #settle(
     { user }: Actor,
     target: Target,
-    actions: Iterable<LeaseAction>,
+    actions: readonly LeaseAction[],
     rules = { late: false },
   ): Promise<SettleResult[]> {
     const batches = new Map<PartitionPort, { items: SettleItem[]; indexes: number[] }>();
@@ -240,15 +240,19 @@ export class RoutedGroups implements GroupCalls {
 
 type LeaseAction = readonly [lease: string, action: SettleAction];
 
-function* actionsOf(request: SettleRequest, withResults: readonly LeaseAction[]): Generator<LeaseAction> {
-  for (const lease of request.ack) yield [lease, { kind: 'ack' }];
-  for (const { lease, ...nack } of request.nack) yield [lease, { ...nack, kind: 'nack' }];
-  for (const { lease, reason } of request.reject) yield [lease, { kind: 'reject', reason }];
+const plainAck: SettleAction = { kind: 'ack' };
+
+function actionsOf(request: SettleRequest, withResults: readonly LeaseAction[]): LeaseAction[] {
+  const actions = request.ack.map((lease): LeaseAction => [lease, plainAck]);
+  for (const { lease, ...nack } of request.nack) actions.push([lease, { ...nack, kind: 'nack' }]);
+  for (const { lease, reason } of request.reject) actions.push([lease, { kind: 'reject', reason }]);
   for (const { lease, leaseMs = 0, progress } of request.extend) {
-    yield [lease, { kind: 'extend', leaseMs, ...(progress !== undefined && { progress: JSON.stringify(progress) }) }];
+    const reported = progress !== undefined && { progress: JSON.stringify(progress) };
+    actions.push([lease, { kind: 'extend', leaseMs, ...reported }]);
   }
-  for (const lease of request.release) yield [lease, { kind: 'release' }];
-  yield* withResults;
+  for (const lease of request.release) actions.push([lease, { kind: 'release' }]);
+  actions.push(...withResults);
+  return actions;
 }
 
 export function leaseKeyOf(secret: Uint8Array): SipKey {

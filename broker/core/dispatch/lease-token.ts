@@ -28,6 +28,8 @@ words[fields * 2 + 1] = (fields * 8) << 24;
 
 /** The length of the MAC in hexadecimal digits. */
 const tagLength = 16;
+/** The most decimal digits of a safe integer. */
+const digitsMax = 16;
 
 function tagOf(key: SipKey, { partition, claim }: LeaseToken): readonly [low: number, high: number] {
   setWord(0, claim.group);
@@ -49,14 +51,6 @@ function setWord(index: number, value: number): void {
   if (value >= 0x100000000) words[index] = (value % 0x100000000) | 0;
 }
 
-const hexBytes = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
-
-function hex32(word: number): string {
-  return (
-    hexBytes[word >>> 24]! + hexBytes[(word >>> 16) & 255]! + hexBytes[(word >>> 8) & 255]! + hexBytes[word & 255]!
-  );
-}
-
 const hexDigits = Array.from('0123456789abcdef', (digit) => digit.charCodeAt(0));
 
 /** Whether the text at `start` spells `word` as eight hexadecimal digits. Allocates no string. */
@@ -67,16 +61,51 @@ function isHex32(text: string, start: number, word: number): boolean {
   return true;
 }
 
-/** Encodes a lease token as text: decimal numbers separated by dots, then the MAC. */
-export function formatLease(key: SipKey, partition: number, claim: LeaseClaim): string {
-  const { group, offset, from, size, attempt, leaderEpoch, nonce } = claim;
-  const [low, high] = tagOf(key, { partition, claim });
-  const numbers = `${partition}.${group}.${offset}.${offset - from}.${size}.${attempt}.${leaderEpoch}.${nonce}`;
-  return `${numbers}.${hex32(high)}${hex32(low)}`;
-}
-
 const zero = 48;
 const nine = 57;
+const dot = 46;
+
+/** Room for the characters of one token, which is written from its end. Joining strings takes twice as long. */
+const characters = new Uint8Array(fields * (digitsMax + 1) + tagLength);
+const decoder = new TextDecoder();
+
+/** Encodes a lease token as text: decimal numbers separated by dots, then the MAC. */
+export function formatLease(key: SipKey, partition: number, claim: LeaseClaim): string {
+  const [low, high] = tagOf(key, { partition, claim });
+  let at = writeHex32(characters.length, low);
+  at = writeHex32(at, high);
+  at = writeField(at, claim.nonce);
+  at = writeField(at, claim.leaderEpoch);
+  at = writeField(at, claim.attempt);
+  at = writeField(at, claim.size);
+  at = writeField(at, claim.offset - claim.from);
+  at = writeField(at, claim.offset);
+  at = writeField(at, claim.group);
+  at = writeField(at, partition);
+  return decoder.decode(characters.subarray(at));
+}
+
+/** Writes eight hexadecimal digits before `end`, and returns their start. */
+function writeHex32(end: number, word: number): number {
+  for (let i = 0; i < 8; i++) characters[end - 1 - i] = hexDigits[(word >>> (i * 4)) & 15]!;
+  return end - 8;
+}
+
+/** Writes a safe integer and a dot before `end`, and returns their start. Large numbers are split to fit 32 bits. */
+function writeField(end: number, value: number): number {
+  characters[end - 1] = dot;
+  if (value < 1e9) return writeDigits(end - 1, value, 1);
+  const billions = Math.floor(value / 1e9);
+  return writeDigits(writeDigits(end - 1, value - billions * 1e9, 9), billions, 1);
+}
+
+/** Writes at least `width` decimal digits before `end`, and returns their start. */
+function writeDigits(end: number, value: number, width: number): number {
+  let at = end;
+  for (let rest = value | 0; rest > 0 || end - at < width; rest = (rest / 10) | 0)
+    characters[--at] = zero + (rest % 10);
+  return at;
+}
 
 /** Parses a lease token and verifies its MAC. Undefined unless this cluster issued it. */
 export function parseLease(key: SipKey, text: string): LeaseToken | undefined {
@@ -98,7 +127,8 @@ export function parseLease(key: SipKey, text: string): LeaseToken | undefined {
 
 /** Parses a safe integer without sign or leading zeros, so that each number has only one spelling. */
 function parseNatural(text: string, start: number, end: number): number | undefined {
-  if (end === start || end - start > 16 || (text.charCodeAt(start) === zero && end - start > 1)) return undefined;
+  if (end === start || end - start > digitsMax || (text.charCodeAt(start) === zero && end - start > 1))
+    return undefined;
   let value = 0;
   for (let index = start; index < end; index++) {
     const code = text.charCodeAt(index);

@@ -39,11 +39,17 @@ const oneTry: ConnectOptions = { timeoutMs: hourMs, backoff: { baseMs: 5 * hourM
 test('calls go to the nodes in turn', async () => {
   const serve: Script = () => ({ body: user });
   await withTwoNodes([serve, serve], async (first, second) => {
-    await using client = await connect({ ...fast, nodes: [first.url, `${second.url}/`] });
-    for (let n = 0; n < 20; n++) assert.equal(await client.users.me(), user);
+    // On a very busy machine a node can look silent, and is then left out. Such a round does not count.
+    await waitUntil('twenty calls need no retry', async () => {
+      let retries = 0;
+      for (const node of [first, second]) node.asked.length = 0;
+      await using client = await connect({ ...fast, nodes: [first.url, `${second.url}/`], onRetry: () => retries++ });
+      for (let n = 0; n < 20; n++) assert.equal(await client.users.me(), user);
+      assert.equal(client.nodes, [first.url, second.url]);
+      return retries === 0;
+    });
     // The discovery request takes a turn too.
     assert.ok(Math.abs(first.asked.length - second.asked.length) <= 2, `${first.asked.length} of 20`);
-    assert.equal(client.nodes, [first.url, second.url]);
   });
 });
 

@@ -146,9 +146,9 @@ test('a fragment that matches nothing is an error, and so is an unknown option',
     assert.is(run(['--no-logn']).status, 2);
   }));
 
-test('neighbours that load the broker share a process, but no settings, and those after a failure get a new one', () =>
+test('neighbours share a process, but no settings, and those after a failure get a new one', () =>
   withRepository(({ add, folder, run }) => {
-    const noting = (rest: string) => `import 'fastify'; import fs from 'node:fs';
+    const noting = (rest: string) => `import fs from 'node:fs';
       test('notes', () => fs.appendFileSync('notes', JSON.stringify({ pid: process.pid, ...process.env }) + '\\n'));
       process.env.LEAK = (process.env.LEAK ?? '') + 'x'; ${rest}`;
     add('a.test.ts', noting(passing));
@@ -156,7 +156,7 @@ test('neighbours that load the broker share a process, but no settings, and thos
     add('c.test.ts', noting(''));
     const { lines, status } = run();
     assert.equal([lines.at(-1), status], ['4 passed, 1 failed, 0 skipped', 1]);
-    assert.match(lines.join('\n'), /FAIL {2}proto\/b.test.ts +1 passed, 1 failed.*\n.*after proto\/a.test.ts\)/);
+    assert.match(lines.join('\n'), /FAIL {2}proto\/b.test.ts +1 passed, 1 failed.*\n.*from proto\/a.test.ts on\)/);
     const [a, b, c] = readFileSync(join(folder, 'notes'), 'utf8')
       .trim()
       .split('\n')
@@ -164,15 +164,35 @@ test('neighbours that load the broker share a process, but no settings, and thos
     assert.equal([a.pid === b.pid, b.pid === c.pid, a.HOME === b.HOME, b.LEAK], [true, false, false, 'x']);
   }));
 
+test('a file that crashes or is missing is named, and its neighbours still run', () =>
+  withRepository(({ add, addSourceOnly, run }) => {
+    add('a.test.ts', passing);
+    add('b.test.ts', `test('a', () => process.kill(process.pid, 'SIGKILL'));`);
+    add('c.test.ts', passing);
+    addSourceOnly('d.test.ts');
+    add('e.test.ts', passing);
+    const { lines } = run();
+    assert.is(lines.at(-1), '3 passed, 2 failed, 0 skipped');
+    assert.match(lines.join('\n'), /FAIL {2}proto\/b.test.ts .*\n +ended by SIGKILL/);
+  }));
+
+test('a plain run says how many long files it has left out', () =>
+  withRepository(({ add, run }) => {
+    add('a.test.ts', passing);
+    add('b.long.test.ts', passing);
+    assert.match(run().lines.at(-3)!, /not run: 1 long files .* npm run test:full/);
+    assert.not.match(run(['--full']).lines.join('\n'), 'not run');
+  }));
+
 test('the file that was slowest starts first', () =>
   withRepository(({ add, folder, run }) => {
     // In the order of their names, the waiting files would fill the pool for ever.
-    for (const name of 'abcdefgh') add(`${name}.test.ts`, waitingFor(`fs.existsSync('started')`));
-    add('z.test.ts', `import fs from 'node:fs'; test('a', () => fs.writeFileSync('started', ''));`);
+    for (const name of 'abcdefgh') add(`${name}.long.test.ts`, waitingFor(`fs.existsSync('started')`));
+    add('z.long.test.ts', `import fs from 'node:fs'; test('a', () => fs.writeFileSync('started', ''));`);
     const durations = join(folder, 'broker/test/runner/durations.json');
     mkdirSync(dirname(durations), { recursive: true });
-    writeFileSync(durations, JSON.stringify({ 'proto/z.test.ts': 60, 'proto/gone.test.ts': 90 }));
-    assert.is(run(['--save-durations']).status, 0);
+    writeFileSync(durations, JSON.stringify({ 'proto/z.long.test.ts': 60, 'proto/gone.test.ts': 90 }));
+    assert.is(run(['--full', '--save-durations']).status, 0);
     assert.not.match(readFileSync(durations, 'utf8'), 'gone');
   }));
 

@@ -8,11 +8,12 @@ import { shareZooKeeper, zookeeperPackages } from './rig/with-zookeeper.ts';
 import { saveDurations, slowestFirst } from './runner/durations.ts';
 import { groupNeighbours } from './runner/group-neighbours.ts';
 import { listTestFiles, type TestFile } from './runner/list-test-files.ts';
-import { parseArguments, type Request, selectFiles } from './runner/parse-arguments.ts';
+import { isPlainRun, parseArguments, type Request, selectFiles } from './runner/parse-arguments.ts';
 import { runPool } from './runner/run-pool.ts';
-import { runTestFiles } from './runner/run-test-file.ts';
+import { type FileResult, runTestFiles } from './runner/run-test-file.ts';
 import {
   describeFailures,
+  describeLongFiles,
   describeResult,
   describeSkips,
   describeTotals,
@@ -24,6 +25,9 @@ import { runOnEachChange } from './runner/watch-sources.ts';
 /** A file that runs for longer counts as hung. The limits are far above the usual times, for busy machines. */
 const limitMsOf = ({ isLong }: TestFile) => (isLong ? 1_800_000 : 6 * patienceMs);
 
+/** Tests draw with the build of React that users get, which takes half the CPU. Long tests start the program, which chooses it itself. */
+const quickVariables = { NODE_ENV: 'production' };
+
 const runsCluster = ({ source, isLong }: TestFile) =>
   isLong && /\bzookeeperPackages\b/.test(readFileSync(source, 'utf8'));
 
@@ -32,18 +36,14 @@ async function runFiles(files: readonly TestFile[], compileCache: string, signal
   const run = async (group: readonly TestFile[]): Promise<void> => {
     if (signal.aborted || group.length === 0) return;
     const programs = group.map(({ program }) => program);
-    const ran = await runTestFiles(programs, { limitMs: limitMsOf(group[0]!), compileCache, signal });
-    for (const [index, { failure, ...counts }] of ran.entries()) {
-      const hint =
-        index === 0
-          ? ''
-          : ` (in one process after ${group
-              .slice(0, index)
-              .map(({ source }) => source)
-              .join(' ')})`;
+    const first = group[0]!;
+    const onResult = ({ failure, ...counts }: FileResult, index: number) => {
+      const hint = index === 0 ? '' : ` (in one process with the files from ${first.source} on)`;
       results.push({ source: group[index]!.source, ...counts, failure: failure && failure + hint });
       if (!signal.aborted) console.log(describeResult(results.at(-1)!));
-    }
+    };
+    const variables = first.isLong ? {} : quickVariables;
+    const ran = await runTestFiles(programs, { limitMs: limitMsOf(first), compileCache, signal, variables, onResult });
     // The files after a failed one have not started. They get a clean process.
     return run(group.slice(ran.length));
   };
@@ -59,11 +59,13 @@ async function runFiles(files: readonly TestFile[], compileCache: string, signal
 
 async function runAndReport(request: Request, compileCache: string, signal: AbortSignal): Promise<void> {
   const startedAt = performance.now();
-  const results = await runFiles(selectFiles(listTestFiles('.'), request), compileCache, signal);
+  const files = listTestFiles('.');
+  const results = await runFiles(selectFiles(files, request), compileCache, signal);
   if (signal.aborted) return;
   if (request.saveDurations) saveDurations(results);
   const totals = sumUp(results, { skipIsFailure: process.env.CI === 'true' });
   for (const line of [...describeFailures(results), ...describeSkips(results)]) console.log(line);
+  if (isPlainRun(request)) console.log(describeLongFiles(files));
   console.log(`--    took ${((performance.now() - startedAt) / 1000).toFixed(1)} s`);
   console.log(describeTotals(totals));
   process.exitCode = totals.failed > 0 ? 1 : 0;

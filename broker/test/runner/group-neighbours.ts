@@ -1,18 +1,14 @@
-import { dirname } from 'node:path';
-import { importsPackage } from './imports-package.ts';
 import type { TestFile } from './list-test-files.ts';
 
-/** More files in one process would save little, and the last of them would keep the run waiting. */
-const filesMax = 8;
+/** A quick file belongs to the first of these folders that contains it. Their tests use much the same code. */
+const neighbourhoods = ['tui/screen/', 'tui/commands/', 'tui/', 'broker/test/', 'broker/listeners/', 'broker/core/', 'broker/'];
 
 /**
- * Groups the files that share a process: quick files that load the broker, by their first two folders. Loading and
- * warming it up takes longer than most of their tests. Every other file is a group of its own.
+ * Groups the files that share a process, because loading and warming up the code takes longer than most tests. The
+ * groups and their order are the same in every run. A long file is a group of its own.
  */
 export function groupNeighbours(files: readonly TestFile[]): TestFile[][] {
-  const keyOf = ({ source, program, isLong }: TestFile) =>
-    !isLong && importsPackage(program, 'fastify') ? dirname(source).split('/', 2).join('/') : source;
-  return [...Map.groupBy(files, keyOf).values()].flatMap((neighbours) => [
-    ...Map.groupBy(neighbours, (_, index) => Math.floor(index / filesMax)).values(),
-  ]);
+  const keyOf = ({ source, isLong }: TestFile) =>
+    isLong ? source : neighbourhoods.find((folder) => source.startsWith(folder));
+  return [...Map.groupBy(files, keyOf).values()];
 }

@@ -16,7 +16,12 @@ export const runnerVariables = {
  * the process group. Zombies do not count: they hold no resources.
  */
 export function leftoverProcesses(group: number, mark: string): number[] {
-  if (!existsSync('/proc/self/environ')) return groupIsAlive(group) ? [-group] : [];
+  return markedProcesses(mark) ?? (groupIsAlive(group) ? [-group] : []);
+}
+
+/** Returns the ids of the other processes with this mark, or undefined on a system that does not show them. */
+export function markedProcesses(mark: string): number[] | undefined {
+  if (!existsSync('/proc/self/environ')) return undefined;
   const marked = Buffer.from(`${testRunMark}=${mark}\0`);
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name))

@@ -1,9 +1,11 @@
-// Runs the test files in its arguments one after another, so that they load and warm up the broker only once.
-// A file's turn ends when it has left nothing open, just as its own process would. The first failure ends the run.
+// Runs the test files in its arguments one after another, so that they load and warm up the code only once.
+// A file's turn ends when it has left nothing open, just as its own process would. This process ends early after a file
+// that fails or leaves a process running. The runner then judges that file, and gives the others a new process.
 import { once } from 'node:events';
 import { mkdtempSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { markedProcesses, testRunMark } from './leftover-processes.ts';
 
 const environment = { ...process.env };
 
@@ -16,5 +18,5 @@ for (const program of process.argv.splice(2)) {
   await setImmediate();
   await import(pathToFileURL(program).href);
   await once(process, 'beforeExit');
-  if (process.exitCode) break;
+  if (process.exitCode || markedProcesses(environment[testRunMark]!)?.length) break;
 }

@@ -4,8 +4,9 @@ import { join, resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { processIsAlive } from '../rig/process-is-alive.ts';
+import { lacksLinux, testUnless } from '../rig/test-unless.ts';
 import { patienceMs } from '../rig/wait-until.ts';
-import { type FileResult, type RunOptions, runTestFile } from './run-test-file.ts';
+import { type FileResult, type RunOptions, runTestFile, runTestFiles } from './run-test-file.ts';
 
 interface Fixture {
   readonly folder: string;
@@ -175,6 +176,18 @@ test('test.only counts what it leaves out as skipped', () =>
   withFixtures(async ({ run }) => {
     const result = await run(`test('a', () => {}); test.only('b', () => {}); test.run();`);
     assert.equal(result.skips, [{ count: 1, reason: 'test.skip or test.only' }]);
+  }));
+
+testUnless(lacksLinux('/proc'))('in a shared process, a leftover process is blamed on the file that started it', () =>
+  withFixtures(async ({ folder }) => {
+    const leak = `import { spawn } from 'node:child_process'; spawn('sleep', ['600'], { stdio: 'ignore' }).unref();`;
+    const programs = ['', leak, ''].map((source, index) => {
+      const program = join(folder, `${index}.test.js`);
+      writeFileSync(program, `import { test } from 'uvu'; ${source} test('a', () => {}); test.run();`);
+      return program;
+    });
+    const results = await runTestFiles(programs, { limitMs: patienceMs, leftoversMs: 0 });
+    assert.equal(results.map(({ failure }) => failure), [undefined, 'left 1 process(es) running']);
   }));
 
 test('a file that was not built fails', () =>

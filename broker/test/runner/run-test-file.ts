@@ -35,6 +35,14 @@ export interface RunOptions {
   readonly root?: string;
   /** Further environment variables. */
   readonly variables?: Readonly<Record<string, string>>;
+  /** Receives the result of each file as soon as it is known. */
+  readonly onResult?: (result: FileResult, index: number) => void;
+}
+
+interface Turn {
+  /** The age of the process when the file began. */
+  readonly fromMs: number;
+  readonly output: string;
 }
 
 interface Ended {
@@ -49,7 +57,7 @@ interface Ended {
 const cleanEnd = { exitCode: 0, signalName: null, killedBecause: undefined, leftovers: 0 };
 const seedProperties = import.meta.resolve('./seed-properties.js');
 /** These options save about a quarter of a short test's CPU time. The other cores are busy with other files. */
-const garbageOptions = ['--single-threaded-gc', '--min-semi-space-size=32'];
+const garbageOptions = ['--single-threaded-gc', '--min-semi-space-size=32', '--initial-old-space-size=256'];
 const afterFailureMs = 2_000;
 const outputLengthMax = 4 * 1024 * 1024;
 
@@ -68,27 +76,48 @@ export async function runTestFiles(programs: readonly string[], options: RunOpti
   const startedAt = performance.now();
   if (!existsSync(programs[0]!)) {
     const failure = `${programs[0]} is missing: is the build current?`;
-    return [{ passed: 0, failed: 1, skips: [], seconds: 0, output: '', failure }];
+    const result = { passed: 0, failed: 1, skips: [], seconds: 0, output: '', failure };
+    options.onResult?.(result, 0);
+    return [result];
   }
   const folder = mkdtempSync(join(tmpdir(), 'chasqui-test-'));
   chmodSync(folder, 0o711); // Database servers run as another user, who must reach a folder inside.
   try {
-    const ended = await runToItsEnd(programs, folder, options);
-    const totalMs = performance.now() - startedAt;
-    const [before, ...parts] = ended.output.split(turnLine);
-    if (parts.length === 0) return [judge({ ...ended, output: before! }, totalMs / 1000)];
-    // `parts` alternates between a file's start time and its output. How the process ended concerns the last file.
-    return Array.from({ length: parts.length / 2 }, (_, index) => {
-      const [fromMs, output, untilMs] = parts.slice(2 * index) as [string, string, string?];
-      const seconds = (Number(untilMs ?? totalMs) - Number(fromMs)) / 1000;
-      return judge({ ...(untilMs === undefined ? ended : cleanEnd), output }, seconds);
-    });
+    const results: FileResult[] = [];
+    const add = (ended: Ended, ms: number) => {
+      results.push(judge(ended, ms / 1000));
+      options.onResult?.(results.at(-1)!, results.length - 1);
+    };
+    /** Judges the files whose turn is over. Returns the turn of the file that runs. */
+    const addEndedTurns = (output: string): Turn => {
+      const turns = turnsIn(output);
+      while (results.length < turns.length - 1) {
+        const { fromMs, output } = turns[results.length]!;
+        add({ ...cleanEnd, output }, turns[results.length + 1]!.fromMs - fromMs);
+      }
+      return turns.at(-1)!;
+    };
+    const ended = await runToItsEnd(programs, folder, options, addEndedTurns);
+    // How the process ended concerns the last file.
+    const { fromMs, output } = addEndedTurns(ended.output);
+    add({ ...ended, output }, performance.now() - startedAt - fromMs);
+    return results;
   } finally {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
-async function runToItsEnd(programs: readonly string[], folder: string, options: RunOptions): Promise<Ended> {
+/** Splits the output of a process by file. A process that runs a single file has one turn. */
+function turnsIn(output: string): Turn[] {
+  const [before, ...parts] = output.split(turnLine);
+  if (parts.length === 0) return [{ fromMs: 0, output: before! }];
+  return Array.from({ length: parts.length / 2 }, (_, index) => ({
+    fromMs: Number(parts[2 * index]),
+    output: parts[2 * index + 1]!,
+  }));
+}
+
+async function runToItsEnd(programs: readonly string[], folder: string, options: RunOptions, onTurn: (output: string) => void): Promise<Ended> {
   const mark = randomUUID();
   const preloads = programs.some((program) => importsPackage(program, 'fast-check'))
     ? ['--import', seedProperties]
@@ -119,8 +148,11 @@ async function runToItsEnd(programs: readonly string[], folder: string, options:
   beginFile();
   const output = collectOutput(child);
   const watchForSummary = (chunk: string) => {
-    if (turnLine.test(chunk)) beginFile();
-    const summary = chunk.includes('Duration:') ? readUvuSummary(output().split(turnLine).at(-1)!) : undefined;
+    if (turnLine.test(chunk)) {
+      beginFile();
+      onTurn(output());
+    }
+    const summary = chunk.includes('Duration:') ? readUvuSummary(turnsIn(output()).at(-1)!.output) : undefined;
     if (summary === undefined) return;
     const failed = summary.total - summary.passed;
     // A failed test often leaves a server open. That is no second fault, and not worth a wait.

@@ -1,3 +1,4 @@
+import type { TestFile } from './list-test-files.ts';
 import type { FileResult } from './run-test-file.ts';
 
 export interface NamedResult extends FileResult {
@@ -50,6 +51,12 @@ export function describeSkips(results: readonly FileResult[]): string[] {
     counts.set(reason, (counts.get(reason) ?? 0) + count);
   }
   return [...counts].map(([reason, count]) => `skipped ${count}: ${reason}`);
+}
+
+/** Names what a plain run leaves out. */
+export function describeLongFiles(files: readonly TestFile[]): string {
+  const count = files.filter(({ isLong }) => isLong).length;
+  return `--    not run: ${count} long files with soaks, end-to-end runs, clusters and databases; npm run test:full adds them`;
 }
 
 /** The last line of a run. */

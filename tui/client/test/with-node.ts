@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { startNode } from '../../../broker/main.ts';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
+import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { connect } from '../connect.ts';
 
@@ -25,17 +26,7 @@ export async function withNode(
 ): Promise<void> {
   await withTemporaryFolder(async (folder) => {
     const start = (listen: string) =>
-      startNode({
-        node: 'a',
-        data: folder,
-        store: store(folder),
-        listen: [listen],
-        partitions: 8,
-        localAdmin: true,
-        registration: 'open',
-        logLevel: 'silent',
-        insecure: false,
-      });
+      startNode(testNodeSettings(folder, { node: 'a', store: store(folder), listen: [listen], partitions: 8 }));
     let node = await start(`http://127.0.0.1:${(await freePorts(1))[0]}`);
     const [url] = node.addresses as [string];
     const restart = async () => {

@@ -48,7 +48,8 @@ export async function withCommands(
       if (settings.registration !== 'closed') await logInUsers(url);
       await body({ url, addresses: node.addresses, folder, run: runCommandLine });
     } finally {
-      process.env = before;
+      for (const name of Object.keys(process.env)) if (!(name in before)) delete process.env[name];
+      Object.assign(process.env, before);
       await node.close();
     }
   });

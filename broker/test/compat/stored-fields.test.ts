@@ -1,3 +1,4 @@
+// Needs its own process: a release's log.js replaces the message types that protobufjs keeps for everybody.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

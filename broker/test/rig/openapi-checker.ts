@@ -30,6 +30,9 @@ const options = {
   removeAdditional: false,
   useDefaults: false,
   coerceTypes: false,
+  // Compiling takes far longer than checking.
+  inlineRefs: false,
+  code: { optimize: false },
 };
 /** Error codes that any path may return before a route is found. */
 const routeless: ReadonlySet<ErrorCode> = new Set([

@@ -1,15 +1,14 @@
 import { createHash } from 'node:crypto';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { createAuth } from '../../auth/create-auth.ts';
-import { buildApp } from '../../listeners/http/app.ts';
 import type { ListenerContext } from '../../listeners/listener.ts';
 import type { MaintenanceSettings } from '../../runtime/store/maintenance.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { type Call, callerOf } from './call-app.ts';
-import { unheardMetrics } from './unheard-metrics.ts';
+import { type App, withApp } from './with-app.ts';
 
 export interface BrokerEdge extends RuntimeRig {
-  readonly app: ReturnType<typeof buildApp>;
+  readonly app: App;
   /** Log lines, as `level message`. */
   readonly logged: readonly string[];
   /** The fields of each audit line. */
@@ -62,19 +61,15 @@ export function withBrokerEdge(
       derive: async (text, salt) => createHash('sha256').update(text).update(salt).digest(),
     });
     await auth.ensureSigningKey();
-    const app = buildApp({ router, auth, log, version: '0.0.0-test', metrics: unheardMetrics, now: () => clock.now() });
-    await app.ready();
-    const call = callerOf(app, null);
-    const as = async (username: string) => {
-      const json = { username, password };
-      if (username === 'admin') await auth.ensureAdmin(password);
-      else await call('POST', '/v1/users', { json });
-      return callerOf(app, (await call('POST', '/v1/sessions', { json })).body.accessToken);
-    };
-    try {
-      await body({ ...rig, app, logged, audited, call, as });
-    } finally {
-      await app.close();
-    }
+    await withApp({ router, auth, log, now: () => clock.now() }, (app) => {
+      const call = callerOf(app, null);
+      const as = async (username: string) => {
+        const json = { username, password };
+        if (username === 'admin') await auth.ensureAdmin(password);
+        else await call('POST', '/v1/users', { json });
+        return callerOf(app, (await call('POST', '/v1/sessions', { json })).body.accessToken);
+      };
+      return body({ ...rig, app, logged, audited, call, as });
+    });
   }, runtimeOptions);
 }

@@ -1,12 +1,11 @@
 import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
-import { buildApp } from '../../listeners/http/app.ts';
 import type { ListenerContext } from '../../listeners/listener.ts';
 import type { GroupCalls } from '../../router/group-types.ts';
 import type { Router } from '../../router/router.ts';
 import { NodeMemory } from '../../runtime/node-memory.ts';
 import { type Call, callerOf } from './call-app.ts';
-import { unheardMetrics } from './unheard-metrics.ts';
+import { type App, withApp } from './with-app.ts';
 
 export const accessToken = 'token-of-alice';
 export const alice: Identity = {
@@ -17,7 +16,7 @@ export const alice: Identity = {
 };
 
 export interface Edge {
-  readonly app: ReturnType<typeof buildApp>;
+  readonly app: App;
   readonly logged: readonly (readonly [level: string, fields: Record<string, unknown>, message: string])[];
   /** Ends alice's session. */
   endSession(): void;
@@ -73,28 +72,17 @@ export async function withHttpEdge(script: EdgeScript, body: (edge: Edge) => Pro
     sessionEnds.add(listener);
     return () => sessionEnds.delete(listener);
   };
-  const app = buildApp({
+  const parts = {
     router: scriptedRouter(script.router),
     auth: scripted<Auth>({ verify, verifyAnew, onSessionEnd, ...script.auth }),
     log: recordingLog(logged),
-    version: '0.0.0-test',
-    metrics: unheardMetrics,
-    ...(script.now === undefined ? {} : { now: script.now }),
-    ...(script.idleMs === undefined ? {} : { idleMs: script.idleMs }),
-  });
-  await app.ready();
-  const call = callerOf(app, accessToken);
-  try {
-    await body({
-      app,
-      logged,
-      call,
-      endSession: () => {
-        for (const end of [...sessionEnds]) end();
-      },
-      sessionListeners: () => sessionEnds.size,
-    });
-  } finally {
-    await app.close();
-  }
+    now: script.now ?? Date.now,
+    idleMs: script.idleMs,
+  };
+  const endSession = () => {
+    for (const end of [...sessionEnds]) end();
+  };
+  await withApp(parts, (app) =>
+    body({ app, logged, call: callerOf(app, accessToken), endSession, sessionListeners: () => sessionEnds.size }),
+  );
 }

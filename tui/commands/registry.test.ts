@@ -11,8 +11,11 @@ import { loadCommands, nouns } from './registry.ts';
 
 const registry = await loadCommands();
 
-const catalogue = { version: '0.0.0', commands: registry, nouns };
-const parse = (...argv: string[]): Parsed => parseArguments(argv, catalogue, 100);
+/** Parses with only the command that `argv` names, if it names one: a parser of all commands is slow to build. */
+function parse(...argv: string[]): Parsed {
+  const named = registry.filter(({ name }) => name.split(' ').every((word, index) => word === argv[index]));
+  return parseArguments(argv, { version: '0.0.0', commands: named.length > 0 ? named : registry, nouns }, 100);
+}
 
 /** The `chasqui` commands of a line, each as a shell would split it. */
 function commandsOf(line: string): string[][] {
@@ -82,10 +85,12 @@ test('no option hides another: names and letters are unique within a command', (
 
 test('help names every command, every argument and every option', () => {
   const page = (...argv: string[]) => (parse(...argv, '--help') as { text: string }).text;
+  const firstPage = page();
+  const nounPages = new Map(Object.keys(nouns).map((noun) => [noun, page(noun)]));
   for (const command of registry) {
     const [noun, verb] = nounAndVerb(command);
-    assert.match(page(), new RegExp(`^  ${noun}\\b`, 'm'));
-    if (verb !== undefined) assert.match(page(noun), new RegExp(`^  ${verb}\\b`, 'm'));
+    assert.match(firstPage, new RegExp(`^  ${noun}\\b`, 'm'));
+    if (verb !== undefined) assert.match(nounPages.get(noun)!, new RegExp(`^  ${verb}\\b`, 'm'));
     const own = page(...command.name.split(' '));
     for (const key of Object.keys(optionsOf(command))) assert.match(own, `--${optionName(key)}`);
     for (const argument of Object.entries(command.arguments))
@@ -121,16 +126,20 @@ test('help speaks only of commands that exist', () => {
   }
 });
 
-/** The completions that bash offers after `line`. */
-function completed(line: string): string[] {
-  const words = line.split(' ');
-  const program = `${bashCompletion(registry)}
-    COMP_WORDS=(${words.map((word) => `'${word}'`).join(' ')}); COMP_CWORD=${words.length - 1}
-    _chasqui; printf '%s\\n' "\${COMPREPLY[@]}"`;
+/** The completions that bash offers after each of the lines. */
+function completionsOf(lines: readonly string[]): string[][] {
+  const calls = lines.map((line) => {
+    const words = line.split(' ');
+    return `COMP_WORDS=(${words.map((word) => `'${word}'`).join(' ')}); COMP_CWORD=${words.length - 1}
+      COMPREPLY=(); _chasqui; printf '%s\\n' "\${COMPREPLY[@]}" ==`;
+  });
+  const program = [bashCompletion(registry), ...calls].join('\n');
   const { stdout, stderr } = spawnSync('bash', ['--norc', '-c', program], { encoding: 'utf8', cwd: '/' });
   assert.is(stderr, '');
-  return stdout.split('\n').filter((word) => word !== '');
+  return stdout.split('==\n').map((answer) => answer.split('\n').filter((word) => word !== ''));
 }
+
+const completed = (line: string): string[] => completionsOf([line])[0]!;
 
 test('bash completes nouns, verbs, options and choices', () => {
   assert.equal(completed('chasqui que'), ['queue']);
@@ -163,10 +172,10 @@ test('bash completes nouns, verbs, options and choices', () => {
 });
 
 test('bash knows every command and option of the registry', () => {
-  for (const command of registry) {
-    const offered = completed(`chasqui ${command.name} --`);
+  const offered = completionsOf(registry.map(({ name }) => `chasqui ${name} --`));
+  for (const [index, command] of registry.entries()) {
     const wanted = Object.keys(optionsOf(command)).map((key) => `--${optionName(key)}`);
-    assert.equal(new Set(offered), new Set([...wanted, '--help']), command.name);
+    assert.equal(new Set(offered[index]), new Set([...wanted, '--help']), command.name);
   }
 });
 

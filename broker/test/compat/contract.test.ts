@@ -8,7 +8,6 @@ import { runSession } from './command-session.ts';
 import { missingEntries } from './missing-entries.ts';
 import { readMqttAnswers } from './mqtt-session.ts';
 import { readContract } from './read-contract.ts';
-import { readExports } from './read-exports.ts';
 
 const readFrozen = (name: string): unknown => JSON.parse(readFileSync(join('broker/test/compat', name), 'utf8'));
 
@@ -20,10 +19,6 @@ test('commands end with the same exit codes, and their JSON has the same fields'
   withCommands(async (rig) => {
     assert.equal(missingEntries(readFrozen('command-answers.json'), await runSession(rig)), []);
   }));
-
-test('the SDK and the plugin interface export the same names, with the same members', async () => {
-  assert.equal(missingEntries(readFrozen('exports.json'), await readExports()), []);
-});
 
 test('MQTT clients get the same packets, and REST shows their messages in the same way', async () => {
   assert.equal(missingEntries(readFrozen('mqtt-answers.json'), await readMqttAnswers()), []);

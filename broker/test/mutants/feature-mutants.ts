@@ -178,13 +178,13 @@ export const featureMutants: readonly Mutant[] = [
     name: "rights: an owner's grant covers the namesakes of others",
     find: '(grant.owner && grant.owner !== thing.owner) || !hasRight(grant, action)',
     replace: '!hasRight(grant, action)',
-    killer: { test: 'random-histories.test' },
+    killer: { test: 'random-histories.long' },
   },
   {
     name: 'rights: a feed shows the addresses of others',
     find: 'page.entries = entries.filter(visibleTo(directory, actor, feed.subject));',
     replace: 'page.entries = entries;',
-    killer: { test: 'random-histories.test' },
+    killer: { test: 'random-histories.long' },
   },
   {
     name: 'rights: one allowed message lets the rest of its run through',
@@ -202,7 +202,7 @@ export const featureMutants: readonly Mutant[] = [
     name: 'rights: anybody adopts an automatic topic',
     find: 'admin || user === firstUser',
     replace: 'true',
-    killer: { test: 'random-histories.test' },
+    killer: { test: 'random-histories.long' },
   },
   {
     name: 'rights: a deleted private topic comes back public',

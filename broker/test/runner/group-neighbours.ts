@@ -2,7 +2,15 @@ import { readFileSync } from 'node:fs';
 import type { TestFile } from './list-test-files.ts';
 
 /** A quick file belongs to the first of these folders that contains it. Their tests use much the same code. */
-const neighbourhoods = ['tui/screen/', 'tui/commands/', 'tui/', 'broker/test/', 'broker/listeners/', 'broker/core/', 'broker/'];
+const neighbourhoods = [
+  'tui/screen/',
+  'tui/commands/',
+  'tui/',
+  'broker/test/',
+  'broker/listeners/',
+  'broker/core/',
+  'broker/',
+];
 
 /** The start of a quick file that changes its process in a way that it cannot undo. */
 const ownProcessLine = '// Needs its own process';
@@ -13,6 +21,8 @@ const ownProcessLine = '// Needs its own process';
  */
 export function groupNeighbours(files: readonly TestFile[]): TestFile[][] {
   const keyOf = ({ source, isLong }: TestFile) =>
-    isLong || readFileSync(source, 'utf8').startsWith(ownProcessLine) ? source : neighbourhoods.find((folder) => source.startsWith(folder));
+    isLong || readFileSync(source, 'utf8').startsWith(ownProcessLine)
+      ? source
+      : neighbourhoods.find((folder) => source.startsWith(folder));
   return [...Map.groupBy(files, keyOf).values()];
 }

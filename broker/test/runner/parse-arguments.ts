@@ -29,7 +29,8 @@ export function parseArguments(): Request {
 }
 
 /** Whether the request is for the quick files, all of them. */
-export const isPlainRun = ({ fragments, full, longOnly }: Request): boolean => fragments.length === 0 && !full && !longOnly;
+export const isPlainRun = ({ fragments, full, longOnly }: Request): boolean =>
+  fragments.length === 0 && !full && !longOnly;
 
 export function selectFiles(files: readonly TestFile[], { fragments, full, longOnly, long }: Request): TestFile[] {
   const withLong = long && (full || longOnly || fragments.length > 0);

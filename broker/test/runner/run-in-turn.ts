@@ -7,7 +7,8 @@ import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { markedProcesses, testRunMark } from './leftover-processes.ts';
 
-const environment = { ...process.env };
+// The SQLite adapter sets its variable only once, when it loads, and a later file may be the first to open a store.
+const environment: NodeJS.ProcessEnv = { ...process.env, SQLITE_USE_URI: '1' };
 
 for (const program of process.argv.splice(2)) {
   for (const name of Object.keys(process.env)) delete process.env[name];

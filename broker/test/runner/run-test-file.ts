@@ -117,7 +117,12 @@ function turnsIn(output: string): Turn[] {
   }));
 }
 
-async function runToItsEnd(programs: readonly string[], folder: string, options: RunOptions, onTurn: (output: string) => void): Promise<Ended> {
+async function runToItsEnd(
+  programs: readonly string[],
+  folder: string,
+  options: RunOptions,
+  onTurn: (output: string) => void,
+): Promise<Ended> {
   const mark = randomUUID();
   const preloads = programs.some((program) => importsPackage(program, 'fast-check'))
     ? ['--import', seedProperties]

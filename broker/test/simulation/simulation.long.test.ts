@@ -2,12 +2,11 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runSeed, testSeeds } from './seed-tests.ts';
 
-// The first seeds run in first-seeds.test.ts.
-for (const { name, cluster, first, last } of [
-  { name: 'standalone node', cluster: false, first: 7, last: 100 },
-  { name: 'cluster', cluster: true, first: 3, last: 60 },
+for (const { name, cluster, last } of [
+  { name: 'standalone node', cluster: false, last: 100 },
+  { name: 'cluster', cluster: true, last: 60 },
 ]) {
-  for (let from = first; from <= last; from += 20) testSeeds(from, Math.min(from + 19, last), cluster);
+  for (let from = 1; from <= last; from += 20) testSeeds(from, Math.min(from + 19, last), cluster);
 
   test(`the same seed repeats the run of a ${name}, and another seed does not`, async () => {
     const hashes = [await runSeed(1, cluster), await runSeed(last, cluster)];

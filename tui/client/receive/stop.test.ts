@@ -3,54 +3,9 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../../broker/test/rig/with-proxy.ts';
 import { pollHeader, pollPaths, queuePaths } from '../../../proto/http/paths.ts';
-import type { Chasqui } from '../chasqui.ts';
 import { connect } from '../connect.ts';
-import type { QueueClient } from '../resources/queue-client.ts';
-import { gate } from '../test/gate.ts';
+import { filledQueues, totals } from '../test/filled-queues.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
-
-const leaseMs = 3_600_000;
-
-/** Creates queues on which a lost lease makes a dead letter, each with `length` messages. */
-async function filledQueues(admin: Chasqui, count: number, length: number): Promise<QueueClient[]> {
-  const fill = async (name: string) => {
-    await admin.queues.create({ name, maxAttempts: 1, leaseMs });
-    await admin.queue(name).send(Array.from({ length }, (_, payload) => ({ payload })));
-    return admin.queue(name);
-  };
-  return Promise.all(Array.from({ length: count }, (_, at) => fill(`jobs-${at}`)));
-}
-
-async function totals(queues: readonly QueueClient[]) {
-  const all = await Promise.all(queues.map(async (queue) => (await queue.info()).counts));
-  const sum = (name: 'leased' | 'dead' | 'acked') => all.reduce((total, counts) => total + counts[name], 0);
-  return { leased: sum('leased'), dead: sum('dead'), acked: sum('acked') };
-}
-
-for (const transport of ['rest', 'auto'] as const) {
-  test(`100 stops of busy workers behind a slow proxy leave no lease and no dead letter (${transport})`, () =>
-    withNodeAndClient((admin, { url, adminToken }) =>
-      withProxy(url, async (proxy) => {
-        proxy.delayMs = 15;
-        const queues = await filledQueues(admin, 50, 100);
-        let done = 0;
-        for (let round = 0; round < 2; round++) {
-          const client = await connect({
-            nodes: proxy.address,
-            learnNodes: false,
-            refreshToken: adminToken,
-            transport,
-          });
-          const busy = gate();
-          const goal = done + 300 + round * 7;
-          for (const { name } of queues) void client.queue(name).work(() => ++done === goal && busy.open());
-          await busy.opened;
-          await client.close();
-          assert.equal(await totals(queues), { leased: 0, dead: 0, acked: done });
-        }
-      }),
-    ));
-}
 
 test('an aborted batch and a closed loop give back the messages that were on their way', () =>
   withNodeAndClient((admin, { url, adminToken }) =>

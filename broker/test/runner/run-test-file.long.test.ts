@@ -187,8 +187,12 @@ testUnless(lacksLinux('/proc'))('in a shared process, a leftover process is blam
       return program;
     });
     const results = await runTestFiles(programs, { limitMs: patienceMs, leftoversMs: 0 });
-    assert.equal(results.map(({ failure }) => failure), [undefined, 'left 1 process(es) running']);
-  }));
+    assert.equal(
+      results.map(({ failure }) => failure),
+      [undefined, 'left 1 process(es) running'],
+    );
+  }),
+);
 
 test('a file that was not built fails', () =>
   withFixtures(async ({ folder }) => {

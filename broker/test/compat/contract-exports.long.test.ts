@@ -1,0 +1,12 @@
+import { readFileSync } from 'node:fs';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { missingEntries } from './missing-entries.ts';
+import { readExports } from './read-exports.ts';
+
+test('the SDK and the plugin interface export the same names, with the same members', async () => {
+  const frozen: unknown = JSON.parse(readFileSync('broker/test/compat/exports.json', 'utf8'));
+  assert.equal(missingEntries(frozen, await readExports()), []);
+});
+
+test.run();

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { importsFile } from './imports-package.ts';
 import type { TestFile } from './list-test-files.ts';
 
 /** A quick file belongs to the first of these folders that contains it. Their tests use much the same code. */
@@ -15,14 +16,19 @@ const neighbourhoods = [
 /** The start of a quick file that changes its process in a way that it cannot undo. */
 const ownProcessLine = '// Needs its own process';
 
+/** The simulator lowers bounds in the schemas of the REST API, so the files that load it keep to themselves. */
+const simulator = 'dist/broker/test/simulation/simulation.js';
+
+function keyOf({ source, program, isLong }: TestFile): string | undefined {
+  if (isLong || readFileSync(source, 'utf8').startsWith(ownProcessLine)) return source;
+  if (source.startsWith('broker/test/') && importsFile(program, simulator)) return simulator;
+  return neighbourhoods.find((folder) => source.startsWith(folder));
+}
+
 /**
  * Groups the files that share a process, because loading and warming up the code takes longer than most tests. The
  * groups and their order are the same in every run. A long file is a group of its own.
  */
 export function groupNeighbours(files: readonly TestFile[]): TestFile[][] {
-  const keyOf = ({ source, isLong }: TestFile) =>
-    isLong || readFileSync(source, 'utf8').startsWith(ownProcessLine)
-      ? source
-      : neighbourhoods.find((folder) => source.startsWith(folder));
   return [...Map.groupBy(files, keyOf).values()];
 }

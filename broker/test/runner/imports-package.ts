@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname, isAbsolute, resolve } from 'node:path';
 
 /** The imports of each file, by its path and time of change. Hundreds of tests import the same files. */
 const specifiersByFile = new Map<string, string[]>();
@@ -18,14 +18,19 @@ function specifiersOf(file: string): string[] {
   return specifiersByFile.get(key)!;
 }
 
-/** Whether a compiled file imports a package, itself or through the files that it imports. */
-export function importsPackage(program: string, name: string): boolean {
-  const files = new Set([resolve(program)]);
-  for (const file of files) {
+/** The packages and the paths of the files that a compiled file imports, itself or through those files. */
+function importsOf(program: string): Set<string> {
+  const found = new Set([resolve(program)]);
+  for (const file of found) {
+    if (!isAbsolute(file)) continue;
     for (const specifier of specifiersOf(file)) {
-      if (specifier === name) return true;
-      if (/^\..*\.js$/.test(specifier)) files.add(resolve(dirname(file), specifier));
+      if (/^\..*\.js$/.test(specifier)) found.add(resolve(dirname(file), specifier));
+      else if (!isAbsolute(specifier)) found.add(specifier);
     }
   }
-  return false;
+  return found;
 }
+
+export const importsPackage = (program: string, name: string): boolean => importsOf(program).has(name);
+
+export const importsFile = (program: string, path: string): boolean => importsOf(program).has(resolve(path));

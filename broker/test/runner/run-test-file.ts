@@ -208,6 +208,7 @@ function testEnvironment(folder: string, mark: string): NodeJS.ProcessEnv {
   return {
     TZ: 'UTC', // The recorded frames have no zone.
     ...Object.fromEntries(inherited),
+    AWS_EC2_METADATA_DISABLED: 'true', // The SQS client would otherwise ask the machine for credentials.
     HOME: home,
     TMPDIR: temporary,
     CHASQUI_TEST_PATIENCE_MS: String(patienceMs),

@@ -14,7 +14,7 @@ function readDurations(): Record<string, number> {
 export function slowestFirst(groups: readonly TestFile[][]): TestFile[][] {
   const durations = readDurations();
   const secondsOf = (group: readonly TestFile[]) =>
-    group.reduce((sum, { source, isLong }) => sum + (durations[source] ?? (isLong ? slowSeconds : 1)), 0);
+    group.reduce((sum, { source, isLong }) => sum + (durations[source] ?? (isLong ? slowSeconds : 0.5)), 0);
   return groups.toSorted((a, b) => secondsOf(b) - secondsOf(a));
 }
 

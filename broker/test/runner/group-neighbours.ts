@@ -2,15 +2,20 @@ import { readFileSync } from 'node:fs';
 import { importsFile } from './imports-package.ts';
 import type { TestFile } from './list-test-files.ts';
 
-/** A quick file belongs to the first of these folders that contains it. Their tests use much the same code. */
+/**
+ * A quick file belongs to the first of these places that matches its path. The tests of a place use much the same code.
+ * Split a place whose tests need more than a minute, because the whole run would wait for it.
+ */
 const neighbourhoods = [
-  'tui/screen/',
-  'tui/commands/',
-  'tui/',
-  'broker/test/',
-  'broker/listeners/',
-  'broker/core/',
-  'broker/',
+  /^tui\/screen\/messages\//,
+  /^tui\/screen\//,
+  /^tui\/commands\/.*\//,
+  /^tui\/commands\//,
+  /^tui\//,
+  /^broker\/test\//,
+  /^broker\/(?:listeners|webhooks)\//,
+  /^broker\/core\//,
+  /^broker\//,
 ];
 
 /** The start of a quick file that changes its process in a way that it cannot undo. */
@@ -22,7 +27,7 @@ const simulator = 'dist/broker/test/simulation/simulation.js';
 function keyOf({ source, program, isLong }: TestFile): string | undefined {
   if (isLong || readFileSync(source, 'utf8').startsWith(ownProcessLine)) return source;
   if (source.startsWith('broker/test/') && importsFile(program, simulator)) return simulator;
-  return neighbourhoods.find((folder) => source.startsWith(folder));
+  return neighbourhoods.find((place) => place.test(source))?.source;
 }
 
 /**

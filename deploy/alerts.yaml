@@ -12,10 +12,10 @@ groups:
         expr: sum by (lack) (chasqui_partitions_refusing_sends) > 0
         for: 30s
         annotations:
-          summary: '{{ $value }} partitions refuse sends. Missing: {{ $labels.lack }}.'
+          summary: '{{ $value }} partitions refuse sends. What they lack: {{ $labels.lack }}.'
           runbook: docs/troubleshooting.md#sends-are-refused
       - alert: ChasquiQueueNotConsumed
-        # Ready messages, no consumer at any scrape, and no ack: a worker that only polls now and then counts as a consumer.
+        # A worker that polls only now and then may be absent at every scrape. So the rule also requires that no message was acked.
         expr: |
           sum by (kind, name) (chasqui_queue_messages{state="ready", kind!="private"}) > 0
             unless sum by (kind, name) (chasqui_queue_consumers) > 0
@@ -28,7 +28,7 @@ groups:
         expr: sum by (kind, name) (chasqui_queue_messages_retrying) > sum by (kind, name) (increase(chasqui_queue_messages_acked_total[5m]))
         for: 10m
         annotations:
-          summary: '{{ $value }} messages of the {{ $labels.kind }} {{ $labels.name }} wait for a retry, more than it acks in 5 minutes.'
+          summary: '{{ $value }} messages of the {{ $labels.kind }} {{ $labels.name }} wait for another attempt. That is more than its consumers have acked in the last 5 minutes.'
           runbook: docs/troubleshooting.md#messages-keep-failing
       - alert: ChasquiLacksCopies
         expr: sum(chasqui_partitions_lacking_copies) > 0
@@ -40,7 +40,7 @@ groups:
         expr: min(chasqui_coordinator_reachable) == 0
         for: 1m
         annotations:
-          summary: 'A node cannot reach ZooKeeper. Messages still flow, but a failed node is not replaced.'
+          summary: 'A node cannot reach ZooKeeper. Clients still work, but if a node fails now, its partitions get no new leader.'
           runbook: docs/troubleshooting.md#zookeeper-is-unreachable
       - alert: ChasquiDiskFillsUp
         expr: chasqui_storage_free_bytes < 1e9
@@ -52,7 +52,7 @@ groups:
         expr: max(sum by (instance) (chasqui_quotas_full)) > 0
         for: 5m
         annotations:
-          summary: '{{ $value }} users have a full quota, and get no new messages. chasqui cluster events names them.'
+          summary: '{{ $value }} users have a full quota, so their queues and topics refuse new messages. chasqui cluster events names these users.'
           runbook: docs/troubleshooting.md#a-quota-is-full
       - alert: ChasquiDeadLetters
         expr: sum(increase(chasqui_messages_failed_total{outcome="dead"}[15m])) > 0
@@ -68,15 +68,15 @@ groups:
       - alert: ChasquiCertificateExpires
         expr: chasqui_certificate_expiry_time_seconds - time() < 30 * 86400
         annotations:
-          summary: 'A certificate in --{{ $labels.use }} of {{ $labels.instance }} ends within 30 days, or has ended.'
+          summary: 'A certificate in --{{ $labels.use }} of {{ $labels.instance }} expires within 30 days, or has expired.'
           runbook: docs/troubleshooting.md#a-certificate-expires
       - alert: ChasquiTokenExpires
         expr: min by (use) (chasqui_token_expiry_time_seconds) - time() < 30 * 86400
         annotations:
-          summary: 'A token in use ({{ $labels.use }}) ends within 30 days, or has ended. chasqui cluster events names it.'
+          summary: 'A token in use ({{ $labels.use }}) expires within 30 days, or has expired. chasqui cluster events names it.'
           runbook: docs/troubleshooting.md#a-token-expires
       - alert: ChasquiDropsLogLines
-        # A full disk may also drop the lines of the start, before the first scrape.
+        # The second condition finds lines that a node dropped while it started, before the first scrape.
         expr: |
           increase(chasqui_log_lines_dropped_total[15m]) > 0
             or (chasqui_log_lines_dropped_total > 0 and time() - process_start_time_seconds < 900)

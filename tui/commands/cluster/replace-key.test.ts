@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
@@ -41,6 +42,31 @@ test('the command says what has ended, and the admin logs in through the data fo
     const { rows } = await run('cluster events');
     assert.is(rows.filter(({ code }) => code === 'signing_key_replaced').length, 2);
   }));
+
+test('a new key stops the schedules and webhooks of signed tokens, but not those of short tokens or logins', () =>
+  withCommands(
+    async ({ run, folder, url }) => {
+      const secret = `whsec_${randomBytes(32).toString('base64')}`;
+      const logIn = `login --data ${folder}/data`;
+      await run(logIn);
+      const withToken = async (options: string) =>
+        ` --token ${(await run(`token create ${options} --admin --publish --consume`)).rows[0].token}`;
+      const makers = { signed: await withToken('signed'), short: await withToken('short --short'), login: '' };
+      for (const [name, maker] of Object.entries(makers)) {
+        await run(`queue create ${name} --webhook ${url}/hook --webhook-secret ${secret}${maker}`);
+        await run(`schedule create ${name} --queue ${name} --every 1d ping${maker}`);
+      }
+      await run(replace);
+      await run(logIn);
+      for (const name of Object.keys(makers)) {
+        const { stopped } = (await run(`schedule info ${name}`)).rows[0];
+        assert.is(stopped, name === 'signed' ? 'token_ended' : undefined, name);
+        const { webhookStopped } = (await run(`queue info ${name}`)).rows[0];
+        assert.is(webhookStopped !== undefined, name === 'signed', name);
+      }
+    },
+    { webhookAllow: ['127.0.0.1'] },
+  ));
 
 test('a login through the data folder waits for the new admin.token', () =>
   withCommands(async ({ run, folder, url }) => {

@@ -1,5 +1,5 @@
 // The settings of a node. A row gives the flag of `serve` and `up`, the variable `CHASQUI_NODE_…`, the line of
-// docs/settings.md, the field of `NodeSettings`, and the argument with which `up` starts a node.
+// docs/commands.md#settings-of-a-node, the field of `NodeSettings`, and the argument with which `up` starts a node.
 import { limits } from './limits.ts';
 
 /** The headings of settings in `--help`, in their order. */

@@ -30,7 +30,7 @@ export const eventTable = {
   },
   cluster_recovered: {
     level: 'warn',
-    text: "The cluster's records were rebuilt from {stores} stores. Leases from before are stale.",
+    text: "The cluster's records were rebuilt from {stores} stores. Leases from before the recovery are no longer valid.",
   },
   partitions_revived: {
     level: 'warn',
@@ -42,7 +42,7 @@ export const eventTable = {
   },
   counts_estimated: {
     level: 'warn',
-    text: 'The log of {name} has a wrong settlement, as releases before 0.3.0 wrote after a restore. Its counts are estimates until it is empty.',
+    text: 'The log of {name} contains a wrong settlement. Releases before 0.3.0 could write one after a restore. The counts of {name} are estimates until it is empty.',
   },
   log_cut: { level: 'warn', text: 'This node dropped {entries} entries of partition {partition}: {reason}.' },
   node_waits: { level: 'error', text: 'This node waits and serves nothing. {reason}' },
@@ -97,7 +97,7 @@ export const eventTable = {
   quota_has_room: { level: 'info', text: 'The quota of {user} has room again.' },
   wills_dropped: {
     level: 'warn',
-    text: 'This node has stored 16 MiB of MQTT wills beyond the full quota of {user}. It drops further ones until the quota has room.',
+    text: 'This node has stored 16 MiB of MQTT wills beyond the full quota of {user}. It drops further wills until the quota has room.',
   },
   publish_dropped: {
     level: 'warn',
@@ -106,7 +106,7 @@ export const eventTable = {
   dead_letters: { level: 'warn', text: '{count} new dead letters in the {kind} {name}.' },
   moved_letters_wait: {
     level: 'warn',
-    text: 'Dead letters that moved to the queue {name} before the restore or recovery cannot be sent again: {reason}. This node tries for an hour. After that, the letters that the queue lacks are lost.',
+    text: 'Dead letters that moved to the queue {name} before the restore or recovery cannot be sent again: {reason}. This node retries for an hour. After that, the dead letters that have not reached the queue are lost.',
   },
   deleted: { level: 'info', text: '{by} deleted the {kind} {name}.' },
   purged: { level: 'info', text: '{by} purged the {kind} {name}.' },
@@ -116,7 +116,7 @@ export const eventTable = {
   schedule_skipped: { level: 'warn', text: 'The schedule {name} sent nothing to the queue {queue}: {reason}.' },
   webhooks_limited: {
     level: 'warn',
-    text: 'Webhooks wait for a connection: this node allows them {max}. Look for targets that do not answer, or raise --webhook-connections.',
+    text: 'Webhooks wait for a connection: this node allows {max} connections for all webhooks. Look for targets that do not answer, or raise --webhook-connections.',
   },
   webhooks_out_of_files: {
     level: 'error',
@@ -124,13 +124,13 @@ export const eventTable = {
   },
   clock_set: {
     level: 'warn',
-    text: 'The clock of this machine was set {change}. This node keeps its time for now. It follows the clock after a minute, in a cluster only if most machines agree. If the clock is wrong, correct it.',
+    text: 'The clock of this machine was set {change}. This node keeps its time for now. It adopts the new time after a minute. A node of a cluster does so only if most machines agree. If the clock is wrong, correct it.',
   },
   clock_followed: { level: 'info', text: 'This node follows the clock of its machine, which was set {change}.' },
   clock_restored: { level: 'info', text: 'The clock of this machine shows the time of this node again.' },
   clock_off: {
     level: 'error',
-    text: 'The clock of this machine differs from that of most other nodes. Set it: until then this node leads nothing.',
+    text: 'The clock of this machine differs from that of most other nodes. Correct the clock. Until then, this node leads no partition.',
   },
   clock_right: { level: 'info', text: 'The clock of this machine agrees with the other nodes again.' },
   certificate_renewed: { level: 'info', text: 'The new certificate {file} is in use. It is valid until {validTo}.' },
@@ -148,7 +148,7 @@ export const eventTable = {
   },
   signing_key_replaced: {
     level: 'warn',
-    text: 'The signing key was replaced by the key {key}. Users must log in again, and programs need new tokens unless theirs are short.',
+    text: 'The signing key was replaced by the key {key}. Users must log in again, and programs need new tokens. Tokens that were created with --short stay valid.',
   },
 } as const satisfies Readonly<Record<string, EventKind>>;
 

@@ -29,8 +29,9 @@ const retryPauses = {
     min: 0,
     max: limits.delayMsMax,
     level: 3,
-    summary: 'Pause after a failed delivery',
-    details: 'Applies after an expired lease, and after a nack without a delay. 0 removes all three pause options',
+    summary: 'Pause after a failed attempt',
+    details:
+      'The pause applies after an expired lease, and after a nack without a delay. 0 removes the retry delay, its maximum and its jitter',
   },
   retryMaxDelayMs: {
     type: 'duration',
@@ -90,7 +91,7 @@ export const groupOptions = {
     placeholder: 'queue',
     heading: 'Retries',
     summary: 'Move dead letters to this queue',
-    details: 'The queue must exist. Headers tell why a message died. An empty text keeps dead letters here',
+    details: 'The queue must exist. Added headers say why each message failed. An empty text turns the moving off',
   },
   dedupWindowMs: {
     type: 'duration',
@@ -120,7 +121,7 @@ export const groupOptions = {
     zero: 'no limit',
     everyday: true,
     summary: 'Maximum number of messages',
-    details: 'Per partition. Dead letters do not count',
+    details: 'The limit applies to each partition. Dead letters do not count',
   },
   maxBytes: {
     type: 'size',
@@ -130,7 +131,7 @@ export const groupOptions = {
     zero: 'no limit',
     heading: 'Limits',
     summary: 'Maximum size of all messages',
-    details: 'Per partition. Payloads, keys and headers count',
+    details: 'The limit applies to each partition. Payloads, keys and headers count',
   },
   overflow: {
     type: 'choice',
@@ -141,7 +142,7 @@ export const groupOptions = {
     heading: 'Limits',
     summary: 'When full: refuse sends or drop messages',
     details:
-      'Subscriptions always use drop-oldest. It drops ready messages before scheduled ones, and never a leased or the newest one',
+      'Subscriptions always use drop-oldest. Ready messages are dropped before scheduled ones, and leased messages are never dropped. The newest message is dropped only to keep one with a higher priority',
   },
   private: privateOption,
   description,
@@ -153,7 +154,8 @@ export const groupOptions = {
     keptIfAbsent: true, // Other tools set labels too. `labels: {}` removes all.
     shellOnly: true,
     summary: 'Names and values for people and tools',
-    details: 'Only the given names change, and an empty value removes one. Together at most 16 KiB',
+    details:
+      'An update changes only the labels that it names, and an empty value removes a label. All labels together may have 16 KiB',
   },
   retryDelayMs: { ...retryPauses.retryDelayMs, heading: 'Retries' },
   retryMaxDelayMs: { ...retryPauses.retryMaxDelayMs, heading: 'Retries' },
@@ -211,7 +213,8 @@ export const groupOptions = {
     heading: 'Webhook',
     formHint: 'Signs the requests. If a new webhook has none, the form makes one',
     summary: 'Signs the requests: whsec_ and base64',
-    details: 'Never shown again. To change it without a gap, give the old and the new one with a space between them',
+    details:
+      'The secret is not shown again. To change it without failed requests, give the old and the new secret with a space between them',
   },
   webhookHeaders: {
     type: 'headers',
@@ -220,7 +223,8 @@ export const groupOptions = {
     needs: ['webhook'],
     heading: 'Webhook',
     summary: 'Request headers, such as Authorization',
-    details: 'The values are never shown again. They replace all earlier headers. A new URL needs them again',
+    details:
+      'The values are never shown again. New headers replace all earlier ones. When you change the URL, give the headers again',
   },
   webhookConcurrency: {
     type: 'integer',
@@ -282,7 +286,7 @@ export const changeableTopicOptions = {
     default: 0,
     zero: 'never',
     summary: 'Messages expire at this age',
-    details: 'Applies in subscriptions. A change affects new messages only',
+    details: 'The limit also applies in the subscriptions of the topic. A change affects new messages only',
   },
   description,
 } as const satisfies OptionTable;
@@ -291,7 +295,7 @@ export const topicOptions = {
   ...changeableTopicOptions,
   private: {
     ...privateOption,
-    details: `${privateOption.details}. Cannot be changed. A subscription whose filter begins with a wildcard leaves it out`,
+    details: `${privateOption.details}. Cannot be changed. A subscription whose filter begins with a wildcard gets no messages from a private topic`,
   },
 } as const satisfies OptionTable;
 
@@ -317,21 +321,21 @@ export const deliveryOptions = {
     max: limits.priorityMax,
     level: 3,
     summary: 'From 0, the default, to 9. Higher goes first',
-    details: `Waiting lower priorities get one delivery in ${limits.lowPriorityEvery}. Key order goes before priority`,
+    details: `While messages with a lower priority wait, they get one in ${limits.lowPriorityEvery} deliveries. In a queue that is ordered by key, a priority does not change the order within a key`,
   },
   maxAttempts: {
     type: 'integer',
     min: 1,
     max: limits.maxAttemptsMax,
     level: 3,
-    summary: 'Deliveries before this message is dead',
+    summary: 'Attempts until this message is a dead letter',
     details: 'Replaces the limit of its queue or subscription',
   },
   ...retryPauses,
   retryDelayMs: {
     ...retryPauses.retryDelayMs,
     min: 1,
-    details: 'Replaces all pause options of its queue or subscription',
+    details: 'Replaces the retry delay, its maximum and its jitter that are set for the queue or subscription',
   },
 } as const satisfies OptionTable;
 
@@ -343,14 +347,14 @@ export const messageOptions = {
     everyday: true,
     summary: 'The subject of the message, such as order-42',
     details:
-      'A topic keeps messages of one key in order, and uses the path if there is none. Several consumers may handle messages of one key at the same time, unless the queue or subscription is ordered by key',
+      'A topic keeps messages of one key in order. For a message without a key, it uses the path of the address as the key. Several consumers may handle messages of one key at the same time, unless the queue or subscription is ordered by key',
   },
   delayMs: { type: 'duration', min: 0, max: limits.delayMsMax, summary: 'Deliver the message only after this time' },
   ttlMs: {
     ...timeToLive,
     min: 1,
     summary: 'The message expires at this age',
-    details: 'A shorter time to live of its queue, topic or subscription wins',
+    details: 'If its queue, topic or subscription has a shorter time to live, that one applies',
   },
   headers: {
     type: 'headers',
@@ -363,7 +367,7 @@ export const messageOptions = {
     max: limits.contentTypeLengthMax,
     placeholder: 'type',
     summary: 'Media type of the payload, such as text/csv',
-    details: 'If absent, it follows the payload: application/json for JSON, application/octet-stream for bytes',
+    details: 'The default depends on the payload: application/json for JSON, application/octet-stream for bytes',
   },
   dedupId: {
     type: 'text',
@@ -372,7 +376,7 @@ export const messageOptions = {
     placeholder: 'id',
     summary: 'A second message with this id is not stored',
     details:
-      "It gets the first one's receipt, marked as a duplicate. Ids are remembered for the queue's dedup window or until their message ends, in a topic for five minutes",
+      "Its sender gets the first message's receipt, marked as a duplicate. A queue remembers an id for its dedup window, or until the message is finished if it has unique jobs. A topic remembers an id for five minutes",
   },
   ...deliveryOptions,
 } as const satisfies OptionTable;
@@ -384,7 +388,8 @@ export const queueMessageOptions = {
     default: false,
     level: 6,
     summary: 'Replace the waiting message with this dedup id',
-    details: 'If that message is leased, this one runs after it. Needs a queue whose dedup ids last until the end',
+    details:
+      'If that message is leased, this one runs after it. The queue must have been created with the option dedup until set to end',
   },
 } as const satisfies OptionTable;
 
@@ -395,7 +400,7 @@ export const topicMessageOptions = {
     default: false,
     summary: 'Keep it as the latest message of its address',
     details:
-      'It outlasts the retention, and new MQTT subscribers get it. An empty payload clears the address. Not with a key or a delay',
+      'The retention of the topic does not delete it, and new MQTT subscribers get it. An empty payload clears the address. A retained message cannot have a key or a delay',
   },
 } as const satisfies OptionTable;
 

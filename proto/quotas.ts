@@ -29,7 +29,8 @@ export const quotaSettings = {
     everyday: true,
     label: 'MQTT 5 when full',
     summary: 'Answer 0x97, or delay the ack',
-    details: 'A new quota of bytes refuses. One from before release 0.3.0 waits until you choose',
+    details:
+      'This is what an MQTT 5 publish gets at a full quota of bytes. The default is refuse, but it is wait for a quota that was set before release 0.3.0',
   },
 } as const satisfies OptionTable;
 export type QuotaSettings = OptionPatch<typeof quotaSettings>;

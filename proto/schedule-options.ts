@@ -11,7 +11,7 @@ export const scheduleOptions = {
     placeholder: 'expression',
     everyday: true,
     summary: 'When to send, such as 0 3 * * *',
-    details: 'Minute, hour, day of month, month and day of week. A sixth field in front is the second',
+    details: 'The fields are minute, hour, day of month, month and day of week. A sixth field in front is the second',
   },
   timezone: {
     type: 'text',
@@ -35,7 +35,7 @@ export const scheduleOptions = {
     choices: ['once', 'skip'],
     default: 'once',
     summary: 'After an outage: send once, or skip',
-    details: `A time is missed if it is more than ${limits.scheduleLateMsMax / 1000} s ago`,
+    details: `A run counts as missed if it was due more than ${limits.scheduleLateMsMax / 1000} s ago`,
   },
   overlap: {
     type: 'choice',

@@ -44,7 +44,8 @@ export class AccessKeys {
     if (catalog.fold.sessions.get(sessionId) === undefined) await catalog.catchUp();
     const session = catalog.fold.sessions.get(sessionId);
     if (session?.token === undefined || !endsWithKey(session)) {
-      const detail = 'This key is unknown, or has ended. Create one with chasqui token create NAME --sqs.';
+      const detail =
+        'This key is unknown, has expired or was revoked. Create one with chasqui token create NAME --sqs.';
       throw new BrokerError('invalid_token', { detail });
     }
     const { user, expiresAt } = session;

@@ -13,24 +13,27 @@ export interface Metric {
  */
 export const nodeMetricTable = {
   chasqui_ready: { type: 'gauge', help: '1 while the node is ready.' },
-  chasqui_coordinator_reachable: { type: 'gauge', help: '1 while ZooKeeper answers, or the node is alone.' },
+  chasqui_coordinator_reachable: {
+    type: 'gauge',
+    help: '1 while ZooKeeper answers. A single node, which needs no ZooKeeper, also reports 1.',
+  },
   chasqui_partitions: {
     type: 'gauge',
-    help: 'Partitions with a replica on this node, including the catalog.',
+    help: 'Partitions with a copy on this node, including the catalog.',
     labels: ['role'],
   },
   chasqui_partitions_lacking_copies: {
     type: 'gauge',
-    help: 'Partitions led by this node that have a missing or lagging replica.',
+    help: 'Partitions led by this node that have a missing or lagging copy.',
   },
   chasqui_partitions_refusing_sends: {
     type: 'gauge',
-    help: 'Partitions that refuse sends, by cause: too few live replicas (copies), no disk space (room) or no leader (reported by the controller).',
+    help: 'Partitions that refuse sends, by what they lack: running copies (copies), disk space (room) or a leader. Only the controller reports partitions without a leader.',
     labels: ['lack'],
   },
   chasqui_quotas_full: {
     type: 'gauge',
-    help: 'Users whose quota of bytes is full, by its largest part: messages, dead, retention, retained or sessions. Each node counts the whole cluster.',
+    help: 'Users whose quota of bytes is full. The label says what takes the most space: messages, dead, retention, retained or sessions. Each node counts the whole cluster.',
     labels: ['stored'],
   },
   chasqui_messages: { type: 'gauge', help: 'Unsettled messages and dead letters.', labels: ['state'] },
@@ -74,10 +77,13 @@ export const nodeMetricTable = {
   chasqui_webhooks_waiting: { type: 'gauge', help: 'Webhooks that wait because of the limit on connections.' },
   chasqui_fold_entries: {
     type: 'gauge',
-    help: 'Records in memory for all replicas on this node: groups, exceptions (returned, scheduled and dead messages), intervals of settled messages, deadlines and senders.',
+    help: 'Records in memory for all copies of partitions on this node: groups, exceptions (returned, scheduled and dead messages), intervals of settled messages, deadlines and senders.',
     labels: ['kind'],
   },
-  chasqui_fold_bytes: { type: 'gauge', help: 'Memory used by exceptions, intervals, deadlines and packed dedup ids.' },
+  chasqui_fold_bytes: {
+    type: 'gauge',
+    help: 'Memory for the records of returned, scheduled, dead and settled messages, and for deadlines and dedup ids.',
+  },
   chasqui_journal_write_seconds: {
     type: 'histogram',
     help: 'Duration of a store transaction, including fsync. One transaction takes all waiting writes.',
@@ -124,7 +130,7 @@ export const nodeMetricTable = {
   },
   chasqui_mqtt_takeovers_total: {
     type: 'counter',
-    help: 'MQTT connections that ended because a new one used their client id.',
+    help: 'MQTT connections that were closed because a new connection used their client id.',
   },
   chasqui_mqtt_connections_closed_total: {
     type: 'counter',
@@ -133,12 +139,12 @@ export const nodeMetricTable = {
   },
   chasqui_certificate_expiry_time_seconds: {
     type: 'gauge',
-    help: 'The earliest end of the certificates in each file that the node uses, in seconds since 1970. The use is the option that names the file: tls-cert, tls-ca, mqtt-client-ca, peer-cert or peer-ca.',
+    help: 'When the first certificate in each file that the node uses expires, in seconds since 1970. The label use is the option that names the file: tls-cert, tls-ca, mqtt-client-ca, peer-cert or peer-ca.',
     labels: ['use'],
   },
   chasqui_token_expiry_time_seconds: {
     type: 'gauge',
-    help: 'The earliest end of the tokens that something depends on, in seconds since 1970, by use: webhook, schedule, dead_to, or client (used at this node in the last 8 days, and made for more than a day). 0 if such a token is gone.',
+    help: 'When the first token that something depends on expires, in seconds since 1970. The value is 0 if such a token was revoked. The label use is webhook, schedule, dead_to or client. Client tokens count if they were used at this node in the last 8 days, and have a lifetime of more than a day.',
     labels: ['use'],
   },
   chasqui_log_lines_dropped_total: {
@@ -166,12 +172,12 @@ export const queueMetricTable = {
   },
   chasqui_queue_messages_retrying: {
     type: 'gauge',
-    help: 'Scheduled messages that have failed and wait for a retry. Absent from the private sum.',
+    help: 'Scheduled messages that have failed and wait for a retry. Left out for the name private, which sums up the private queues.',
     labels: groupLabels,
   },
   chasqui_queue_oldest_message_age_seconds: {
     type: 'gauge',
-    help: 'Age of the oldest message that is ready, leased or scheduled; 0 when there is none. Absent from the private sum.',
+    help: 'Age of the oldest message that is ready, leased or scheduled; 0 when there is none. Left out for the name private, which sums up the private queues.',
     labels: groupLabels,
   },
   chasqui_queue_consumers: {
@@ -181,12 +187,12 @@ export const queueMetricTable = {
   },
   chasqui_queue_messages_accepted_total: {
     type: 'counter',
-    help: 'Messages that the queue or subscription received. Absent from the private sum.',
+    help: 'Messages that the queue or subscription received. Left out for the name private, which sums up the private queues.',
     labels: groupLabels,
   },
   chasqui_queue_messages_acked_total: {
     type: 'counter',
-    help: 'Messages that consumers acked. Absent from the private sum.',
+    help: 'Messages that consumers acked. Left out for the name private, which sums up the private queues.',
     labels: groupLabels,
   },
 } as const satisfies Readonly<Record<string, Metric>>;

@@ -86,7 +86,7 @@ export class GroupConsumer {
     if (err instanceof BrokerError && leasesEnded.includes(err.code)) return;
     const level = err instanceof Error && !(err instanceof BrokerError) ? 'error' : 'warn';
     const facts = { err, group: this.#group, leases: leasesOf(left).length };
-    this.#tools.log[level](facts, 'messages stay leased until their lease ends');
+    this.#tools.log[level](facts, 'messages stay leased until their lease expires');
   }
 }
 

@@ -28,7 +28,7 @@ export const History = Type.Object(
     backlog: countList('Ready, leased and scheduled messages at the end of each step. null: unknown, in all lists'),
     in: countList('Messages accepted in each step'),
     done: countList('Messages acked in each step'),
-    failed: countList('Tries that failed in each step'),
+    failed: countList('Attempts that failed in each step'),
     marks: Type.Array(
       exact({
         at: Instant,
@@ -39,7 +39,7 @@ export const History = Type.Object(
       { description: 'The newest events of the period, oldest first. More kinds may be added' },
     ),
     errors: Type.Array(exact({ error: Type.String(), count: Counter, firstAt: Instant, lastAt: Instant }), {
-      description: 'Failed tries of the last day by cause, commonest first. Only if you may read the messages',
+      description: 'Failed attempts of the last day by cause, the most common first. Only if you may read the messages',
     }),
     missingPartitions: Type.Integer({ description: 'Partitions without a leader, so that figures may be missing' }),
   },

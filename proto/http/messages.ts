@@ -322,7 +322,7 @@ export const MessageStatus = component('MessageStatus', {
       progress: Type.Optional(Type.Unknown({ description: 'The progress that this consumer reported last' })),
       ...keyOrder,
       events: Type.Optional(
-        Type.Array(event, { description: 'With `history=true`: the history of the message, oldest first' }),
+        Type.Array(event, { description: 'With `history=true`: what has happened to the message, oldest event first' }),
       ),
       eventsMissing: optionalBoolean({
         description: 'Events may be missing, because the log was trimmed or is too long to search',

@@ -67,7 +67,7 @@ const affected = (description: string) => Type.Optional(Type.Array(Affected, { d
 
 export const AlteredUser = component('AlteredUser', {
   ...user,
-  endedTokens: Type.Integer({ minimum: 0, description: 'Tokens for programs that ended with the change' }),
+  endedTokens: Type.Integer({ minimum: 0, description: 'Tokens for programs that the change has revoked' }),
   affected: affected('The stopped webhooks and schedules that depend on the user. Absent if there are none'),
 });
 export type AlteredUser = Static<typeof AlteredUser>;

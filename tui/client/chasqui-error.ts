@@ -41,7 +41,7 @@ export class ChasquiError extends Error {
   readonly requestId: string | undefined;
   /** Whether the same call may succeed later. */
   readonly retryable: boolean;
-  /** How long the node asked to wait before the next try, in ms. */
+  /** How long the node asked to wait before a retry, in ms. */
   readonly retryAfterMs: number | undefined;
   /** The invalid fields, if the code is `invalid_request`. */
   readonly issues: readonly Issue[];

@@ -131,14 +131,14 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Returns a handle for a queue. Makes no request, so a missing queue shows at the handle's first call.
-   * `queue<Order>(name)` types its payloads. `queue(name, { schema })` also checks them.
+   * Returns a handle for a queue. Makes no request, so you get the error for a missing queue only at the handle's first
+   * call. `queue<Order>(name)` types its payloads. `queue(name, { schema })` also checks them.
    */
   queue<Input = unknown, Output = Input>(
     name: string,
     options?: HandleOptions<Input, Output>,
   ): QueueClient<Input, Output>;
-  /** Returns an untyped handle. This form fits a callback, as in `names.map(chasqui.queue, chasqui)`. */
+  /** Returns an untyped handle. Use this form as a callback, as in `names.map(chasqui.queue, chasqui)`. */
   queue(name: string): QueueClient;
   queue(name: string, options?: HandleOptions): QueueClient {
     return new QueueClient(name, this.#queueParts, PayloadCheck.of('queue', options));
@@ -146,7 +146,7 @@ export class Chasqui implements AsyncDisposable {
 
   /** Returns a handle for a topic. Makes no request. */
   topic<Input = unknown>(name: string, options?: HandleOptions<Input, unknown>): TopicClient<Input>;
-  /** Returns an untyped handle. This form fits a callback, as in `names.map(chasqui.topic, chasqui)`. */
+  /** Returns an untyped handle. Use this form as a callback, as in `names.map(chasqui.topic, chasqui)`. */
   topic(name: string): TopicClient;
   topic(name: string, options?: HandleOptions): TopicClient {
     return new TopicClient(name, this.#topicParts, PayloadCheck.of('topic', options));
@@ -157,7 +157,7 @@ export class Chasqui implements AsyncDisposable {
     name: string,
     options?: HandleOptions<Input, Output>,
   ): SubscriptionClient<Input, Output>;
-  /** Returns an untyped handle. This form fits a callback, as in `names.map(chasqui.subscription, chasqui)`. */
+  /** Returns an untyped handle. Use this form as a callback, as in `names.map(chasqui.subscription, chasqui)`. */
   subscription(name: string): SubscriptionClient;
   subscription(name: string, options?: HandleOptions): SubscriptionClient {
     return new SubscriptionClient(name, this.#subscriptionParts, PayloadCheck.of('subscription', options));
@@ -180,7 +180,8 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Returns a ticket with which a browser's EventSource opens this feed. It is valid for a minute, and for nothing else.
+   * Returns a ticket with which a browser's EventSource opens this feed. The ticket is valid for a minute, and allows
+   * nothing else.
    * @throws ChasquiError `forbidden`, `queue_not_found`, …
    */
   feedTicket(of: FeedOf, options: CallOptions = {}): Promise<FeedTicket> {
@@ -245,8 +246,8 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Replaces the key that signs tokens. All log-in sessions and signed tokens end, also the session of this client. For
-   * admins.
+   * Replaces the key that signs tokens. All log-in sessions and signed tokens are revoked, including the session of
+   * this client. For admins.
    * @throws ChasquiError `forbidden`, `upgrade_needed`
    */
   replaceSigningKey(options: CallOptions = {}): Promise<api.KeyReplacement> {
@@ -269,8 +270,8 @@ export class Chasqui implements AsyncDisposable {
   }
 
   /**
-   * Stops receiving, releases unsettled messages, waits for handlers, sends and settlements, and disconnects. In a
-   * handler it only begins that and resolves at once, because the handler must end first.
+   * Stops receiving, releases unsettled messages, waits for handlers, sends and settlements, and disconnects. Inside a
+   * handler, it only starts these steps and resolves at once, because it would otherwise wait for that handler.
    */
   close(): Promise<void> {
     this.#closed ??= this.#leave();

@@ -10,7 +10,10 @@ import { undiciPools } from './transport/undici-pool.ts';
 export interface ConnectOptions extends ClientOptions {
   /** The CA certificate of the nodes, as PEM. Needed only for a private CA. */
   readonly ca?: string | undefined;
-  /** Name of a saved connection (context). It replaces `nodes` and the tokens. `ca` is trusted besides its own. */
+  /**
+   * Name of a saved connection (context). It replaces `nodes` and the tokens. If you also give `ca`, the client trusts
+   * both that certificate and the context's.
+   */
   readonly context?: string | undefined;
   /**
    * With `auto`, the default, the client sends, receives and settles over a WebSocket if the node and every proxy

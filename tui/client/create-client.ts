@@ -21,8 +21,8 @@ import { type Retry, Transport } from './transport/transport.ts';
 /** The options of a client that work in every runtime. */
 export interface ClientOptions {
   /**
-   * Node addresses, as `http://HOST:PORT`. One is enough, because the client learns the others. Several let it start
-   * while one is down.
+   * Node addresses, as `http://HOST:PORT`. One is enough, because the client learns the others. With several addresses,
+   * the client can start while one of those nodes is down.
    */
   readonly nodes?: string | readonly string[] | undefined;
   /**
@@ -43,7 +43,7 @@ export interface ClientOptions {
   readonly timeoutMs?: number | undefined;
   /** Size of the send buffer: the most bytes of messages that await the broker's confirmation. Default 64 MiB. */
   readonly unsentBytesMax?: number | undefined;
-  /** Waits between retries. Default: from 50 ms up to 5 s. */
+  /** The pauses between retries. Default: from 50 ms up to 5 s. */
   readonly backoff?: Backoff | undefined;
   /** Called before each retry. */
   readonly onRetry?: ((retry: Retry) => void) | undefined;

@@ -2,17 +2,17 @@ import { duration, flag, type OptionSet, text, type ValuesOf } from './option.ts
 
 /** Options of every command. */
 export const outputOptions = {
-  json: flag('One JSON object a line on stdout, errors as JSON on stderr'),
-  table: flag('Tables and text as on a terminal, also in a pipe'),
+  json: flag('Print one JSON object per line to stdout, and errors as JSON to stderr'),
+  table: flag('Print tables and text as on a terminal, even in a pipe'),
   decode: flag('In JSON output, show the bytes of a message as payload if they are JSON or text'),
-  quiet: flag('No notes and no headings', { short: 'q' }),
+  quiet: flag('Print no notes and no headings', { short: 'q' }),
 } satisfies OptionSet;
 
 /** Options of every command that connects to a node. */
 export const connectionOptions = {
   url: text(
     'url',
-    'Comma-separated node addresses, instead of the context (CHASQUI_URL); one is enough, the others are learned',
+    'Comma-separated node addresses, instead of the context (CHASQUI_URL); one is enough, because the command learns the others from that node',
   ),
   ca: text('file', 'CA certificate of the nodes, for a private CA (CHASQUI_CA)'),
   token: text('token', 'Access token, instead of the context (CHASQUI_TOKEN)'),

@@ -87,7 +87,10 @@ export function flagOf(spec: OptionSpec): Option<unknown> {
       return { ...text(spec.placeholder ?? 'text', help), parse: (typed) => checkLength(typed, spec.max) };
     case 'headers':
       if (spec.secret)
-        return repeated('name:value', `${help}. Repeatable. @FILE reads one from each line, and none removes all`);
+        return repeated(
+          'name:value',
+          `${help}. Repeatable. @FILE reads one header from each line of a file. The value none removes all headers`,
+        );
       return repeated('name=value', `${help}; repeatable`);
   }
 }

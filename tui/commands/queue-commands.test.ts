@@ -317,7 +317,10 @@ test('a message whose lease ended before it could be acked is named, and not cou
     const purge = async () => void succeeded(await rig.run('queue purge q --yes'));
     const { exitCode, rows, err } = await rig.run('queue receive q --ack', { onWrite: purge });
     assert.is(exitCode, 3);
-    assert.is(err, `chasqui: Written but not acked, because the lease had ended: ${rows[0].id}. (partly_done)\n`);
+    assert.is(
+      err,
+      `chasqui: Written but not acked, because the lease was no longer valid: ${rows[0].id}. (partly_done)\n`,
+    );
   }));
 
 test('a hostile message is one harmless line of a tail', () =>

@@ -5,19 +5,25 @@ import type { OptionSet } from '../commands/option.ts';
 import { argumentText, describeOption, optionFlags } from '../commands/parse-arguments.ts';
 import { loadCommands } from '../commands/registry.ts';
 import { nodeOptions } from '../commands/serve/node-options.ts';
-import { code, page, prose, table } from './markdown.ts';
+import { code, page, prose, sectionLinks, table } from './markdown.ts';
 
 export async function commandsPage(): Promise<string> {
   const commands = await loadCommands();
+  const names = commands.map(({ name }) => name);
+  const byNoun = Map.groupBy(names, (name) => (name.includes(' ') ? code(name.split(' ')[0]!) : 'general'));
   return page(
-    '# Commands',
-    'Each command prints its section with `--help`. Durations are written as `30s`, `5m`, `2h` or `7d`.',
-    `Exit codes: ${Object.entries(exitCodes)
-      .map(([number, meaning]) => `${number} ${meaning}`)
-      .join(', ')}.`,
-    'Options of all commands:',
+    '# Look up a command, an option or a setting',
+    'This page lists every command of `chasqui`, the [options](#options) of queues, topics, messages and schedules, and the [settings of a node](#settings-of-a-node). It is generated from the code. A command prints the same text with `--help`.',
+    table(
+      ['group', 'commands'],
+      [...byNoun].map(([noun, group]) => [noun, sectionLinks(group)]),
+    ),
+    '## What all commands share',
+    'Write durations as `30s`, `5m`, `2h` or `7d`. The exit code of a command says how it went:',
+    table(['exit code', 'meaning'], Object.entries(exitCodes)),
+    'All commands take these options:',
     optionsTable(outputOptions),
-    'Commands that connect to a node are marked with ⇄. They also take:',
+    'Commands that connect to a node are marked with ⇄. They also take these options:',
     optionsTable(connectionOptions),
     ...commands.flatMap(commandBlocks),
   );
@@ -38,12 +44,12 @@ function commandBlocks(command: AnyCommand): string[] {
   ];
 }
 
-/** Leaves out the settings of a node, which have their own page. */
+/** Leaves out the settings of a node, which have their own section. */
 function optionBlocks(options: OptionSet): string[] {
   const runsNode = Object.keys(nodeOptions).every((key) => key in options);
   const own = Object.entries(options).filter(([key]) => !runsNode || !(key in nodeOptions));
   return [
-    ...(runsNode ? ['All [settings of a node](commands.md#settings-of-a-node) are options, and'] : []),
+    ...(runsNode ? ['This command also takes all [settings of a node](#settings-of-a-node) as options.'] : []),
     ...(own.length === 0 ? [] : [optionsTable(Object.fromEntries(own))]),
   ];
 }

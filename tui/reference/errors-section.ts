@@ -11,7 +11,7 @@ export function errorsSection(): string {
   ]);
   return page(
     '## Errors',
-    'Every error has a stable `code`: in REST (`application/problem+json`), in the SDK (`ChasquiError`), and on stderr of a command with `--json`. `detail` describes the specific case. *Retry* means that the same request may succeed later.',
+    'Every error has a stable `code`. You find it in the body of a REST answer (`application/problem+json`), in a `ChasquiError` of the SDK, and on stderr of a command with `--json`. The field `detail` describes the specific case. A *yes* in the column *retry* means that the same request may succeed later.',
     table(['code', 'status', 'exit code', 'retry', 'what it means'], rows),
   );
 }

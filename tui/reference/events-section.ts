@@ -9,8 +9,8 @@ export function eventsSection(): string {
   ]);
   return page(
     '## Events',
-    'A node logs one line for each event, with the code in `event` and the values in braces as fields. `chasqui cluster events` shows the newest thousand of each node, and `--follow` waits for more. Programs can use `GET /v1/cluster/events`.',
-    'Codes and field names are stable; the texts may change. Each code links to what you can do.',
+    'A node writes one line to its log for each event. The field `event` of that line has the code, and each name in braces below is a further field. `chasqui cluster events` shows the newest thousand events of each node, and `--follow` waits for more. Programs can use `GET /v1/cluster/events`.',
+    'Codes and field names are stable; the texts may change. Each code links to the section that says what you can do.',
     table(['code', 'level', 'what it says'], rows),
   );
 }

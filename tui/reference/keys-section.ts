@@ -10,11 +10,11 @@ const row = (keys: readonly string[], meaning: string) => [
 
 export function keysSection(): string {
   return page(
-    'A key has the same meaning in every view. The footer shows the most useful keys, and `?` shows all that work where you are. Rare actions have no key: `:` finds them by name. No letter answers a question: choose with the cursor, then press Enter or Esc.',
+    'A key has the same meaning in every view. Rare actions have no key: press `:` and type their name. When the screen asks a question, choose an answer with the arrow keys and press Enter, or press Esc to cancel. Letters such as `y` do not answer a question.',
     table(
       ['key', 'meaning'],
       [
-        ['`0` to `9`', 'Open the tab with this number'],
+        ['`0` to `9`', 'Open the view with this number'],
         ...Object.values(keyTable).map(({ keys, meaning }) => row(keys, meaning)),
       ],
     ),

@@ -9,5 +9,9 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
   return [line(head), line(head.map(() => '---')), ...rows.map(line)].join('\n');
 }
 
+/** Links to the sections of the same page that have these headings. */
+export const sectionLinks = (headings: readonly string[]): string =>
+  headings.map((heading) => `[${heading}](#${heading.toLowerCase().replaceAll(' ', '-')})`).join(', ');
+
 /** Paragraphs, lists and tables with empty lines between. */
 export const page = (...blocks: readonly string[]): string => `${blocks.join('\n\n')}\n`;

@@ -14,10 +14,11 @@ const headings = ['name', 'kind', 'labels', 'what it is'];
 export function metricsSection(): string {
   return page(
     '## Metrics',
-    'Each node serves these Prometheus metrics at `/metrics`. A node counts the partitions that it leads, so add up all nodes for the cluster. [grafana.json](../deploy/grafana.json) is a dashboard, and [alerts.yaml](../deploy/alerts.yaml) has alert rules.',
+    'Each node serves these Prometheus metrics at `/metrics`. A node counts only the messages of the partitions that it leads. To get a figure for the whole cluster, add up all nodes. [grafana.json](../deploy/grafana.json) is a dashboard, and [alerts.yaml](../deploy/alerts.yaml) has alert rules.',
     table(headings, rowsOf(nodeMetricTable)),
-    '### Queues and subscriptions',
-    'The label `kind` is `queue` or `subscription`. Private ones have their name only when the scrape sends a token that may see them; the others are added up as `private`. The busiest are shown (`--queue-metrics`), up to 500 more that have ready messages and no consumers, and up to 500 that `/metrics?match=` names, such as `?match=^billing`.',
+    '### Metrics of queues and subscriptions',
+    'The label `kind` is `queue` or `subscription`. A private queue appears under its own name only if the scrape sends a token that may see it. All other private queues are added up under the name `private`.',
+    'A node shows the busiest queues and subscriptions, as many as `--queue-metrics` allows. It adds up to 500 more that have ready messages and no consumers. It also adds up to 500 whose name matches the parameter `match`, as in `/metrics?match=^billing`.',
     table(headings, rowsOf(queueMetricTable)),
   );
 }

@@ -15,7 +15,7 @@ import { code, page, prose, table } from './markdown.ts';
 export function optionsSection(): string {
   return page(
     '## Options',
-    'REST and the SDK take times in milliseconds, sizes in bytes, and `true` or `false`. The command line and the screen take `90s`, `100MiB`, and `yes` or `no`.',
+    'In REST and the SDK, write times in milliseconds, sizes in bytes, and switches as `true` or `false`. On the command line and the screen, write times as `90s`, sizes as `100MiB`, and switches as `yes` or `no`.',
     '### Queues and subscriptions',
     optionRows(groupOptions),
     '### Topics',

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { code, page, table } from './markdown.ts';
+import { code, page, sectionLinks, table } from './markdown.ts';
 
 /** A function, class, interface or type of the SDK, as the compiler wrote it into a `.d.ts` file. */
 interface Declaration {
@@ -67,7 +67,7 @@ export function sdkPage(): string {
     const used = [...new Set(words)].filter((word) => word !== name && all.has(word) && linked.test(word));
     for (const word of used) shown.add(word);
     const rows = members.map((member) => [code(shorten(member.text)), member.comment.replaceAll('|', '\\|')]);
-    const links = used.map((word) => `[${word}](#${word.toLowerCase()})`).join(', ');
+    const links = sectionLinks(used);
     sections.push(
       `## ${name}`,
       `\`${shorten(head)}\``,
@@ -77,8 +77,10 @@ export function sdkPage(): string {
     sections.push(links && `See ${links}.`);
   }
   return page(
-    '# SDK',
-    'Everything that `chasqui-client` offers, generated from its types. [Programs](programs.md) and [Workers](workers.md) have examples. [Options](commands.md#options) lists the options of queues, topics and messages. A type without a section here is a body of the REST API: a node shows those at `/docs`.',
+    '# Look up a class or method of the SDK',
+    'This page lists everything that the package `chasqui-client` offers. It is generated from the types of the package. [Programs](programs.md) and [Workers](workers.md) have examples. [Options](commands.md#options) lists the options of queues, topics and messages. If a type has no section here, it is a request or response body of the REST API, which a node documents at `/docs`.',
+    `Start with ${sectionLinks(entries)}.`,
+    `The other types, in alphabetical order: ${sectionLinks([...shown].slice(entries.length).sort())}.`,
     ...sections.filter(Boolean),
   );
 }

@@ -148,5 +148,5 @@ export class NodeRegistration {
 }
 
 function tooManyConflicts(path: string): ZooKeeperRefusal {
-  return new ZooKeeperRefusal(`the znode ${path} could not be changed in ${triesMax} tries`);
+  return new ZooKeeperRefusal(`the znode ${path} could not be changed, although the change was made ${triesMax} times`);
 }

@@ -18,7 +18,7 @@ const notOwn: Refused = {
 };
 const tooManyIds: Refused = {
   refused: 'limit_reached',
-  detail: `The queue holds ${limits.uniqueIdsMax} messages with a dedup id (uniqueIdsMax). Send again when some have ended.`,
+  detail: `The queue holds ${limits.uniqueIdsMax} messages with a dedup id (uniqueIdsMax). Send again when some are finished.`,
 };
 
 /**

@@ -117,7 +117,7 @@ test('a recovery is refused when no store of the cluster has reported, and names
 
 test('a revival never takes stores of another history', () => {
   const view = viewOf({ cluster, history: historyOf('h1'), request: { id: 'r', partitions: [1] } });
-  assert.throws(() => surveyStores(view, [reportOf('a')], noFacts), /a belongs to another history/);
+  assert.throws(() => surveyStores(view, [reportOf('a')], noFacts), /a belongs to another timeline/);
 });
 
 test('members of two clusters are refused, unless the coordinator names the cluster', () => {

@@ -86,7 +86,7 @@ function noUsableStore(reports: readonly StoreReport[], ofCluster: readonly Stor
     const { node, cluster, note } = report;
     if (cluster === undefined) return `${node} is empty`;
     if (note.place === undefined) return `${node} has run as a single node`;
-    return `${node} belongs to another ${ofCluster.includes(report) ? 'history' : 'cluster'}`;
+    return `${node} belongs to another ${ofCluster.includes(report) ? 'timeline' : 'cluster'}`;
   });
   const advice = "Start the nodes that have the cluster's data, or restore backups with chasqui storage restore";
   return new RecoveryRefusal(`No store that has reported can take part: ${seen.join(', ')}. ${advice}.`);

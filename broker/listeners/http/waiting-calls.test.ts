@@ -108,7 +108,7 @@ test('a failed release is logged', () => {
     await began;
     endSession();
     assert.is((await answer).status, 200);
-    assert.match(logged[0]?.[2] ?? '', /stay leased until their lease ends/);
+    assert.match(logged[0]?.[2] ?? '', /stay leased until their lease expires/);
   });
 });
 

@@ -44,7 +44,7 @@ export function historyCall(directory: Directory, readEvents: ReadEvents): Overv
       const record = of && directory.find(actor, 'see', of.kind, of.name);
       if (record && !seesAll(actor, record))
         throw new BrokerError('forbidden', {
-          detail: 'The history counts all addresses. It needs a right to the whole topic.',
+          detail: 'The chart of a topic counts all its addresses, so it needs a right to the whole topic.',
         });
       const { steps, stepSeconds } = historySpans[span];
       const until = Math.floor(directory.runtime.now / 1000);

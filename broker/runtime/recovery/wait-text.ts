@@ -8,7 +8,7 @@ export const fullText = 'The disk is full, so this store cannot take part in the
 
 /** The line for a store whose old copies of revived partitions cannot be written into a file. */
 export function notKeptText(partitions: readonly number[], failure: string): string {
-  return `This store has old copies of revived partitions (${partitions.join(', ')}), and cannot keep them in a file in the data folder. ${failure.replace(/\.?$/, '.')} The node tries again. ${keepAside}`;
+  return `This store has old copies of revived partitions (${partitions.join(', ')}), and cannot keep them in a file in the data folder. ${failure.replace(/\.?$/, '.')} The node keeps retrying. ${keepAside}`;
 }
 
 export const catalogText =
@@ -40,6 +40,6 @@ export function waitText(reason: WaitReason, place: string, joinedAt: string | u
     case 'othersWait':
       return `ZooKeeper has no cluster at ${place}, and members of one wait there. See their logs for what to do.`;
     case 'recovering':
-      return `chasqui cluster recover runs at ${place}. The node goes on when it has ended.`;
+      return `chasqui cluster recover runs at ${place}. The node continues when the recovery is finished.`;
   }
 }

@@ -44,7 +44,10 @@ test('a node that cannot write its old copy into a file deletes nothing, says wh
   const entries = node.disk.log(revived).length;
   node.keepAside = () => Promise.reject(new Error('The disk is full'));
   await cluster.passMs(15_000, ['n2']);
-  assert.match(cluster.reasonOf('n2'), /old copies of revived partitions \(\d\).* The disk is full\. The node tries/);
+  assert.match(
+    cluster.reasonOf('n2'),
+    /old copies of revived partitions \(\d\).* The disk is full\. The node keeps retrying/,
+  );
   assert.is(node.disk.log(revived).length, entries);
   node.keepAside = keepAside;
   await expectBoth();

@@ -11,7 +11,7 @@ import { type DefinitionSet, isSameUser, keyOf, kinds, needsAdmin, withoutDefaul
 export interface PlanOptions extends CallOptions {
   /** Deletes the empty resources that are not in the definitions. Without a `queues` list, no queue is deleted, and so on. */
   readonly prune?: boolean | undefined;
-  /** Gets a warning for each schedule that keeps an ambiguous timing. Default: `console.warn`. */
+  /** Called with a warning for each existing schedule whose cron expression is ambiguous. Default: `console.warn`. */
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 
@@ -61,7 +61,8 @@ export class Definitions {
   }
 
   /**
-   * Makes the broker match the definitions, and returns the changes. A second call changes nothing, even at once.
+   * Makes the broker match the definitions, and returns the changes. A second call changes nothing, even if both calls
+   * run at the same time.
    * @throws ChasquiError `invalid_request` for a mistake or a conflict. Nothing is changed then.
    */
   async apply(wanted: DefinitionSet, { prune, onWarning, ...options }: PlanOptions = {}): Promise<Change[]> {
@@ -73,7 +74,8 @@ export class Definitions {
 
   /**
    * Makes the changes of a plan, several at a time, and yields the completed ones in order. After an error it starts no
-   * more changes, and the completed ones stay. A deletion becomes `keep` if messages have arrived meanwhile.
+   * more changes, and the completed ones stay. If messages have arrived in a resource since the plan was made, it is
+   * not deleted, and its change has the action `keep`.
    * @throws ChasquiError `invalid_request` before the first change, if the plan has a conflict.
    */
   async *carryOut(plan: readonly Change[], options: CallOptions = {}): AsyncGenerator<Change, void, undefined> {

@@ -12,7 +12,10 @@ export interface ReceiveOptions {
   readonly waitMs?: number | undefined;
   /** The name shown in the list of consumers. Default: the user name. */
   readonly consumer?: string | undefined;
-  /** How long to retry during an outage, in ms. Default: for ever, once a node has answered. */
+  /**
+   * How long to retry during an outage, in ms. By default there is no limit, provided that a node has answered this
+   * client before.
+   */
   readonly retryForMs?: number | undefined;
 }
 

@@ -12,7 +12,10 @@ export interface FeedOptions {
   readonly signal?: AbortSignal | undefined;
   /** How long one long-poll waits for a message, in ms; default 10 s. */
   readonly waitMs?: number | undefined;
-  /** How long to retry during an outage, in ms. Default: for ever, once a node has answered. */
+  /**
+   * How long to retry during an outage, in ms. By default there is no limit, provided that a node has answered this
+   * client before.
+   */
   readonly retryForMs?: number | undefined;
   /** Pause between polls, in ms. A longer pause gives fewer, larger responses. Default 0. */
   readonly pauseMs?: number | undefined;

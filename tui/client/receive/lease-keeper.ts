@@ -134,4 +134,4 @@ export class LeaseKeeper {
 const isStale = (error: unknown): error is ChasquiError =>
   error instanceof ChasquiError && error.code === 'stale_lease';
 
-const noAnswer = () => new ChasquiError('timed_out', { detail: 'No node answered before the lease ended.' });
+const noAnswer = () => new ChasquiError('timed_out', { detail: 'No node answered before the lease expired.' });

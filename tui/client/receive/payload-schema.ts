@@ -29,8 +29,8 @@ interface SchemaIssue {
 /** The options of a handle for a queue, topic or subscription. */
 export interface HandleOptions<Input = unknown, Output = Input> {
   /**
-   * Checks each payload and gives it its type. A send that does not fit is refused. A received message that does not
-   * fit becomes a dead letter.
+   * Checks each payload and gives it its type. A send whose payload does not match the schema is refused. A received
+   * message that does not match becomes a dead letter.
    */
   readonly schema?: PayloadSchema<Input, Output> | undefined;
 }

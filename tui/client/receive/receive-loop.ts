@@ -17,7 +17,7 @@ const end = { done: true, value: undefined } as const;
 
 /**
  * An async iterator over received messages. It prefetches for fast programs and releases unsettled messages when the
- * loop is left. It is not a generator, whose extra promises would be half of the cost of receiving.
+ * loop is left. It is not a generator, because the extra promises of a generator would double the cost of receiving.
  */
 export class ReceiveLoop<Payload = unknown>
   implements AsyncIterableIterator<ReceivedMessage<Payload>, void, undefined>, AsyncDisposable

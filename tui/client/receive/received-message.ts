@@ -70,8 +70,8 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
   }
 
   /**
-   * Whether this message probably crashes its consumers. Handle it alone, or a crash costs other messages an attempt
-   * too.
+   * Whether this message probably crashes its consumers. Handle no other message at the same time, because a crash
+   * would cost that message an attempt too.
    */
   get alone(): boolean {
     return this.#delivery.alone === true;
@@ -105,7 +105,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   /**
    * Marks the message as done, with a `result` for its sender if you give one. An invalid result leaves the message
-   * unsettled. Every way to settle rejects with ChasquiError `stale_lease` if the lease has ended.
+   * unsettled. Every way to settle rejects with ChasquiError `stale_lease` if the lease is no longer valid.
    */
   ack(options?: AckOptions): Promise<void> {
     if (options !== undefined) knownOptions(options, ackUsage);
@@ -147,7 +147,10 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
     await this.#end({ kind: 'release', lease: this.lease });
   }
 
-  /** Extends the lease to `leaseMs` from now. Returns its new end. With `late`, it may resume a lease that ran out. */
+  /**
+   * Extends the lease to `leaseMs` from now. Returns its new end. With `late`, it can also resume a lease that has
+   * expired.
+   */
   async extend(leaseMs: number, options?: Pick<AckOptions, 'late'>): Promise<Date> {
     checked('leaseMs', leaseMs, limits.leaseMsMin, limits.leaseMsMax);
     const { leaseUntil } = await this.#settle({
@@ -162,7 +165,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   /**
    * Reports how far the work is, as a JSON value of up to 1 KiB. Call it as often as you like: only the newest value is
-   * sent, in the background. It ends with the lease. A broker before 0.3.0 shows none.
+   * sent, in the background. The value is kept only while the lease lasts. A broker older than 0.3.0 shows no progress.
    * @throws ChasquiError `invalid_request` if the value is too large or has no JSON form.
    */
   progress(value: unknown): void {

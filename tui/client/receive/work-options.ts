@@ -7,7 +7,10 @@ import { checked, type ReceivedMessage } from './received-message.ts';
 export interface WorkOptions extends ReceiveOptions {
   /** How many calls of the handler run at once; default 1. */
   readonly concurrency?: number | undefined;
-  /** Most messages to fetch ahead while the handlers are quick. Default 0, which is fair to other workers. */
+  /**
+   * The maximum number of messages to fetch ahead. The worker fetches ahead only while its handlers are quick. The
+   * default of 0 leaves waiting messages to other workers.
+   */
   readonly prefetch?: number | undefined;
   /**
    * Pause before a failed message is retried, unless the message or its queue has a retry delay. It doubles with each
@@ -19,11 +22,15 @@ export interface WorkOptions extends ReceiveOptions {
    * makes the message a dead letter. For queues only.
    */
   readonly results?: boolean | undefined;
-  /** Time limit of one call of the handler, in ms. Then its signal fires and the attempt fails. Default: no limit. */
+  /**
+   * Time limit of one call of the handler, in ms. After that time, the handler's signal is aborted and the attempt
+   * fails. Default: no limit.
+   */
   readonly timeoutMs?: number | undefined;
   /**
-   * How long running handlers may go on after a stop, in ms. Then their signal fires and their messages are given back.
-   * By default the signal fires at once, and a handler that returns is still acked.
+   * How long running handlers may continue after a stop, in ms. After that time, their signal is aborted and their
+   * messages are released. By default the signal is aborted at once, and the message of a handler that returns is still
+   * acked.
    */
   readonly stopGraceMs?: number | undefined;
   /**
@@ -36,7 +43,7 @@ export interface WorkOptions extends ReceiveOptions {
 }
 
 export interface WorkBatchOptions extends Omit<WorkOptions, 'results' | 'waitMs'> {
-  /** Most messages in a batch, up to 500; default 10. */
+  /** The maximum number of messages in a batch, up to 500; default 10. */
   readonly size?: number | undefined;
   /** How long the first message waits for its batch to fill, in ms; default 0. */
   readonly waitMs?: number | undefined;

@@ -1,6 +1,7 @@
 /**
- * What a worker is doing. `polling`: it takes messages when it has room. `paused`: by `pause()`, or until an abandoned
- * handler ends. `unreachable`: no node answers. `stopped`: it takes no more messages, but its last jobs may still run.
+ * What a worker is doing. `polling`: it takes messages whenever it can run another job. `paused`: `pause()` was called,
+ * or the worker waits for a handler that ignores its aborted signal. `unreachable`: no node answers. `stopped`: it
+ * takes no more messages, but its last jobs may still run.
  */
 export type WorkerState = 'polling' | 'paused' | 'unreachable' | 'stopped';
 
@@ -9,11 +10,12 @@ export interface WorkerControls {
   /** The number of calls of the handler that have not ended. */
   readonly running: number;
   /**
-   * How many calls of the handler run at once. A lower number lets the running ones end.
+   * How many calls of the handler run at once. If you lower the number, calls that are already running are not
+   * interrupted.
    * @throws ChasquiError `invalid_request` when it is set out of range.
    */
   concurrency: number;
-  /** Takes no more messages until `resume()`. Running jobs and other workers go on. */
+  /** Takes no more messages until `resume()`. Running jobs and other workers continue. */
   pause(): void;
   resume(): void;
 }

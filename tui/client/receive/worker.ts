@@ -30,7 +30,10 @@ export type Handler<Payload = unknown> = (
   context: { readonly signal: AbortSignal },
 ) => unknown;
 
-/** Processes several messages. Returning or throwing decides for all of them, except those given to `fail`. */
+/**
+ * Processes several messages. If the handler returns, all messages are acked. If it throws, all of them fail. The
+ * exception is any message that it has passed to `fail`.
+ */
 export type BatchHandler<Payload = unknown> = (
   messages: ReceivedMessage<Payload>[],
   context: {

@@ -24,8 +24,8 @@ export class Grants extends RestCalls {
 
   /**
    * Grants rights to a user, or with `*` to every user. `pattern` is a name, a prefix followed by `*`, or an address
-   * pattern such as `fleet/%u/#`. Owners may use the exact names and the addresses of their own resources. An admin may
-   * limit a grant to the resources of one `owner`.
+   * pattern such as `fleet/%u/#`. An owner may grant rights only to the exact names and the addresses of their own
+   * resources. An admin may limit a grant to the resources of one `owner`.
    * @throws ChasquiError `user_not_found`, `forbidden`
    */
   put(

@@ -8,7 +8,8 @@ import type { CallOptions } from '../transport/transport.ts';
 export interface CreateOptions extends CallOptions {
   /**
    * Succeed if the resource already exists with the same options. If an option differs, the error names it. Omitted
-   * options, secrets and `paused` are not compared. A webhook or schedule of your previous token is taken over.
+   * options, secrets and `paused` are not compared. If your previous token set up the webhook or schedule, your current
+   * token takes it over.
    */
   readonly ifNotExists?: boolean;
 }

@@ -53,7 +53,9 @@ export interface GroupDependencies<View> {
 }
 
 export interface LoopOptions extends ReceiveOptions {
-  /** Most messages to fetch at a time. Default 10. A consumer that settles slowly gets one at a time. */
+  /**
+   * The maximum number of messages to fetch at a time. Default 10. A consumer that settles slowly gets one at a time.
+   */
   readonly max?: number | undefined;
 }
 
@@ -63,7 +65,7 @@ const loopUsage: Usage<LoopOptions> = {
 };
 
 export interface BatchOptions extends CallOptions {
-  /** Most messages to return. Default 1. */
+  /** The maximum number of messages to return. Default 1. */
   readonly max?: number | undefined;
   /** How long to wait for the first message, in ms. Default 0. */
   readonly waitMs?: number | undefined;
@@ -120,8 +122,8 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /**
-   * Receives up to `max` messages in one call. The list is empty if none arrived within `waitMs`, or none
-   * fitted the schema.
+   * Receives up to `max` messages in one call. The list is empty if none arrived within `waitMs`, or if none matched
+   * the schema.
    * @throws (rejects with) ChasquiError
    */
   async receiveBatch(options: BatchOptions = {}): Promise<ReceivedMessage<Payload>[]> {
@@ -142,8 +144,8 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   /**
    * Calls the handler for each message until `signal` aborts, then waits for the running handlers. If the handler
    * returns, the message is acked. If it throws, the message is retried after a growing pause. If it throws `Reject`,
-   * the message becomes a dead letter. Leases are extended while handlers run. With an object of handlers, the name of
-   * each message chooses one. The returned promise also controls the worker.
+   * the message becomes a dead letter. Leases are extended while handlers run. If you pass an object of handlers, the
+   * name of each message selects its handler. The returned promise also has members that control the worker.
    * @throws (rejects with) ChasquiError on a permanent error: `queue_not_found`, `subscription_not_found`,
    * `invalid_token`, …
    */

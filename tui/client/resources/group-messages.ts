@@ -63,7 +63,7 @@ export class GroupMessages {
 
   /**
    * Leases up to `max` messages, waiting up to `waitMs` for the first. A lost response is retried at only one other
-   * node, because each lost response may lock messages until their leases end. `outcome_unknown` means that this may
+   * node, because each lost response may lock messages until their leases expire. `outcome_unknown` means that this may
    * have happened. An abort ends the poll, and gives back the messages that were on their way.
    */
   async receive(group: string, request: ReceiveRequest = {}, options: CallOptions = {}): Promise<Delivery[]> {

@@ -93,7 +93,7 @@ export class Messages extends GroupMessages {
 
   /**
    * Waits until a message of a queue is acked, dead, expired or dropped, and returns its result if it has one. The wait
-   * goes on through a change of leader or an outage.
+   * continues during a change of leader or an outage.
    * @throws ChasquiError `result_gone`, `message_not_found`, `timed_out`.
    */
   async ended<Result = unknown>(id: string, options?: WaitOptions): Promise<EndedMessage<Result>> {

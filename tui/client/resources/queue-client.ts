@@ -42,8 +42,9 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
 
   /**
    * Sends one message or a list. Resolves when they are durable. Retries never create duplicates. Concurrent sends
-   * share a request and keep their order. Every message of a list is tried. If some are refused, the error's `results`
-   * has the outcome of each. With `wait: true` it resolves when they have ended, with their states and results.
+   * share a request and keep their order. A refused message does not stop the other messages of a list. If some are
+   * refused, the error's `results` has the outcome of each. With `wait: true` it resolves when the messages are
+   * finished, with their states and results.
    * @throws (rejects with) ChasquiError: `queue_not_found`, `payload_too_large`, `invalid_request`, …;
    * `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send buffer is full.
    */

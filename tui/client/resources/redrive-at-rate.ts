@@ -13,7 +13,7 @@ export interface LetterPage {
 
 interface Redriving extends Pause {
   readonly pages: AsyncIterable<LetterPage> | Iterable<LetterPage>;
-  /** Most messages per second. Infinity means no limit. */
+  /** The maximum number of messages per second. Infinity means no limit. */
   readonly perSecond: number;
   /** Makes dead letters ready again and returns their number. */
   readonly redrive: (ids: readonly string[]) => Promise<number>;
@@ -159,7 +159,7 @@ export interface RedriveOptions {
   readonly ids?: readonly string[] | undefined;
   /** Redrive only dead letters that match this search. Cannot be combined with `ids`. */
   readonly search?: string | undefined;
-  /** Most messages per second. Default: no limit. */
+  /** The maximum number of messages per second. Default: no limit. */
   readonly perSecond?: number | undefined;
   /** Stops the redrive. The remaining messages stay dead letters. */
   readonly signal?: AbortSignal | undefined;

@@ -14,7 +14,7 @@ export interface AckOptions {
   readonly result?: unknown;
   /** The result's media type. Default: `application/json`, or `application/octet-stream` for bytes. */
   readonly contentType?: string | undefined;
-  /** Lets the ack count after the lease ran out, unless the message was delivered again or has ended. */
+  /** Lets the ack succeed after the lease has expired, unless the message was delivered again or is finished. */
   readonly late?: boolean | undefined;
 }
 

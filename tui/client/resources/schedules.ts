@@ -9,7 +9,7 @@ import { RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
 
-/** The definition of a schedule. Give `cron` or `everyMs`. docs/schedules.md explains the fields. */
+/** The definition of a schedule. Give `cron` or `everyMs`. docs/commands.md#schedules explains the fields. */
 export interface NewSchedule extends Omit<CreateSchedule, 'name' | 'message'> {
   /** The message of each run, as in `send`. A delay counts from the run. */
   readonly message: Omit<OutgoingMessage, 'deliverAt' | 'dedupId' | 'replace' | 'retain'>;

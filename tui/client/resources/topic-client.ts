@@ -55,8 +55,8 @@ export class TopicClient<Payload = unknown> {
   /**
    * Publishes one message or a list at `path` (such as `eu/created`, or empty). Resolves when they are durable. Retries
    * never create duplicates. The topic stores messages of one `key` (default: the path) in order. Concurrent calls
-   * share a request. Every message of a list is tried. If some are refused, the error's `results` has the outcome of
-   * each.
+   * share a request. A refused message does not stop the other messages of a list. If some are refused, the error's
+   * `results` has the outcome of each.
    * @throws (rejects with) ChasquiError: `topic_not_found`, `invalid_address`, `payload_too_large`, …;
    * `outcome_unknown` when it may or may not have been accepted, `limit_reached` when the send buffer is full.
    */

@@ -71,7 +71,7 @@ export class Users extends RestCalls {
   }
 
   /**
-   * Changes a user; for admins. A new password ends the user's sessions and tokens. A quota of 0 removes the quota.
+   * Changes a user; for admins. A new password revokes the user's sessions and tokens. A quota of 0 removes the quota.
    * @throws ChasquiError `user_not_found`, `weak_password`, `forbidden`
    */
   update(username: string, patch: UserPatch, options: CallOptions = {}): Promise<AlteredUser> {
@@ -88,8 +88,8 @@ export class Users extends RestCalls {
   }
 
   /**
-   * Lets the name of a deleted user be taken again; for admins. A new user of this name gets the data at addresses that
-   * `%u` grants, and certificates with this name log in as that user.
+   * Lets the name of a deleted user be taken again; for admins. Grants with `%u` let a new user of this name read the
+   * data that the deleted user left at those addresses. Old client certificates with this name log in as the new user.
    * @throws ChasquiError `user_not_found`, `user_exists`, `user_in_use`
    */
   async freeName(username: string, options: CallOptions = {}): Promise<void> {

@@ -29,8 +29,8 @@ export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
   /** Deliver the message at this time or later. Text is ISO 8601 with a zone. Use either this or `delayMs`. */
   readonly deliverAt?: Date | string | undefined;
   /**
-   * For a topic: keep the message as the latest of its address, beyond the retention. A payload of zero bytes clears the
-   * address. Not with a key or a delay.
+   * For a topic: keep the message as the latest of its address, beyond the retention. A payload of zero bytes clears
+   * the address. A retained message cannot have a key or a delay.
    */
   readonly retain?: boolean | undefined;
   /**
@@ -54,11 +54,14 @@ export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
   readonly dedupId?: MessageOptions['dedupId'];
   /** From 0, the default, to 9. Messages with a higher priority are delivered first. */
   readonly priority?: MessageOptions['priority'];
-  /** The number of deliveries before this message is a dead letter. Default: the limit of its queue. */
+  /** The number of attempts before this message becomes a dead letter. Default: the limit of its queue. */
   readonly maxAttempts?: MessageOptions['maxAttempts'];
-  /** The pause after a failed delivery, in milliseconds. It replaces all pause options of the queue. */
+  /**
+   * The pause after a failed attempt, in milliseconds. It replaces the retry delay, its maximum and its jitter that are
+   * set for the queue.
+   */
   readonly retryDelayMs?: MessageOptions['retryDelayMs'];
-  /** The retry delay doubles after each failed delivery, up to this many milliseconds. Default: it does not grow. */
+  /** The retry delay doubles after each failed attempt, up to this many milliseconds. Default: it does not grow. */
   readonly retryMaxDelayMs?: MessageOptions['retryMaxDelayMs'];
   /** Shortens each retry delay at random, by up to this percentage. */
   readonly retryJitter?: MessageOptions['retryJitter'];

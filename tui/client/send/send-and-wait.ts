@@ -15,7 +15,7 @@ export interface SendAndWaitOptions extends CallOptions, Pick<WaitOptions, 'onPr
   readonly timeoutMs?: number | undefined;
 }
 
-/** A sent message that has ended. */
+/** A sent message that is finished: acked, dead, expired or dropped. */
 export type EndedReceipt<Result = unknown> = Receipt & EndedMessage<Result>;
 
 /** Waits for the end of each message that `sending` accepts. */

@@ -50,7 +50,10 @@ function fieldsOf({ fields, sequence, route, partition }: NumberedMessage): stri
   return `${fields},"sequence":${sequence}${route.isTopic ? `,"partition":${partition}` : ''}`;
 }
 
-/** Results of a send. `repeated` is true after a lost response: the results may then describe an earlier try. */
+/**
+ * Results of a send. `repeated` is true after a lost response: the results may then describe the earlier request that
+ * this one repeated.
+ */
 export type SendAnswer = SendResults & { readonly repeated: boolean; readonly requestId: string | undefined };
 
 /** @throws ChasquiError `outcome_unknown` if the answer has no results. */

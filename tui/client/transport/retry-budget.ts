@@ -8,7 +8,10 @@ export interface RetryBudgetOptions {
   readonly backoff: Backoff;
   /** How long a consumer or live feed retries if no node has answered it yet, in ms. */
   readonly timeoutMs: number;
-  /** How long to retry during an outage, in ms. Default: for ever, once a node has answered. */
+  /**
+   * How long to retry during an outage, in ms. By default there is no limit, provided that a node has answered this
+   * client before.
+   */
   readonly retryForMs?: number | undefined;
   /** Called before the first pause of an outage. */
   readonly onOutage?: ((error: ChasquiError) => void) | undefined;

@@ -16,11 +16,11 @@ import { sleep } from './timers.ts';
 
 export type { Answer, CallOptions, RestCall } from './call.ts';
 
-/** A failed try, passed to `onRetry` before the next one. */
+/** A failed request. It is passed to `onRetry` before the client retries the request. */
 export interface Retry {
   readonly node: string;
   readonly error: ChasquiError;
-  /** Number of failed tries of this call, from 1. */
+  /** How many requests of this call have failed so far, from 1. */
   readonly failures: number;
   readonly delayMs: number;
 }

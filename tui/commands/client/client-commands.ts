@@ -84,7 +84,7 @@ function clientDetails(view: MqttClient): string {
 
 export const info = defineCommand({
   name: 'client info',
-  summary: 'Show an MQTT client, and why it gets no messages',
+  summary: 'Show an MQTT client, and any reason why it gets no messages',
   arguments: clientArguments,
   options: userOption,
   examples: ['chasqui client info lamp', 'chasqui client info lamp --user ana'],
@@ -162,7 +162,12 @@ export const prune = defineCommand({
   name: 'client prune',
   summary: 'Delete the sessions of MQTT clients that have been away for a time',
   details: 'Their filters and waiting messages are deleted. An admin deletes the sessions of all users.',
-  arguments: { away: { ...one('The least time since a client left, such as 30d'), check: parseDuration } },
+  arguments: {
+    away: {
+      ...one('Delete sessions whose client has been away for at least this time, such as 30d'),
+      check: parseDuration,
+    },
+  },
   options: { user: textOption('name', 'Only the clients of this user'), yes: confirmFlag },
   examples: ['chasqui client prune 30d', 'chasqui client prune 12h --user sensors --yes'],
   client: true,

@@ -6,7 +6,7 @@ export const drain = defineCommand({
   name: 'cluster drain',
   summary: 'Move the work of a node to the other nodes',
   details:
-    'Other nodes take over as leaders at once. After a minute its copies move too. The drain survives restarts, until --undo.\nDrain a node that is gone for good, so that the cluster stops expecting it.',
+    'Other nodes take over as leaders at once. After a minute, the copies on the drained node move too. The node stays drained across restarts, until you use --undo.\nDrain a node that is gone for good, so that the cluster stops expecting it.',
   arguments: { node: one('Name of the node', 'node') },
   options: { undo: flag('Cancel the drain') },
   examples: ['chasqui cluster drain n2', 'chasqui cluster drain n2 --undo'],

@@ -24,9 +24,9 @@ const line = ({ at, node, level, text }: ClusterEvent): string =>
 
 export const events = defineCommand({
   name: 'cluster events',
-  summary: 'Show what happened to nodes and copies, and who deleted; for admins',
+  summary: 'Show events, such as failed nodes and deleted queues; for admins',
   details:
-    'The newest thousand events of each node. A restart keeps those of the last day. The page docs/codes.md#events lists all kinds.',
+    'The command shows the newest thousand events of each node. After a restart, a node still has the events of the last day. The page docs/codes.md#events lists all kinds.',
   arguments: {},
   options: { follow: flag('Also show what happens from now on, until Ctrl-C') },
   examples: [

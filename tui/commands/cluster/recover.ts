@@ -23,7 +23,7 @@ export const recover = defineCommand({
   details: [
     "Start all nodes first. The command talks only to ZooKeeper, and needs the cluster's secret instead of a login.",
     'It shows its plan before it changes anything. If confirmed messages may be lost, the plan has a code for --accept-loss.',
-    'Single partitions are revived while the others serve. For anything more, all nodes stop confirming until the command ends.',
+    'If only some partitions are lost, the command revives them while the other partitions keep serving. For any larger repair, all nodes stop confirming messages until the command is finished.',
     'It can be interrupted and run again.',
   ].join('\n'),
   arguments: {},
@@ -144,7 +144,10 @@ function planText({ scope, answered, missing, partitions, lacking, nodesNeeded, 
 
 /** Gives each restored backup a row with its date. The other missing nodes share one row. */
 function missingRows(missing: Plan['missing']): [string, string][] {
-  const others = missing.filter(({ backupAt }) => backupAt === undefined).map(({ node, why }) => `${node} ${why}`);
+  // The JSON output keeps the word "history" for a timeline, because scripts may compare it.
+  const others = missing
+    .filter(({ backupAt }) => backupAt === undefined)
+    .map(({ node, why }) => `${node} ${why.replace('history', 'timeline')}`);
   const rows = missing.flatMap(({ node, backupAt }): [string, string][] =>
     backupAt === undefined ? [] : [['restored', `${node} from a backup of ${backupAt}`]],
   );

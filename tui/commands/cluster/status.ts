@@ -11,12 +11,13 @@ const againMs = 1_000;
 export const status = defineCommand({
   name: 'cluster status',
   summary: 'Show nodes, partitions and storage',
-  details: 'Partitions that lack a leader or a copy, or that move, are listed; --partitions lists all.',
+  details:
+    'The command lists the partitions that lack a leader or a copy, or are being moved. --partitions lists all partitions.',
   arguments: {},
   options: {
     partitions: flag('List every partition: leader, copies in sync, how far the others are behind'),
     watch: flag('Show it again whenever it changed, until Ctrl-C'),
-    wait: flag('Show it once every partition has a leader and all its copies; waits for slow nodes, too'),
+    wait: flag('First wait until every partition has a leader and all its copies; also waits for slow nodes'),
   },
   examples: [
     'chasqui cluster status',

@@ -96,7 +96,7 @@ export const mark = defineCommand({
   name: 'context mark',
   summary: 'Give a saved connection a colour, or protect it',
   details:
-    'In a protected context, the screen makes you type the name before it deletes or purges. Commands are not affected: they ask, or need --yes.',
+    'In a protected context, the screen makes you type the name before it deletes or purges. The protection does not affect commands in a shell: they ask for confirmation as usual, unless you give --yes.',
   arguments: { context: one('Name of the context') },
   options: {
     color: choice('color', [...contextColors, 'none'], 'Colour of its name on the screen'),

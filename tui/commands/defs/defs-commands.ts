@@ -34,7 +34,7 @@ export const diff = defineCommand({
   name: 'defs diff',
   summary: 'Show how a file differs from the broker',
   details:
-    'The signs are + only in the file, ~ different, = only on the broker, ! cannot be applied, and ? no equivalent of a part of a RabbitMQ or Mosquitto file.',
+    'Each line begins with a sign. + means that only the file has the item, = that only the broker has it, and ~ that they differ. ! marks a change that cannot be applied. ? marks a part of a RabbitMQ or Mosquitto file that has no equivalent.',
   arguments: { file },
   options: { exitCode: flag('Exit with 6 if applying the file would change something or fail') },
   examples: ['chasqui defs diff broker.yaml', 'chasqui defs diff broker.yaml --exit-code'],
@@ -54,7 +54,7 @@ export const apply = defineCommand({
   name: 'defs apply',
   summary: 'Make the broker match a file',
   details:
-    'An option that the file leaves out returns to its default. Applying a file twice changes nothing. If one difference cannot be applied, nothing is. New users have no password until an admin sets one, unless they bring it from Mosquitto.',
+    'An option that the file leaves out returns to its default. Applying the same file a second time changes nothing. If the plan has a conflict, no change is applied at all. A new user has no password until an admin sets one, unless the password is imported from Mosquitto.',
   arguments: { file },
   options: {
     dryRun: flag('Show the changes without making them'),

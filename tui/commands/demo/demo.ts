@@ -11,8 +11,8 @@ export const demo = defineCommand({
   summary: 'Generate light demo traffic',
   details: [
     'Makes a few queues, topics, subscriptions and a schedule whose names begin with demo., and sends and receives some dozens of messages a second until Ctrl-C.',
-    'Devices report below demo.sensors. After 15 seconds, and then every 90, demo.payments fails for 20 seconds and a key of demo.accounts is blocked.',
-    'It then deletes the ones that it created, unless you give --keep.',
+    'Simulated devices publish to the topic demo.sensors. After 15 seconds, and then every 90 seconds, the messages of demo.payments fail for 20 seconds, and one key of demo.accounts is blocked.',
+    'When the demo stops, it deletes everything that it created, unless you give --keep.',
   ].join('\n'),
   arguments: {},
   options: {

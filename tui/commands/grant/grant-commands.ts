@@ -62,9 +62,9 @@ export const add = defineCommand({
   summary: 'Give a user rights to queues, topics and subscriptions',
   details: [
     'Owners grant rights to the exact names that they own, and to addresses in their topics. Admins may use any pattern. Quote a * or a #, or the shell replaces it.',
-    'An address pattern is an MQTT filter. %u stands for the user, and %c for the MQTT client id. A client chooses its id, so %c is no identity.',
+    'An address pattern is an MQTT filter. %u stands for the user, and %c for the MQTT client id. A client chooses its own id, so %c does not prove who the client is.',
     'Grants only add rights, so they keep nobody out of a public queue or topic.',
-    'The rights replace those that were granted for the same pattern before. Rights to one name, or to addresses in one topic, end when it is deleted.',
+    'The rights replace those that were granted for the same pattern before. A grant for one name, or for addresses in one topic, is removed when that queue, topic or subscription is deleted.',
   ].join('\n'),
   arguments: {
     username: one('Name of the user, or * for every user', 'user'),
@@ -98,7 +98,7 @@ export const explain = defineCommand({
   summary: 'Say whether a user may do something, and by which rule',
   details: [
     `The actions are ${explainedActions.join(', ')}.`,
-    'Admins ask about any user, owners about their own queues and topics, and everybody about themselves. The exit code is 0 also if the answer is no.',
+    'Everybody may ask about their own rights. Owners may also ask about the rights of others to their queues and topics, and admins may ask about any user. The exit code is 0 even if the action is not allowed.',
   ].join('\n'),
   arguments: {
     username: one('Name of the user', 'user'),
@@ -159,7 +159,8 @@ function revokedText({ username, pattern, stillOwns }: Revoked): string {
 export const rm = defineCommand({
   name: 'grant rm',
   summary: 'Remove a grant',
-  details: 'An owner needs no grant. So the answer lists what the user still owns among these names.',
+  details:
+    'Removing a grant does not take away ownership. So the command lists the queues, topics and subscriptions that match the pattern and still belong to the user.',
   arguments: { username: one('Name of the user'), pattern: one('The pattern of the grant') },
   options: {},
   examples: ["chasqui grant rm ana 'orders.*'"],

@@ -121,7 +121,7 @@ export class OutputAcker {
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#lost.size === 0) return;
     const ids = [...this.#lost].join(', ');
-    throw new CommandError('partly_done', `Written but not acked, because the lease had ended: ${ids}.`);
+    throw new CommandError('partly_done', `Written but not acked, because the lease was no longer valid: ${ids}.`);
   }
 
   /** Stops acking, and gives all unsettled messages back to the broker. */

@@ -12,7 +12,7 @@ import type { GroupKind } from './group-kind.ts';
 import { OutputAcker } from './output-acker.ts';
 
 const waitMsDefault = 5_000;
-/** Most messages to fetch at a time. */
+/** The maximum number of messages to fetch at a time. */
 const batchMax = 100;
 /** The command retries during an outage only after a node has answered it. */
 const retrying = { timeoutMs: 0, backoff: { baseMs: 200, maxMs: 5_000 } };
@@ -21,18 +21,18 @@ export const receive = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} receive`,
     summary: 'Receive messages',
-    details: `A message stays leased until it is settled (${kind.noun} ack, nack, reject, release) or its lease ends; --ack acks each one once it is written. A pipe does not tell which lines its reader has taken, so there the ack comes after about a second. Use ${kind.noun} work for a program that may fail or stop early. The exit code is 8 if no message arrives in time.`,
+    details: `A message stays leased until it is settled (${kind.noun} ack, nack, reject, release) or its lease expires. --ack acks each message after printing it. In a pipe, the command cannot tell which lines the reader has read, so it acks about a second after printing. Use ${kind.noun} work for a program that may fail or stop early. The exit code is 8 if no message arrives in time.`,
     arguments: { name: kind.argument },
     options: {
       count: integer('Number of messages; default 1, unlimited with --follow'),
       follow: flag('Keep receiving until Ctrl-C'),
-      ack: flag('Ack each message once it is written'),
+      ack: flag('Ack each message after printing it'),
       timeout: duration(
         `How long to wait for the next message; default ${durationText(waitMsDefault)}, unlimited with --follow`,
       ),
       lease: duration(`How long a message is held; default the ${kind.word}'s`),
       consumer: text('name', 'Name in the list of consumers; default the user name'),
-      raw: flag('Write only the payload, as it is; with several messages one a line'),
+      raw: flag('Print only the payload, unchanged; several payloads are printed one per line'),
     },
     examples: [
       `chasqui ${kind.noun} receive ${kind.example} --ack`,

@@ -53,7 +53,7 @@ export const resend = (kind: GroupKind) =>
     summary: 'Send a corrected dead letter as a new message, and delete the old one',
     details: [
       "Payload, key, headers and content type stay unless you give them. --header '' removes all headers.",
-      'The dedup id is made from the id of the dead letter, so a retry within the dedup window creates no duplicate.',
+      'The new message gets a dedup id that is made from the id of the dead letter. So repeating the command within the dedup window creates no duplicate.',
       ...(kind.noun === 'sub' ? ['The message is published again: every matching subscription gets it.'] : []),
     ].join('\n'),
     arguments: {

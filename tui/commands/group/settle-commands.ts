@@ -52,7 +52,7 @@ const settleCommand =
     });
 
 const acking = { summary: 'Settle messages as done', done: 'Acked' };
-const late = flag('Also after a lease ran out, unless the message was delivered again', { shellOnly: true });
+const late = flag('Succeed even if a lease has expired, unless the message was delivered again', { shellOnly: true });
 const plainAck = settleCommand('ack', { ...acking, options: { late } });
 const queueAck = settleCommand('ack', {
   ...acking,
@@ -72,7 +72,7 @@ export const ack = (kind: GroupKind) => (kind.noun === 'queue' ? queueAck : plai
 
 export const nack = settleCommand('nack', {
   summary: 'Report a failure, so that messages are retried',
-  details: 'After the last attempt the message goes to the dead letters.',
+  details: 'After its last attempt, a message becomes a dead letter.',
   done: 'Nacked',
   options: {
     delay: duration('Deliver them again only after this time'),

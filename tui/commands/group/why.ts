@@ -13,7 +13,7 @@ export const why = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} why`,
     summary: `Say why a ${kind.word} is stuck, and which command helps`,
-    details: 'The worst cause comes first. The exit code is 0 whatever the verdict.',
+    details: 'The worst cause comes first. The exit code is 0 even if the command finds a problem.',
     arguments: { name: kind.argument },
     options: {},
     examples: [

@@ -13,9 +13,9 @@ export const work = (kind: GroupKind) =>
     name: `${kind.noun} work`,
     summary: 'Run a program for each message',
     details: [
-      'The payload is on the stdin of the program; CHASQUI_ID, CHASQUI_ATTEMPT, CHASQUI_LAST_ATTEMPT (true or false), CHASQUI_KEY, CHASQUI_ADDRESS and CHASQUI_HEADERS (a JSON object) are in its environment. A NUL in the key becomes ␀.',
-      'Exit code 0 acks the message. 75 means a temporary failure, such as a database outage: the message is retried at once, then after pauses from 1 s to 1 min, and no attempt is counted. Any other code gives it back after a pause that doubles with each attempt; the last attempt makes it a dead letter.',
-      'Leases are extended while programs run. Ctrl-C or SIGTERM takes no more messages and waits for the running programs; a second one kills them. After SIGTERM the exit code is 0.',
+      'The payload is on the stdin of the program; CHASQUI_ID, CHASQUI_ATTEMPT, CHASQUI_LAST_ATTEMPT (true or false), CHASQUI_KEY, CHASQUI_ADDRESS and CHASQUI_HEADERS (a JSON object) are in its environment. A NUL character in the key is replaced by ␀.',
+      'Exit code 0 acks the message. 75 means a temporary failure, such as a database outage: the message is retried at once, then after pauses from 1 s to 1 min, and no attempt is counted. Any other code fails the attempt. The message is then retried after a pause that doubles with each attempt, and becomes a dead letter after its last attempt.',
+      'Leases are extended while programs run. After Ctrl-C or SIGTERM, the worker takes no more messages and waits for the running programs. A second signal kills them. After SIGTERM the exit code is 0.',
       'A program that exceeds --job-timeout or --stop-grace gets SIGTERM, and SIGKILL 4 s later. Its message is not acked, whatever the exit code.',
     ].join('\n'),
     arguments: { name: kind.argument, command: many('Program and its arguments, after --') },
@@ -23,8 +23,11 @@ export const work = (kind: GroupKind) =>
       concurrency: integer('How many programs run at once; default 1'),
       count: integer('Stop after this many messages'),
       timeout: duration('Stop after this time without work; otherwise at Ctrl-C'),
-      jobTimeout: duration('End a program that runs longer, and fail its attempt', { min: 1, max: limits.delayMsMax }),
-      stopGrace: duration('After Ctrl-C or SIGTERM, end programs that still run after this time', {
+      jobTimeout: duration('Stop a program that runs longer than this, and fail its attempt', {
+        min: 1,
+        max: limits.delayMsMax,
+      }),
+      stopGrace: duration('After Ctrl-C or SIGTERM, stop programs that still run after this time', {
         max: limits.delayMsMax,
       }),
       lease: duration(`How long a message is held before it is extended; default the ${kind.word}'s`),

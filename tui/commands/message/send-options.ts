@@ -12,11 +12,13 @@ export const sendOptions = {
   lines: flag('Send each line of the file (-f) or of stdin (-) as a message of its own', { shellOnly: true }),
   raw: flag('Send the payload as text, even when it is JSON, such as an id or a hash', { shellOnly: true }),
   ...flagsOf(messageOptions),
-  idempotencyKey: text('key', 'Sending the same again under the same key sends it once', { shellOnly: true }),
+  idempotencyKey: text('key', 'If you repeat the command with the same key, the messages are stored only once', {
+    shellOnly: true,
+  }),
 };
 
 export const payloadArgument: Argument<string | undefined> = {
-  ...optional('The payload. Without it, a pipe is read; - always reads stdin'),
+  ...optional('The payload. If you leave it out, the command reads it from a pipe; - always reads stdin'),
   hint: 'JSON or any text',
   multiline: true,
   required: true,

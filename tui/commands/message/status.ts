@@ -30,7 +30,7 @@ function placeDetails(place: MessageStatus['groups'][number]): (readonly [label:
 
 export const status = defineCommand({
   name: 'message status',
-  summary: 'Show the state, the history and the result of a message',
+  summary: 'Show the state, the past events and the result of a message',
   arguments: { id: one('Id of the message, like 7-1234, or its MessageId in SQS') },
   options: {},
   examples: ['chasqui message status 7-1234', "chasqui message status 7-1234 --json | jq -r '.groups[].state'"],

@@ -55,7 +55,7 @@ async function endOf(
 
 export const wait = defineCommand({
   name: 'message wait',
-  summary: 'Wait until messages of queues have ended, and print their results',
+  summary: 'Wait until messages of queues are finished, and print their results',
   details:
     'The exit code is 0 if the message was acked, and 6 if it is a dead letter, has expired or was dropped. --json prints the state too.',
   arguments: { id: many('Ids of the messages, like 7-1234') },

@@ -14,9 +14,9 @@ export const move = defineCommand({
   name: 'queue move',
   summary: 'Move the ready messages of a queue to another queue',
   details:
-    'Key, headers, priority and retry options stay. An interruption loses nothing. A paused queue gives no messages.',
+    'Each message keeps its key, headers, priority and retry options. An interruption loses nothing. No messages are moved out of a paused queue.',
   arguments: { from: one('Queue to take from', 'queue'), to: one('Queue to send to', 'queue') },
-  options: { count: integer('Most messages to move; default all that are ready now') },
+  options: { count: integer('Maximum number of messages to move; default all that are ready now') },
   examples: ['chasqui queue move orders-dead orders --count 10'],
   client: true,
   needs: ({ from }) => ({ action: 'receive', kind: 'queue', name: from }),

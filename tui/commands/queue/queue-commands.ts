@@ -42,12 +42,12 @@ export const send = defineCommand({
   name: 'queue send',
   summary: 'Send a message, or many',
   details:
-    'The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is JSON, and so is the hash 6063e25: for ids and hashes use --raw. A retry after a lost answer creates no duplicate.',
+    'The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is valid JSON, and so is the hash 6063e25, which reads as a number. So use --raw for ids and hashes. A retry after a lost answer creates no duplicate.',
   arguments: { queue: queueArgument, payload: payloadArgument },
   options: {
     ...sendOptions,
     replace: flag(`${replace.summary}. ${replace.details}`, { shellOnly: true }),
-    wait: flag('Wait until the message has ended, or until --timeout, and print its result', { shellOnly: true }),
+    wait: flag('Wait until the message is finished, or until --timeout, and print its result', { shellOnly: true }),
   },
   examples: [
     `chasqui queue send orders '{"n":1}' --key order-42`,

@@ -75,8 +75,8 @@ export const login = defineCommand({
   name: 'login',
   summary: 'Log in and save the connection as a context',
   details: [
-    'The context is the one that --context names, or the current one; with --url alone it is named after the address. It becomes the current one.',
-    'With --data you log in as admin without a password. This needs read access to the data folder of the node. The context is local, or local-2 and so on where that name belongs to another node; --context names another one.',
+    'The login is saved in the context that --context names, or else in the current context. If you give only --url, the context is named after that address. The saved context becomes the current one.',
+    'With --data you log in as admin without a password. This needs read access to the data folder of the node. The login is then saved as the context local. If that name belongs to another node, the context is named local-2, and so on. --context chooses another name.',
   ].join('\n'),
   arguments: { username: { ...optional('Name of the user'), required: true } },
   options: {

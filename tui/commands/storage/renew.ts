@@ -11,8 +11,8 @@ export const renew = defineCommand({
   name: 'storage renew',
   summary: 'Mark the store of a stopped node as restored from a copy',
   details: [
-    'A copy may lack messages that the node confirmed later. The store gets a new id, so no other node relies on it. The node fetches its partitions again, and keeps any that no other node has.',
-    'A single node then refuses the leases from before.',
+    'A restored store may lack messages that the node confirmed after the backup. The command gives the store a new id, so that no other node relies on its data. The node then fetches its partitions from the other nodes, and keeps its own data only for partitions that no other node has.',
+    'A single node then refuses all leases that it gave out earlier.',
   ].join('\n'),
   arguments: {},
   options: anyStoreOptions,

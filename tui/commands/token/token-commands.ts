@@ -67,7 +67,7 @@ export const create = defineCommand({
   name: 'token create',
   summary: 'Make a token for a program',
   details: [
-    'The token acts as you, limited to the rights given here. It ends when it expires or is removed, and when an admin disables you or resets your password.',
+    'The token acts as you, limited to the rights given here. It is valid until it expires or is removed. It is also revoked when an admin disables you or resets your password.',
     'Pass it to the program in CHASQUI_TOKEN. It is shown only once.',
   ].join('\n'),
   arguments: { name: one('Name of the token') },

@@ -77,7 +77,7 @@ export const purge = defineCommand({
   name: 'topic purge',
   summary: 'Delete the messages that a topic keeps',
   details:
-    'They cannot be read any more, and retained messages go too. Subscriptions keep their messages. The purge waits while a subscription loads earlier messages.',
+    'The messages cannot be read any more. Retained messages are deleted too. Subscriptions keep their messages. The purge waits while a subscription loads earlier messages.',
   arguments: { topic: topicArgument },
   options: { yes: confirmFlag },
   examples: ['chasqui topic purge orders', 'chasqui topic purge orders --yes'],
@@ -105,7 +105,7 @@ export const publish = defineCommand({
   name: 'topic publish',
   summary: 'Publish a message to a topic, or many',
   details:
-    'The address is the topic and, after slashes, the path that filters match. The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is JSON, and so is the hash 6063e25: for ids and hashes use --raw. A retry after a lost answer creates no duplicate.',
+    'The address consists of the name of the topic and an optional path, separated by slashes. Filters are matched against it. The payload is sent unchanged: as JSON if it is valid JSON, otherwise as text or bytes. 42 is valid JSON, and so is the hash 6063e25, which reads as a number. So use --raw for ids and hashes. A retry after a lost answer creates no duplicate.',
   arguments: {
     address: one('Topic and path, like orders/eu/created', 'topic'),
     payload: payloadArgument,
@@ -167,7 +167,7 @@ const from: Option<string | undefined> = {
 export const read = defineCommand({
   name: 'topic read',
   summary: 'Read the messages that a topic keeps, without consuming them',
-  details: 'In order within each partition.',
+  details: 'The messages of each partition are shown in the order of their arrival.',
   arguments: { topic: topicArgument },
   options: {
     from,

@@ -27,7 +27,7 @@ export const ui = defineCommand({
     view: choice('name', viewNames, 'The view to open; flow is the map'),
     readOnly: flag('Look only: nothing can be changed, received or sent'),
     noMouse,
-    snapshot: flag('Print the screen once, without a terminal, and end'),
+    snapshot: flag('Print the screen once and exit; needs no terminal'),
     size: sizeOption,
     color: flag('Leave the colours in the snapshot'),
   },

@@ -18,12 +18,12 @@ import { upOnScreen } from './up-on-screen.ts';
 
 export const up = defineCommand({
   name: 'up',
-  summary: 'Start a node here, or find the one that runs, and open the screen on it',
+  summary: 'Start a node on this machine, unless one is running, and open the screen',
   details: [
-    'Leaving the screen stops a node that was started for it; the data stays. If programs use it, you can keep it running. Without a terminal, or as a job in the background (chasqui up &), up runs the node without the screen. A background job logs only warnings and errors, unless you set --log-level.',
+    'If the command started the node, quitting the screen stops the node; its data stays. If programs use the node, you can keep it running. Without a terminal, or as a job in the background (chasqui up &), up runs the node without the screen. A background job logs only warnings and errors, unless you set --log-level.',
     'Without --listen, MQTT clients connect to mqtt://127.0.0.1:1883. If that port is taken, up shows the one it uses instead.',
-    'The context local is saved, logged in as admin. Beside another running broker it is local-2, and so on. A cluster never takes the context of another broker.',
-    '--nodes starts a local cluster with its own ZooKeeper, or with the one in --coordinator. Two nodes both store each message before it is confirmed, so sends stop while one is down. Three nodes keep working without one.',
+    'The command saves the context local, in which you are logged in as admin. If another running broker has that context, the new one is named local-2, and so on. A cluster does not reuse the context of another broker, even of a stopped one.',
+    '--nodes starts a local cluster with its own ZooKeeper, or with the one in --coordinator. With two nodes, both must store each message before it is confirmed, so sends stop while one is down. A cluster of three keeps working while one node is down.',
     'If ZooKeeper or Java is missing, up names the packages. It installs them only with CHASQUI_INSTALL=yes, as root on Debian.',
   ].join('\n'),
   arguments: {},

@@ -137,7 +137,7 @@ export const disable = patchCommand({
   verb: 'disable',
   summary: 'Lock a user out; for admins',
   details:
-    'The sessions and tokens of the user end at once, and messages that the user holds are ready again. Queues, topics and subscriptions stay: see chasqui user handover.',
+    'The user is logged out at once, and all tokens of the user are revoked. Messages that are leased to the user become ready again. Queues, topics and subscriptions stay: see chasqui user handover.',
   patch: { disabled: true },
   question: (name) => `Disable ${name}? All their sessions and tokens end.`,
   done: ({ endedTokens = 0 }) => `is disabled; all sessions and ${countText(endedTokens, 'token')} have ended`,
@@ -154,7 +154,7 @@ export const rm = defineCommand({
   name: 'user rm',
   summary: 'Delete a user who owns nothing; for admins',
   details:
-    'The tokens, grants and MQTT sessions of the user end, and their wills are published. Webhooks and schedules that the user set up stop. The name stays reserved: see chasqui user free.',
+    'The tokens, grants and MQTT sessions of the user are deleted, and the wills of those sessions are published. Webhooks and schedules that the user set up stop. The name stays reserved: see chasqui user free.',
   arguments: { username: one('Name of the user', 'user') },
   options: { yes: confirmFlag },
   examples: ['chasqui user rm ana'],
@@ -173,7 +173,7 @@ export const rm = defineCommand({
 });
 
 const inheritance =
-  'A new user of this name gets the data at addresses that %u grants, and old certificates with this name log in as that user.';
+  'Grants with %u let a new user of this name read the data that the deleted user left at those addresses. Old client certificates with this name log in as the new user.';
 
 export const free = defineCommand({
   name: 'user free',
@@ -244,7 +244,7 @@ export const passwd = defineCommand({
   name: 'user passwd',
   summary: 'Change your own password or, as an admin, reset that of another user',
   details: [
-    'After a change your other sessions end, and your tokens for programs stay. After a reset all sessions and tokens of the user end.',
+    'When you change your own password, your other sessions are logged out, and your tokens for programs stay valid. When an admin resets a password, the user is logged out everywhere, and all tokens of the user are revoked.',
     'An admin needs no current password: press Enter, or give only the new one on stdin.',
   ].join('\n'),
   arguments: { username: optional('Name of the user; default your own', 'user') },

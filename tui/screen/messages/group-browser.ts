@@ -265,7 +265,7 @@ function emptyTexts(group: Queue | Subscription | undefined, tab: GroupTab, coun
       : ['No message is scheduled.', 'A message with a delay waits here until it is due.'],
     dead: [
       'No dead letters.',
-      `A message ends here if it is rejected or fails ${counted(options.maxAttempts, 'time')}.`,
+      `A message becomes a dead letter if it is rejected or fails ${counted(options.maxAttempts, 'time')}.`,
     ],
   };
   const others = (['ready', 'leased', 'retrying', 'scheduled'] as const).filter(

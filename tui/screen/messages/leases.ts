@@ -165,7 +165,7 @@ export class Leases {
     const { id, lease = '', leaseUntil = '' } = message;
     const expire = (): void => {
       this.#drop(lease);
-      activity.tell('note', `Your lease of ${id} has ended. That counts as a failed attempt.`);
+      activity.tell('note', `Your lease of ${id} has expired. That counts as a failed attempt.`);
     };
     clearTimeout(this.#held.get(lease)?.expiry);
     const expiry = setTimeout(expire, Math.max(0, Date.parse(leaseUntil) - this.#connection.now())).unref();

@@ -41,7 +41,7 @@ export const accessRoutes = [
   route('PUT /v1/grants/:username/:pattern', 'grant', {
     summary: 'Grant a user rights to a name, a prefix or an address pattern',
     description:
-      'The rights replace an earlier grant for the same pattern. A grant for an exact name ends when the queue, topic or subscription of that name is deleted. Write the slashes of an address pattern as `%2F`.',
+      'The rights replace an earlier grant for the same pattern. A grant for an exact name is removed when the queue, topic or subscription of that name is deleted. Write the slashes of an address pattern as `%2F`.',
     permission: 'an admin, or an owner for an exact name that they own or for addresses in their topic',
     params: schemas.GrantParams,
     body: schemas.GrantRequest,
@@ -54,7 +54,7 @@ export const accessRoutes = [
   route('DELETE /v1/grants/:username/:pattern', 'revoke', {
     summary: 'Revoke a grant',
     description:
-      'The grant ends at once, also for open calls. Messages that the user leased under it become ready again.',
+      'The rights are revoked at once, also for open calls. Messages that the user leased under it become ready again.',
     permission: 'an admin, or an owner for an exact name that they own or for addresses in their topic',
     params: schemas.GrantParams,
     answers: { 204: { description: 'Revoked, or there was no such grant' } },
@@ -71,7 +71,7 @@ export const accessRoutes = [
   route('POST /v1/tokens', 'createServiceToken', {
     summary: 'Create a service token for a program',
     description:
-      'The token acts as you, limited to its rights and its pattern. It ends when it expires or is deleted, and when an admin disables you or resets your password.',
+      'The token acts as you, limited to its rights and its pattern. It is valid until it expires or is deleted. It is also revoked when an admin disables you or resets your password.',
     permission: 'any signed-in user, but not with a service token',
     body: schemas.CreateServiceToken,
     answers: { 201: { description: 'The token. It is shown only once', schema: schemas.NewServiceToken } },

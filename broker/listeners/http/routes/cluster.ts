@@ -114,7 +114,7 @@ export const clusterRoutes = [
   route('POST /v1/cluster/signing-key/replace', 'replaceSigningKey', {
     summary: 'Replace the key that signs tokens',
     description:
-      'All log-in sessions, signed service tokens and feed tickets end at once, also those of the caller. Passwords and short tokens stay valid.',
+      'All log-in sessions, signed service tokens and feed tickets are revoked at once, also those of the caller. Passwords and short tokens stay valid.',
     permission: 'an admin',
     answers: { 200: { description: 'The key is replaced', schema: KeyReplacement } },
     errors: ['upgrade_needed'],

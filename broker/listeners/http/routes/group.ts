@@ -47,7 +47,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
     route(`POST /v1/${tag}/:name/receive`, `receiveFrom${Noun}`, {
       summary: `Receive messages of a ${noun}`,
       description:
-        'Waits up to `waitMs` for at least one message. An empty list means that none came in time, that the session or token ended, or that the node is shutting down. If the consumer disconnects before the answer is sent, its messages go to the next consumer without counting an attempt. To stop without losing an answer that is on its way, use `DELETE /v1/polls/{id}`.',
+        'Waits up to `waitMs` for at least one message. An empty list means that none came in time, that the session or token is no longer valid, or that the node is shutting down. If the consumer disconnects before the answer is sent, its messages go to the next consumer without counting an attempt. To stop without losing an answer that is on its way, use `DELETE /v1/polls/{id}`.',
       body: schemas.ReceiveRequest,
       answers: { 200: { description: 'At most `max` messages, leased to the caller', schema: schemas.Deliveries } },
       errors: ['limit_reached'],
@@ -63,7 +63,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
     route(`POST /v1/${tag}/:name/settle`, `settle${Noun}`, {
       summary: `Settle messages of a ${noun}: ack, nack, reject, extend, release`,
       description:
-        'One outcome per lease, in the order ack, nack, reject, extend, release, ackWithResult. Only queues take results. A lease that has ended is `stale_lease` and changes nothing for the others. See `late` for an exception.',
+        'One outcome per lease, in the order ack, nack, reject, extend, release, ackWithResult. Only queues take results. A lease that is no longer valid gets `stale_lease` and changes nothing for the others. See `late` for an exception.',
       permission: 'the holder of the leases',
       body: schemas.SettleRequest,
       answers: { 200: { description: 'A result per lease', schema: schemas.SettleResults } },

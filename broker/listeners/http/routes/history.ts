@@ -11,14 +11,14 @@ export const historyRoutes = [
   ...(['queue', 'subscription', 'topic'] as const).map((kind) =>
     routesOf(`${kind}s`)(`GET /v1/${kind}s/:name/history`, `${kind}History`, {
       ...facts,
-      summary: `The history of a ${kind}`,
+      summary: `The chart data of a ${kind}`,
       handle: ({ router }, { identity, query, params: { name } }) =>
         router.overview.history(identity, query, { kind, name }),
     }),
   ),
   routesOf('cluster')('GET /v1/history', 'history', {
     ...facts,
-    summary: 'The history of the whole broker',
+    summary: 'The chart data of the whole broker',
     description: 'The sums cover what you may see. A message to a topic counts once in `in`.',
     handle: ({ router }, { identity, query }) => router.overview.history(identity, query),
   }),

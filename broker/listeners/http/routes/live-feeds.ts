@@ -38,7 +38,7 @@ export const feedRoutes = [
     description: [
       'Returns the messages that arrive after the first call. Give exactly one of `queue`, `subscription`, `topic` and `filter`. A topic means the filter `<topic>/#`. The first call is answered at once. Each answer has the `cursor` for the next call, which waits up to `waitMs` for a message (two seconds at most in a cluster). The same cursor gives the same messages again.',
       `Between two calls the node keeps up to ${limits.feedMessagesMax} messages. Older ones are skipped and counted in \`dropped\`. After ${keptSeconds} s without a call the node forgets the feed. The next answer then starts a new feed and sets \`gap\`.`,
-      'An empty list means that nothing came in time, that the session or token ended, or that the node is shutting down.',
+      'An empty list means that nothing came in time, that the session or token is no longer valid, or that the node is shutting down.',
       'With `Accept: text/event-stream` the answer is a stream of server-sent events, and a `ticket` may replace the token. Each message is an event. A `gap` event reports missing messages, a `position` event only carries an id, and an `end` event has the error that ended the stream. To resume, send the last id in `Last-Event-ID` or as `cursor`. With `waitMs`, the stream ends after that time.',
     ].join('\n\n'),
     querystring: FeedQuery,

@@ -138,7 +138,7 @@ export const userRoutes = [
   route('DELETE /v1/users/:name/reservation', 'freeUserName', {
     summary: 'Free the name of a deleted user',
     description:
-      'A new user of this name gets the data at addresses that `%u` grants, and certificates with this name log in as that user.',
+      'Grants with `%u` let a new user of this name read the data that the deleted user left at those addresses. Old client certificates with this name log in as the new user.',
     permission: 'an admin',
     params: schemas.UserParams,
     answers: { 204: { description: 'The name is free' } },
@@ -149,7 +149,7 @@ export const userRoutes = [
   route('PATCH /v1/users/:name', 'updateUser', {
     summary: 'Disable a user, change admin rights or quotas, or reset a password',
     description:
-      'Disabling another user or resetting their password ends all their sessions and service tokens. `endedTokens` counts the tokens.',
+      'Disabling another user or resetting their password revokes all their sessions and service tokens. `endedTokens` counts the tokens.',
     permission: 'an admin; admins cannot demote or disable themselves',
     params: schemas.UserParams,
     body: schemas.UserPatch,

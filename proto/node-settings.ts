@@ -51,7 +51,7 @@ export const storeSettingTable = {
     type: 'text',
     placeholder: 'file',
     field: false,
-    help: 'Settings, one CHASQUI_NODE_…=value a line; default node.env in $XDG_CONFIG_HOME/chasqui or ~/.config/chasqui, if it is there; none: no file',
+    help: 'Settings file, with one CHASQUI_NODE_…=value per line; default node.env in $XDG_CONFIG_HOME/chasqui or ~/.config/chasqui, if it is there; none: no file',
   },
 } as const satisfies SettingTable;
 
@@ -137,7 +137,7 @@ export const settingTable = {
     placeholder: 'file',
     field: 'plugins',
     heading: 'Advanced',
-    help: 'A module with one more kind of --store or --listen, repeatable',
+    help: 'A module that adds a kind of --store or --listen, repeatable',
   },
   listen: {
     type: 'list',
@@ -199,7 +199,7 @@ export const settingTable = {
     min: 1,
     max: limits.webhookRequestsMax,
     heading: 'Webhooks',
-    help: `Most connections of all webhooks of this node; default a quarter of the limit on open files, up to ${limits.webhookConnectionsDefaultMax}`,
+    help: `Maximum number of connections for all webhooks of this node; default a quarter of the limit on open files, up to ${limits.webhookConnectionsDefaultMax}`,
   },
   mqttAnonymousUser: {
     type: 'text',
@@ -220,7 +220,7 @@ export const settingTable = {
     placeholder: 'action',
     choices: ['refuse', 'anonymous'],
     heading: 'MQTT',
-    help: 'For unknown MQTT user names; default refuse',
+    help: 'What happens to MQTT clients with an unknown user name; default refuse',
   },
   mqttClientCa: {
     type: 'text',
@@ -240,13 +240,13 @@ export const settingTable = {
     min: 1,
     max: 10_000,
     heading: 'MQTT',
-    help: 'Most unacknowledged messages to an MQTT client; default 256 to 1024',
+    help: 'Maximum number of unacknowledged messages to an MQTT client; default 256 to 1024',
   },
   mqttSessionExpiryMax: {
     type: 'duration',
     min: 1_000,
     heading: 'MQTT',
-    help: 'Ends MQTT sessions after this long an absence; default never',
+    help: 'Delete an MQTT session when its client has been away for this time; default never',
   },
   sqsAnonymousUser: {
     type: 'text',
@@ -316,7 +316,7 @@ export const settingTable = {
     type: 'text',
     placeholder: 'code',
     heading: 'Storage',
-    help: 'Start once on a store that failed, is empty or belongs to a cluster; the refusal prints the code',
+    help: 'Start although the store has failed, is empty or belongs to a cluster; the node prints the code when it refuses to start',
   },
   insecure: { type: 'flag', heading: 'Access and TLS', help: 'Listen without TLS on an address that others can reach' },
   ...clusterSettingTable,

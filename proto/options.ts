@@ -59,7 +59,7 @@ export const groupOptions = {
     max: limits.leaseMsMax,
     default: limits.leaseMsDefault,
     everyday: true,
-    summary: 'How long a consumer holds a message',
+    summary: 'How long a consumer may keep a message',
   },
   maxAttempts: {
     type: 'integer',
@@ -67,7 +67,7 @@ export const groupOptions = {
     max: limits.maxAttemptsMax,
     default: limits.maxAttemptsDefault,
     everyday: true,
-    summary: 'Deliveries before a message is dead',
+    summary: 'Attempts until a message is a dead letter',
   },
   ttlMs: {
     ...timeToLive,
@@ -82,7 +82,7 @@ export const groupOptions = {
     choices: ['drop', 'dead'],
     default: 'drop',
     heading: 'Expiry',
-    summary: 'Drop expired messages, or keep them as dead',
+    summary: 'Drop expired messages, or make dead letters',
   },
   deadTo: {
     type: 'text',
@@ -109,7 +109,7 @@ export const groupOptions = {
     fixed: true,
     subscriptionValue: 'window',
     heading: 'Limits',
-    summary: 'With end: a dedup id lasts as long as its job',
+    summary: 'With end: keep a dedup id until its job ends',
     details:
       'Only for queues, and cannot be changed. The id is free once its message is acked, dead, expired or dropped. The dedup window does not apply',
   },
@@ -170,7 +170,7 @@ export const groupOptions = {
     ...byKey,
     singlePartition: true,
     heading: 'Order',
-    summary: 'With key: the keys take turns',
+    summary: 'With key: deliver the keys in rotation',
     details: 'Cannot be changed. Messages without a key count as one key. Needs a single partition',
   },
   rate: {
@@ -180,8 +180,9 @@ export const groupOptions = {
     placeholder: 'rate',
     singlePartition: true,
     heading: 'Limits',
-    summary: 'Most deliveries, such as 10/s, 100/10m or 5/d',
-    details: 'The period is at most 31d. Retries count. 0 or an empty text removes the limit. Needs a single partition',
+    summary: 'Delivery limit, such as 10/s, 100/10m or 5/d',
+    details:
+      'The period is at most 31d. Retries count as deliveries. 0 or an empty text removes the limit. Needs a single partition',
   },
   maxLeased: {
     type: 'integer',
@@ -190,7 +191,7 @@ export const groupOptions = {
     level: 3,
     singlePartition: true,
     heading: 'Limits',
-    summary: 'Most messages that consumers hold at once',
+    summary: 'Maximum number of leased messages',
     details: 'Counted over all consumers. 0 removes the limit. Needs a single partition',
   },
   webhook: {
@@ -234,7 +235,7 @@ export const groupOptions = {
     label: 'concurrency',
     needs: ['webhook'],
     heading: 'Webhook',
-    summary: `Most open webhook requests; ${limits.webhookConcurrencyDefault} if not set`,
+    summary: `Limit on open webhook requests; ${limits.webhookConcurrencyDefault} if not set`,
     details: 'Counted over the whole cluster. 0 restores the default',
   },
 } as const satisfies OptionTable;

@@ -105,7 +105,7 @@ function planRow({ answered, missing, partitions, lacking, change }: RecoveryPla
 function rowText(row: RecoveryRow): string {
   if ('scope' in row) return planText(row);
   return row.recovered
-    ? 'Recovered. The nodes go on by themselves; chasqui cluster status --wait returns when all copies are in sync.'
+    ? 'Recovered. The nodes continue by themselves; chasqui cluster status --wait returns when all copies are in sync.'
     : 'Nothing to recover: ZooKeeper has the cluster, and every partition has an in-sync copy on a registered node.';
 }
 

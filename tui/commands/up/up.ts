@@ -31,7 +31,7 @@ export const up = defineCommand({
     noMouse: { ...noMouse, group: 'Advanced' },
     mqttPort: {
       ...integer(
-        'The MQTT port instead of 1883; further nodes take the next ones; 0 takes any free port',
+        'The MQTT port instead of 1883; further nodes take the next ports; 0 takes any free port',
         0,
         65_536 - nodesMax,
       ),

@@ -139,8 +139,8 @@ export const disable = patchCommand({
   details:
     'The user is logged out at once, and all tokens of the user are revoked. Messages that are leased to the user become ready again. Queues, topics and subscriptions stay: see chasqui user handover.',
   patch: { disabled: true },
-  question: (name) => `Disable ${name}? All their sessions and tokens end.`,
-  done: ({ endedTokens = 0 }) => `is disabled; all sessions and ${countText(endedTokens, 'token')} have ended`,
+  question: (name) => `Disable ${name}? All their sessions and tokens are revoked.`,
+  done: ({ endedTokens = 0 }) => `is disabled; all sessions and ${countText(endedTokens, 'token')} are revoked`,
 });
 
 export const enable = patchCommand({
@@ -160,7 +160,7 @@ export const rm = defineCommand({
   examples: ['chasqui user rm ana'],
   client: true,
   needs: () => ({ action: 'manageUsers' }),
-  question: ({ args }) => `Delete ${args.username}? All their tokens, grants and MQTT sessions end.`,
+  question: ({ args }) => `Delete ${args.username}? All their tokens, grants and MQTT sessions are deleted too.`,
   view: () =>
     text(
       ({ username, endedTokens, endedGrants, endedClients, affected }: RemovedUser) =>
@@ -263,7 +263,7 @@ export const passwd = defineCommand({
   view: () =>
     text(({ username, keptTokens, endedTokens = 0 }: Changed) =>
       keptTokens === undefined
-        ? `Password of ${username} reset; all sessions and ${countText(endedTokens, 'token')} have ended.`
+        ? `Password of ${username} reset; all sessions and ${countText(endedTokens, 'token')} are revoked.`
         : `Password of ${username} changed; other sessions have ended, ${countText(keptTokens, 'token')} for programs stay.`,
     ),
   async run({ args, options, context }): Promise<Changed> {

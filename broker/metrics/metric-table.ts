@@ -196,5 +196,3 @@ export const queueMetricTable = {
     labels: groupLabels,
   },
 } as const satisfies Readonly<Record<string, Metric>>;
-
-export const metricTable = { ...nodeMetricTable, ...queueMetricTable };

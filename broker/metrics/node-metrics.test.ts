@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withNode } from '../test/rig/with-node.ts';
-import { metricTable } from './metric-table.ts';
+import { nodeMetricTable, queueMetricTable } from './metric-table.ts';
 
 /** Reads the metrics into a map from the name with its labels to the value. */
 async function scrape(address: string): Promise<Map<string, number>> {
@@ -73,7 +73,7 @@ test('a node counts accepted, acked and dead messages, and hides the name of a p
   }));
 
 test('the dashboard and the alerts use only metrics that exist', () => {
-  const known = new Set(Object.keys(metricTable));
+  const known = new Set(Object.keys({ ...nodeMetricTable, ...queueMetricTable }));
   for (const file of ['deploy/grafana.json', 'deploy/alerts.yaml']) {
     const asked = readFileSync(file, 'utf8').match(/\b(?:chasqui|process)_\w+/g)!;
     assert.ok(asked.length > 5, file);

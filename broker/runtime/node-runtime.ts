@@ -32,6 +32,7 @@ import type { AnswerOf, PartitionQuery } from './queries/partition-query.ts';
 import { querySourceOf } from './queries/query-source.ts';
 import { RecordsDistrusted } from './recovery/admission.ts';
 import { Scheduler } from './schedules/scheduler.ts';
+import { Startup } from './startup.ts';
 import { ignoreFullDisk, Journal } from './store/journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
 import type { SnapshotChunk } from './store/snapshot.ts';
@@ -86,9 +87,7 @@ export class NodeRuntime {
   readonly #scheduler: Scheduler = new Scheduler(this);
   readonly #watchers = new Set<() => void>();
   readonly #ticker: Ticker;
-  /** The reason why a standalone node cannot start. */
-  #startRefusal: Error | undefined;
-  #isCreatingCluster = false;
+  readonly #startup: Startup;
   #cluster: ClusterIdentity | undefined;
   #failure: Error | undefined;
   #failureRecorded: Promise<void> | undefined;
@@ -125,7 +124,7 @@ export class NodeRuntime {
       // The free space is reported every second, also to idle partitions.
       onInput: (type) => type === 'room' || this.#ticker.wake(),
       onLoaded: (partition) => this.hooks.partitionLoaded?.(partition),
-      onFull: () => this.#onDiskFull(),
+      onFull: () => this.#startup.diskIsFull(),
       onFailure,
     });
     this.definitions = new Definitions(this.#hosted, () => this.cluster.partitions, clock);
@@ -138,6 +137,12 @@ export class NodeRuntime {
       answer: (call, signal) => answerPeer(this, name, call, signal),
       partitions: () => this.cluster.partitions,
       onFailure,
+    });
+    this.#startup = new Startup(this, {
+      hosted: this.#hosted,
+      newCluster: options.newCluster,
+      isStarting: () => this.#state === 'starting',
+      changed: () => this.#changed(),
     });
   }
 
@@ -335,46 +340,10 @@ export class NodeRuntime {
       snapshot: (partition) => this.snapshot(partition),
     });
     await this.membership.join(identity);
-    await Promise.all([this.membership.compareClocks(), this.#hostAll()]);
+    await Promise.all([this.membership.compareClocks(), this.#startup.openPartitions()]);
     await this.#checkDiskSpace();
-    this.#mustBeStarting();
+    this.#startup.mustBeStarting();
     this.#state = 'serving';
-    this.#changed();
-  }
-
-  async #hostAll(): Promise<void> {
-    await this.membership.replicas.openCatalog();
-    // A standalone node has the whole catalog once it leads it. A cluster node catches up when it meets an unknown
-    // name.
-    const { isAlone } = this.membership;
-    await this.#until(() => this.cluster !== undefined && (!isAlone || this.catalog.isServing));
-    await this.membership.replicas.openPlaced();
-    if (isAlone) {
-      await this.#until(() => this.#hosted.data.every(({ isServing }) => isServing));
-      await this.featureLevel.tick(this.steadyNow);
-      await this.definitions.catchUp();
-    }
-  }
-
-  /** Waits during startup until `isDone` returns true. Rejects if the disk is full, or if the node fails or stops. */
-  async #until(isDone: () => boolean): Promise<void> {
-    while (!isDone()) {
-      this.#mustBeStarting();
-      if (this.#startRefusal !== undefined) throw this.#startRefusal;
-      await new Promise<void>((resolve) => this.onChange(resolve));
-    }
-    this.#startRefusal = undefined;
-  }
-
-  /** Throws if the node has failed or was stopped during its start. */
-  #mustBeStarting(): void {
-    if (this.#state !== 'starting') throw new BrokerError('storage_failed');
-  }
-
-  /** Fails the start of a standalone node whose disk is full, instead of waiting for space. */
-  #onDiskFull(): void {
-    if (!this.membership.isAlone || this.#state !== 'starting') return;
-    this.#startRefusal = new StorageError('full', 'The disk is full, so the node cannot start. Free some space.');
     this.#changed();
   }
 
@@ -418,17 +387,6 @@ export class NodeRuntime {
     return this.#hosted.data.every(isIdle);
   }
 
-  /** Writes a new cluster's id and settings to the catalog, if this node leads that log. */
-  #createCluster(): void {
-    const { isServing, log } = this.catalog;
-    if (!isServing || log.fold.cluster !== undefined || this.#isCreatingCluster) return;
-    this.#isCreatingCluster = true;
-    const clusterDefined = { ...this.#options.newCluster(), ...this.membership.clusterIdentity };
-    this.catalog.request({ type: 'append', entry: { clusterDefined } }).then(() => {
-      this.#isCreatingCluster = false;
-    });
-  }
-
   async #checkDiskSpace(): Promise<void> {
     const freeBytes = await this.#spaceWatch.measure(this.steadyNow);
     if (freeBytes === undefined) return;
@@ -447,7 +405,7 @@ export class NodeRuntime {
       this.#watchers.clear();
       for (const watcher of watchers) watcher();
     }
-    if (this.#state === 'starting') this.#createCluster();
+    if (this.#state === 'starting') this.#startup.createCluster();
   }
 
   #fail(error: Error): void {

@@ -6,7 +6,7 @@ import { loadCommands } from '../../../tui/commands/registry.ts';
 import { nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { variableName } from '../../../tui/commands/serve/node-variables.ts';
 import { optionName } from '../../../tui/text/option-text.ts';
-import { metricTable } from '../../metrics/metric-table.ts';
+import { nodeMetricTable, queueMetricTable } from '../../metrics/metric-table.ts';
 import { withHttpEdge } from '../rig/with-http-edge.ts';
 import { describeRest, type OpenApiDocument } from './describe-rest.ts';
 
@@ -24,7 +24,10 @@ export async function readContract(): Promise<Record<string, unknown>> {
     commonOptions: describeOptions({ ...outputOptions, ...connectionOptions }),
     exitCodes: Object.keys(exitCodes),
     settings: Object.keys(nodeOptions).map(variableName),
-    metrics: mapValues(metricTable, ({ type, ...more }) => ({ type, labels: 'labels' in more ? more.labels : [] })),
+    metrics: mapValues({ ...nodeMetricTable, ...queueMetricTable }, ({ type, ...more }) => ({
+      type,
+      labels: 'labels' in more ? more.labels : [],
+    })),
     errors: mapValues(errorCatalogue, ({ status }) => status),
   };
 }

@@ -1,0 +1,89 @@
+import { StorageError } from '../../storage-adapters/storage-adapter.ts';
+import { BrokerError } from '../core/broker-error.ts';
+import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
+import type { Definitions } from './catalog/definitions.ts';
+import type { FeatureLevel } from './catalog/feature-level.ts';
+import type { Membership } from './membership/membership.ts';
+import type { HostedPartitions } from './partition/hosted-partitions.ts';
+
+interface StartingNode {
+  readonly membership: Membership;
+  readonly featureLevel: FeatureLevel;
+  readonly definitions: Definitions;
+  /** Undefined until the catalog has the cluster's identity. */
+  readonly cluster: ClusterIdentity | undefined;
+  readonly steadyNow: number;
+  onChange(callback: () => void): unknown;
+}
+
+interface StartupTools {
+  readonly hosted: HostedPartitions;
+  newCluster(): ClusterIdentity;
+  isStarting(): boolean;
+  /** Wakes the callbacks of `onChange`. */
+  changed(): void;
+}
+
+/** The steps between joining the cluster and serving: opens the partitions, and creates the cluster if it is new. */
+export class Startup {
+  readonly #node: StartingNode;
+  readonly #tools: StartupTools;
+  /** The reason why a standalone node cannot start. */
+  #refusal: Error | undefined;
+  #isCreatingCluster = false;
+
+  constructor(node: StartingNode, tools: StartupTools) {
+    this.#node = node;
+    this.#tools = tools;
+  }
+
+  /** Opens the catalog, and then the data partitions. A standalone node also waits until it leads them all. */
+  async openPartitions(): Promise<void> {
+    const { membership, featureLevel, definitions } = this.#node;
+    const { hosted } = this.#tools;
+    await membership.replicas.openCatalog();
+    // A standalone node has the whole catalog once it leads it. A cluster node catches up when it meets an unknown
+    // name.
+    const { isAlone } = membership;
+    await this.#until(() => this.#node.cluster !== undefined && (!isAlone || hosted.catalog.isServing));
+    await membership.replicas.openPlaced();
+    if (isAlone) {
+      await this.#until(() => hosted.data.every(({ isServing }) => isServing));
+      await featureLevel.tick(this.#node.steadyNow);
+      await definitions.catchUp();
+    }
+  }
+
+  /** Writes a new cluster's id and settings to the catalog, if this node leads that log. */
+  createCluster(): void {
+    const { catalog } = this.#tools.hosted;
+    if (!catalog.isServing || catalog.log.fold.cluster !== undefined || this.#isCreatingCluster) return;
+    this.#isCreatingCluster = true;
+    const clusterDefined = { ...this.#tools.newCluster(), ...this.#node.membership.clusterIdentity };
+    catalog.request({ type: 'append', entry: { clusterDefined } }).then(() => {
+      this.#isCreatingCluster = false;
+    });
+  }
+
+  /** Fails the start of a standalone node whose disk is full, instead of waiting for space. */
+  diskIsFull(): void {
+    if (!this.#node.membership.isAlone || !this.#tools.isStarting()) return;
+    this.#refusal = new StorageError('full', 'The disk is full, so the node cannot start. Free some space.');
+    this.#tools.changed();
+  }
+
+  /** Throws if the node has failed or was stopped during its start. */
+  mustBeStarting(): void {
+    if (!this.#tools.isStarting()) throw new BrokerError('storage_failed');
+  }
+
+  /** Waits until `isDone` returns true. Rejects if the disk is full, or if the node fails or stops. */
+  async #until(isDone: () => boolean): Promise<void> {
+    while (!isDone()) {
+      this.mustBeStarting();
+      if (this.#refusal !== undefined) throw this.#refusal;
+      await new Promise<void>((resolve) => this.#node.onChange(resolve));
+    }
+    this.#refusal = undefined;
+  }
+}

@@ -4,11 +4,9 @@ import { join } from 'node:path';
 import { Webhook } from 'standardwebhooks';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ChasquiError, connect } from '../../tui/client/client.ts';
 import { type CommandRig, withCommands } from '../../tui/commands/test/with-commands.ts';
 import { verbs } from '../../tui/commands/verbs.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import { withNodeProcess } from '../test/rig/with-node-process.ts';
 import { secret, type Target, withTarget } from './test/with-target.ts';
 
 const token = 'tok3n-of-ana';
@@ -95,40 +93,6 @@ test('headers need feature level 5', () =>
       assert.is((await run(`${create} --webhook-header none`)).exitCode, 0);
     },
     { maxFeatureLevel: 4 },
-  ));
-
-test('wrong headers are refused, the right ones survive a restart, and none appears in an answer or log', () =>
-  withTarget((target) =>
-    withNodeProcess({ ...allowing, logLevel: 'debug' }, async (node) => {
-      await using client = await connect({ nodes: [node.address], token: node.token });
-      const hook = { webhook: target.url, webhookSecret: secret };
-      const reserved = 'Host Content-Length content-type Transfer-Encoding TE Expect Webhook-Id Chasqui-Key'.split(' ');
-      const wrong = [
-        ...reserved.map((name) => ({ [name]: token })),
-        ...['', ' ', `${token}\r\nA: 1`, `${token}é`, token.repeat(400), [token]].map((A) => ({ A })),
-        { [`Bearer ${token}`]: '1' },
-        { a: token, A: token },
-        `Authorization: ${token}`,
-      ] as Record<string, string>[];
-      const shown: unknown[] = [];
-      for (const webhookHeaders of wrong) {
-        const error = (await client.queues
-          .create({ name: 'q', ...hook, webhookHeaders })
-          .catch((e) => e)) as ChasquiError;
-        assert.is(error.code, 'invalid_request', JSON.stringify(webhookHeaders));
-        shown.push(error.message, error.issues);
-      }
-      await client.topics.create({ name: 't' });
-      const webhookHeaders = { Authorization: `Bearer ${token}`, Tenant: '7' };
-      shown.push(await client.subscription('s').put({ filter: 't', ...hook, webhookHeaders }));
-      await node.kill('SIGTERM');
-      shown.push(node.output);
-      await node.restart();
-      await client.topic('t').publish('', { payload: 1 });
-      assert.is((await target.received(1))[0]!.headers.authorization, `Bearer ${token}`);
-      shown.push(await client.subscriptions.list({ why: true }), await client.definitions.export(), node.output);
-      assert.not.match(JSON.stringify(shown), token);
-    }),
   ));
 
 test('a form hides the headers, also in its command line', () => {

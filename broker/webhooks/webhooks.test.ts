@@ -3,52 +3,20 @@ import { Webhook } from 'standardwebhooks';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { GroupOptions } from '../../proto/options.ts';
-import { type Chasqui, type ChasquiError, connect } from '../../tui/client/client.ts';
-import type { NodeSettings } from '../main.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import { type TestNode, withNode } from '../test/rig/with-node.ts';
-import { withNodeProcess } from '../test/rig/with-node-process.ts';
-import { otherSecret, secret, type Target, withTarget } from './test/with-target.ts';
-
-const hour = 3_600_000;
-const allowing = { webhookAllow: ['127.0.0.1'] };
-const clientOf = (address: string, token: string) => connect({ nodes: [address], token });
-const hookTo = ({ url }: Target) => ({ webhook: url, webhookSecret: secret });
-const codeOf = (call: Promise<unknown>) =>
-  call.then(
-    () => 'accepted',
-    ({ code }: ChasquiError) => code,
-  );
-
-interface Scene {
-  readonly node: TestNode;
-  readonly client: Chasqui;
-  readonly target: Target;
-}
-
-function withScene(body: (scene: Scene) => Promise<void>, settings: Partial<NodeSettings> = allowing) {
-  return withTarget((target) =>
-    withNode(settings, async (node) => {
-      await using client = await clientOf(node.address, node.token);
-      await body({ node, client, target });
-    }),
-  );
-}
-
-/** Creates the queue `q` with a webhook, and sends it the numbers from 0 to `count - 1`. */
-async function fillQueue({ client, target }: Omit<Scene, 'node'>, count: number, options: Partial<GroupOptions> = {}) {
-  await client.queues.create({ name: 'q', ...hookTo(target), leaseMs: hour, ...options });
-  await Promise.all(Array.from({ length: count }, (_, payload) => client.queue('q').send({ payload })));
-}
-
-const countsReach = (client: Chasqui, state: 'acked' | 'dead', count: number) =>
-  waitUntil(`${count} messages are ${state}`, async () => {
-    const { counts } = await client.queues.info('q');
-    return counts[state] >= count && counts;
-  });
-
-const causeAppears = (client: Chasqui, cause: string) =>
-  waitUntil(`the verdict is ${cause}`, async () => (await client.queues.why('q')).find((one) => one.cause === cause));
+import type { TestNode } from '../test/rig/with-node.ts';
+import {
+  allowing,
+  causeAppears,
+  clientOf,
+  codeOf,
+  countsReach,
+  fillQueue,
+  hookTo,
+  hour,
+  withScene,
+} from './test/with-scene.ts';
+import { otherSecret, secret } from './test/with-target.ts';
 
 async function asAdmin({ address, adminToken }: TestNode, method: string, path: string, body: object) {
   const headers = { authorization: `Bearer ${adminToken}`, 'content-type': 'application/json' };
@@ -226,25 +194,5 @@ test('a webhook needs feature level 4', () =>
     ...allowing,
     maxFeatureLevel: 3,
   }));
-
-test('a restart checks the address again, and the secret appears nowhere', () =>
-  withTarget((target) =>
-    withNodeProcess({ ...allowing, logLevel: 'debug' }, async (node) => {
-      await using client = await clientOf(node.address, node.token);
-      await fillQueue({ client, target }, 1);
-      await countsReach(client, 'acked', 1);
-      await node.kill('SIGTERM');
-      await node.restart({ webhookAllow: [] });
-      await client.queue('q').send({ payload: 1 });
-      const down = await causeAppears(client, 'webhook_down');
-      assert.match(down.sentence, '--webhook-allow');
-      const info = await client.queues.update('q', { maxAttempts: 9 });
-      assert.equal([info.counts.acked, info.options.webhook, target.bodies], [1, target.url, ['0']]);
-      const shown = JSON.stringify([down, info, await client.queues.list({ why: true })]) + node.output;
-      assert.match(shown, 'a webhook is down');
-      assert.not(shown.includes(secret.slice(6, 30)));
-      assert.not(node.output.includes('/hook'), 'the path of a URL may be a token');
-    }),
-  ));
 
 test.run();

@@ -80,7 +80,7 @@ test('quitting releases the received messages without counting an attempt', () =
 test('the screen says when a lease has ended', () =>
   withQueue(orders(1), async (ui) => {
     await ui.press('re1s<enter>');
-    await ui.until(/Your lease of \S+ has ended/);
+    await ui.until(/Your lease of \S+ has expired/);
   }));
 
 test('the preview follows the cursor, and long numbers stay exact when shown, copied and resent', () => {

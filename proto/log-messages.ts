@@ -1,8 +1,13 @@
-import './protobuf-numbers.ts';
-import './protobuf-words.ts';
+import './protobuf-setup.ts';
+import { EntryReader } from './entry-reader.ts';
 import { chasqui } from './generated/log.js';
 
-export const { Entry, Message, Outcome, PurgeScope, GroupState, TopicState, PartState, GroupFoldState, ReplicaState } =
+/** Encodes and decodes the entries of a log. */
+export const Entry = {
+  encode: chasqui.v1.Entry.encode,
+  decode: (bytes: Uint8Array) => chasqui.v1.Entry.decode(new EntryReader(bytes)),
+};
+export const { Message, Outcome, PurgeScope, GroupState, TopicState, PartState, GroupFoldState, ReplicaState } =
   chasqui.v1;
 export type Entry = chasqui.v1.Entry;
 export type IEntry = chasqui.v1.IEntry;

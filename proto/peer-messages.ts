@@ -1,5 +1,4 @@
-import './protobuf-numbers.ts';
-import './protobuf-words.ts';
+import './protobuf-setup.ts';
 import { chasqui } from './generated/peer.js';
 
 export const { Frame, CallRequest, CallAnswer, SnapshotRequest, SnapshotPiece, Part } = chasqui.peer.v1;

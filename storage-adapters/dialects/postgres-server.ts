@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net';
 import type { Knex } from 'knex';
 import type { Client, ClientConfig } from 'pg';
 import type { SqlRow, SqlValue } from '../queries/query.ts';
@@ -53,18 +52,14 @@ class PostgresConnection extends ServerConnection {
     return (await sessionOf(this.#client)) === this.session;
   }
 
-  get #stream(): Socket {
-    return (this.#client as unknown as { connection: { stream: Socket } }).connection.stream;
-  }
-
   /** Sends the statements of one event loop turn in one packet: a system call costs more than a statement. */
   #gather(): void {
     if (this.#isGathering) return;
     this.#isGathering = true;
-    this.#stream.cork();
+    this.#client.connection.stream.cork();
     process.nextTick(() => {
       this.#isGathering = false;
-      this.#stream.uncork();
+      this.#client.connection.stream.uncork();
     });
   }
 
@@ -92,7 +87,7 @@ class PostgresConnection extends ServerConnection {
 
   destroy(): void {
     this.markLost();
-    this.#stream.destroy();
+    this.#client.connection.stream.destroy();
   }
 
   #prepare(sql: string): { readonly name: string; readonly text: string } {

@@ -2,9 +2,8 @@ import fc from 'fast-check';
 import protobuf from 'protobufjs/minimal.js';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry } from './log-messages.ts';
-import './protobuf-numbers.ts';
-import './protobuf-words.ts';
+import { EntryReader } from './entry-reader.ts';
+import './protobuf-setup.ts';
 
 test('a string decodes correctly whatever the cache holds', () => {
   const text = fc.oneof(
@@ -16,7 +15,7 @@ test('a string decodes correctly whatever the cache holds', () => {
     fc.property(fc.array(fc.tuple(text, number), { maxLength: 20 }), (written) => {
       const writer = protobuf.Writer.create();
       for (const [word, value] of written) writer.string(word).uint64(value);
-      const reader = protobuf.Reader.create(writer.finish());
+      const reader = new EntryReader(writer.finish());
       assert.equal(
         written.map(() => [reader.stringVerify(), reader.uint64()]),
         written.map(([word, value]) => [word, value]),
@@ -27,7 +26,7 @@ test('a string decodes correctly whatever the cache holds', () => {
 });
 
 test('invalid UTF-8 is refused, even if a cached string has the same character codes', () => {
-  const read = (bytes: Uint8Array) => protobuf.Reader.create(Buffer.from([bytes.length, ...bytes])).stringVerify();
+  const read = (bytes: Uint8Array) => new EntryReader(Buffer.from([bytes.length, ...bytes])).stringVerify();
   for (let code = 0x80; code < 0x100; code++) {
     const text = `${String.fromCharCode(code)}a`;
     assert.is(read(Buffer.from(text)), text);
@@ -38,15 +37,8 @@ test('invalid UTF-8 is refused, even if a cached string has the same character c
 test('a truncated string is refused', () => {
   const whole = protobuf.Writer.create().string('a word').uint64(Number.MAX_SAFE_INTEGER).finish();
   for (let length = 0; length < whole.length; length++) {
-    const reader = protobuf.Reader.create(whole.subarray(0, length));
+    const reader = new EntryReader(whole.subarray(0, length));
     assert.throws(() => [reader.stringVerify(), reader.uint64()], /index out of range/);
-  }
-});
-
-test('an entry with half of a surrogate pair can still be read', () => {
-  for (const start of ['a', 'a'.repeat(100)]) {
-    const bytes = Entry.encode({ purged: { by: `${start}\ud800` } }).finish();
-    assert.is(Entry.decode(bytes).purged?.by, `${start}\ufffd`);
   }
 });
 

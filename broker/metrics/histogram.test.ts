@@ -1,9 +1,9 @@
-import { Histogram as LibraryHistogram, Registry } from 'prom-client';
+import { Histogram as LibraryHistogram, Registry } from '@prometheus-io/client';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Histogram } from './histogram.ts';
 
-test('a histogram is rendered exactly as prom-client renders its own', async () => {
+test('a histogram is rendered exactly as the Prometheus client renders its own', async () => {
   const ours = new Registry();
   const theirs = new Registry();
   const metric = { type: 'histogram', help: 'Help.', labels: ['route', 'status'], buckets: [0.5, 1, 5] } as const;

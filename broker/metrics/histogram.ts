@@ -20,7 +20,7 @@ export class Series {
   }
 }
 
-/** A histogram for prom-client's registry. The library's own takes a twentieth of the time of a send. */
+/** A histogram for the Prometheus client's registry. The library's own takes a twentieth of the time of a send. */
 export class Histogram {
   readonly name: string;
   readonly #metric: Metric;

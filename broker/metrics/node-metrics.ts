@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import type { Counter, Gauge, Registry } from 'prom-client';
+import type * as Prometheus from '@prometheus-io/client';
 import type { QueueFigures, QueueMetricsQuery } from '../runtime/figures/queue-figures.ts';
 import type { NodeFigures } from '../runtime/node-runtime.ts';
 import type { ExpiryWatch } from '../runtime/time/expiry-watch.ts';
@@ -8,17 +8,22 @@ import { Histogram } from './histogram.ts';
 import { type Metric, nodeMetricTable, queueMetricTable } from './metric-table.ts';
 import { MqttCounts } from './mqtt-counts.ts';
 
-/** Loads one class of prom-client. The package's entry would load 80 more files, which a node does not use. */
-const load = <Class>(name: string): Class => createRequire(import.meta.url)(`prom-client/lib/${name}.js`);
-const MetricRegistry = load<typeof Registry>('registry');
-const metricClasses = { counter: load<typeof Counter>('counter'), gauge: load<typeof Gauge>('gauge') };
+/** Loads one class of the Prometheus client. Its entry would load 3 MB of code that a node does not use. */
+const load = <Class>(name: string): Class => createRequire(import.meta.url)(`@prometheus-io/client/lib/${name}.js`);
+const MetricRegistry = load<typeof Prometheus.Registry>('registry');
+const metricClasses = {
+  counter: load<typeof Prometheus.Counter>('counter'),
+  gauge: load<typeof Prometheus.Gauge>('gauge'),
+};
 
+type Counter = Prometheus.Counter<string>;
+type Gauge = Prometheus.Gauge<string>;
 type Table = Readonly<Record<string, Metric>>;
 type MetricOfType = { counter: Counter; gauge: Gauge; histogram: Histogram };
 type Metrics<T extends Table> = { readonly [Name in keyof T]: MetricOfType[T[Name]['type']] };
 
 /** Creates and registers the metrics that a table describes. */
-function createMetrics<T extends Table>(table: T, registry: Registry): Metrics<T> {
+function createMetrics<T extends Table>(table: T, registry: Prometheus.Registry): Metrics<T> {
   const entries = Object.entries(table).map(([name, metric]) => {
     const { type, help, labels: labelNames = [] } = metric;
     const created =

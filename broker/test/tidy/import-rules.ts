@@ -116,7 +116,7 @@ export const rooms: readonly Room[] = [
   {
     at: ['broker/metrics/'],
     ours: ['proto/', 'type:broker/runtime/'],
-    packages: ['prom-client', '(computed)'],
+    packages: ['@prometheus-io/client', '(computed)'],
     node: true,
   },
   {

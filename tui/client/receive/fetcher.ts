@@ -1,6 +1,7 @@
 import type { Delivery, ReceiveRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { GroupMessages } from '../resources/group-messages.ts';
+import type { Signal } from '../transport/aborter.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
 
 export interface ReceiveOptions {
@@ -50,7 +51,7 @@ export class Fetcher {
   async poll(
     max: number,
     until = Number.POSITIVE_INFINITY,
-    signal = this.#options.signal,
+    signal: Signal = this.#options.signal,
   ): Promise<Delivery[] | undefined> {
     const { leaseMs, consumer, waitMs = limits.waitMsDefault } = this.#options;
     try {

@@ -1,3 +1,4 @@
+import type { Signal } from '../transport/aborter.ts';
 import type { Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
@@ -47,7 +48,7 @@ export class Prefetcher {
    * if the long-poll times out, is aborted or fails temporarily.
    * @throws ChasquiError
    */
-  async fetch(now: number, size: number, signal?: AbortSignal): Promise<ReceivedMessage[]> {
+  async fetch(now: number, size: number, signal?: Signal): Promise<ReceivedMessage[]> {
     const deliveries = await this.#fetcher.poll(size, undefined, signal);
     if (!deliveries?.length) return [];
     const messages = deliveries.map(

@@ -20,7 +20,7 @@ import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { MessageCall } from '../transport/message-call.ts';
-import type { CallOptions, RestCall } from '../transport/transport.ts';
+import type { RestCall, CallOptions, OwnCallOptions } from '../transport/call.ts';
 
 export interface SearchOptions extends CallOptions {
   /** State of the messages to search. Default: ready. */
@@ -37,9 +37,9 @@ export type RetryOptions = RetryRequest & CallOptions & { readonly search?: stri
  */
 export const releaseTimeoutMs = 2_000;
 
-type SettleOptions = CallOptions & Pick<RestCall, 'onSent'>;
+type SettleOptions = OwnCallOptions & Pick<RestCall, 'onSent'>;
 
-const receiveUsage: Usage<CallOptions> = { call: 'receive(name, request, …)', takes: callOptions };
+const receiveUsage: Usage<OwnCallOptions> = { call: 'receive(name, request, …)', takes: callOptions };
 const settleUsage: Usage<SettleOptions> = { call: 'settle(request, …)', takes: { ...callOptions, onSent: true } };
 const searchUsage: Usage<SearchOptions> = {
   call: 'search(text, …)',
@@ -66,16 +66,16 @@ export class GroupMessages {
    * node, because each lost response may lock messages until their leases expire. `outcome_unknown` means that this may
    * have happened. An abort ends the poll, and gives back the messages that were on their way.
    */
-  async receive(group: string, request: ReceiveRequest = {}, options: CallOptions = {}): Promise<Delivery[]> {
+  async receive(group: string, request: ReceiveRequest = {}, options: OwnCallOptions = {}): Promise<Delivery[]> {
     return await this.#receive('receiveJson', group, request, knownOptions(options, receiveUsage));
   }
 
   /** Works like `receive`, but each `payload` may be the stored bytes, which saves parsing and base64. */
-  static receiveRaw(from: GroupMessages, group: string, request: ReceiveRequest, options: CallOptions) {
+  static receiveRaw(from: GroupMessages, group: string, request: ReceiveRequest, options: OwnCallOptions) {
     return from.#receive('receive', group, request, options);
   }
 
-  async #receive(kind: MessageCall['kind'], group: string, request: ReceiveRequest, options: CallOptions) {
+  async #receive(kind: MessageCall['kind'], group: string, request: ReceiveRequest, options: OwnCallOptions) {
     const { body } = await this.#carry(kind, group, request, options, request.waitMs);
     const { messages } = body as Deliveries;
     if (!options.signal?.aborted) return messages;
@@ -101,7 +101,7 @@ export class GroupMessages {
    * Checks that this queue can store results, by acking a lease that does not exist.
    * @throws ChasquiError `upgrade_needed`, or `invalid_request` for a subscription.
    */
-  async requireResults(group: string, options: CallOptions): Promise<void> {
+  async requireResults(group: string, options: OwnCallOptions): Promise<void> {
     if (this.#paths !== queuePaths) throw wrongField('/results', 'is for queues only');
     await this.settle(group, { ackWithResult: [{ lease: 'none', result: 0 }] }, options).catch((cause: unknown) => {
       // A node of an older release does not know the field.
@@ -111,7 +111,7 @@ export class GroupMessages {
   }
 
   /** Whether the message was acked in this queue or subscription. */
-  async isAcked(group: string, id: string, options: CallOptions = {}): Promise<boolean> {
+  async isAcked(group: string, id: string, options: OwnCallOptions = {}): Promise<boolean> {
     const call = { ...options, method: 'GET', path: messagePaths.one(id), repeatable: true } as const;
     const { groups } = await this.#calls.ask<MessageStatus>(call);
     return groups.some(({ name, state }) => name === group && state === 'acked');

@@ -5,7 +5,7 @@ import type { Receipt, Refused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import { digestOfNumbered } from '../../../proto/message-digest.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
-import { Aborter } from '../transport/aborter.ts';
+import { Aborter, toAbortSignal } from '../transport/aborter.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import type { MessageAnswer } from '../transport/message-call.ts';
@@ -343,8 +343,8 @@ export class SendLane {
   /** Fetches the partition counts needed to route a request. Rejects the messages that cannot be routed. */
   async #learnRoutes(request: OpenRequest): Promise<void> {
     const { items: batch } = request;
-    const { signal } = request.aborter;
     if (batch.length === 0 || this.#returned.length > 0) return;
+    const signal = toAbortSignal(request.aborter.signal);
     try {
       if (this.#partitionCount === undefined) {
         const asked = this.#options.cluster({

@@ -1,9 +1,15 @@
-/**
- * An `AbortController` for the SDK's own calls, which read only the members below. The platform's takes a tenth of the
- * time of a send.
- */
-export class Aborter {
-  readonly signal = this as unknown as AbortSignal;
+/** The members of an `AbortSignal` that the SDK's calls read. */
+export interface Signal {
+  readonly aborted: boolean;
+  readonly reason: unknown;
+  throwIfAborted(): void;
+  addEventListener(type: 'abort', listener: () => void, options?: { once: true }): void;
+  removeEventListener(type: 'abort', listener: () => void): void;
+}
+
+/** Cancels the SDK's own calls. Each request needs one, and an `AbortController` takes five times as long. */
+export class Aborter implements Signal {
+  readonly signal: Signal = this;
   aborted = false;
   reason: unknown;
   #listeners: (() => void)[] = [];
@@ -26,4 +32,12 @@ export class Aborter {
   removeEventListener(_type: 'abort', listener: () => void): void {
     this.#listeners = this.#listeners.filter((one) => one !== listener);
   }
+}
+
+/** Returns a real `AbortSignal` that follows `signal`, for the SDK's public methods. */
+export function toAbortSignal(signal: Signal): AbortSignal {
+  if (signal.aborted) return AbortSignal.abort(signal.reason);
+  const controller = new AbortController();
+  signal.addEventListener('abort', () => controller.abort(signal.reason));
+  return controller.signal;
 }

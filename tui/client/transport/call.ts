@@ -1,3 +1,4 @@
+import type { Signal } from './aborter.ts';
 import { callOptions } from '../known-options.ts';
 import type { Place } from './leaders.ts';
 
@@ -12,7 +13,12 @@ export interface CallOptions {
   readonly requestId?: string | undefined;
 }
 
-export interface RestCall extends CallOptions {
+/** `CallOptions` whose signal may also be one of the SDK's own. */
+export interface OwnCallOptions extends Omit<CallOptions, 'signal'> {
+  readonly signal?: Signal | undefined;
+}
+
+export interface RestCall extends OwnCallOptions {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'PUT' | 'DELETE';
   readonly path: string;
   /** The URL's query parameters. Lists become repeated parameters; `undefined` is left out. */

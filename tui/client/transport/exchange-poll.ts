@@ -1,6 +1,6 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
-import { Aborter } from './aborter.ts';
+import { Aborter, type Signal } from './aborter.ts';
 import { exchange, type HttpAnswer, type HttpRequest } from './http-exchange.ts';
 import type { Node } from './node.ts';
 import { sleep } from './timers.ts';
@@ -43,7 +43,7 @@ export async function exchangePoll(node: Node, request: HttpRequest): Promise<Ht
  * Asks until a node has ended the poll. The question may overtake the poll, or a load balancer may give it to another
  * node. Rejects if the node cannot end polls.
  */
-async function askToEnd({ pool, address }: Node, id: string, poll: HttpRequest, signal: AbortSignal): Promise<void> {
+async function askToEnd({ pool, address }: Node, id: string, poll: HttpRequest, signal: Signal): Promise<void> {
   const { 'content-type': _, ...headers } = poll.headers;
   const path = address.prefix + pollPaths.one(id);
   for (;;) {

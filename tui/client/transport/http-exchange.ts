@@ -1,3 +1,4 @@
+import type { Signal } from './aborter.ts';
 import type { Dispatcher } from 'undici/index.js';
 import { joinBytes } from '../../../proto/bytes.ts';
 import type { Pool } from './pool.ts';
@@ -11,7 +12,7 @@ export interface HttpRequest {
   readonly isPoll?: boolean | undefined;
   /** How long the answer may take, in ms. The timer keeps the process alive. */
   readonly timeoutMs?: number;
-  readonly signal: AbortSignal | undefined;
+  readonly signal: Signal | undefined;
   /** Called when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
   /**
@@ -61,7 +62,7 @@ export function exchange(dispatcher: Pick<Pool, 'dispatch'>, request: HttpReques
 
 /** Collects the response to one HTTP request. Unlike undici's `request`, it can tell whether a failed one was sent. */
 class Exchange implements Dispatcher.DispatchHandler {
-  readonly #signal: AbortSignal | undefined;
+  readonly #signal: Signal | undefined;
   readonly #onSent: HttpRequest['onSent'];
   readonly #resolve: (answer: HttpAnswer) => void;
   readonly #reject: (error: ExchangeError) => void;

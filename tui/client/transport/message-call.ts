@@ -1,7 +1,7 @@
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { packedBatchType } from '../../../proto/packed-batch.ts';
-import type { Answer, CallOptions, RestCall } from './call.ts';
+import type { Answer, RestCall, OwnCallOptions } from './call.ts';
 import type { ExchangeError, HttpAnswer, HttpRequest } from './http-exchange.ts';
 import type { Pool } from './pool.ts';
 
@@ -9,7 +9,7 @@ import type { Pool } from './pool.ts';
 export type Group = { readonly queue: string } | { readonly subscription: string };
 
 /** A send, receive or settle. Its first try takes the node's socket if one is open. REST carries all other tries. */
-export interface MessageCall extends CallOptions, Pick<RestCall, 'repeatable' | 'waitMs' | 'place' | 'onSent'> {
+export interface MessageCall extends OwnCallOptions, Pick<RestCall, 'repeatable' | 'waitMs' | 'place' | 'onSent'> {
   /** `send` has a packed batch as its body. The answer to `receive` has raw payloads if it comes on the socket. */
   readonly kind: 'send' | 'sendJson' | 'receive' | 'receiveJson' | 'settle';
   readonly body: string | Uint8Array;

@@ -1,3 +1,5 @@
+import type { Signal } from './aborter.ts';
+
 /** The longest time that `setTimeout` takes, 24.8 days. It fires at once for a longer one. */
 const longestMs = 2 ** 31 - 1;
 
@@ -16,7 +18,7 @@ export function after(ms: number, action: () => void): () => void {
 }
 
 /** Waits for `ms`, however long that is. Rejects with the reason of `signal` when it fires first. */
-export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
+export function sleep(ms: number, signal?: Signal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) return reject(signal.reason);
     const cancel = after(ms, () => {
@@ -43,7 +45,7 @@ export function soon(action: () => void): void {
 export const nextTurn = (): Promise<void> => new Promise(soon);
 
 /** Settles as `promise` does, or rejects with the reason of the signal when that fires before. */
-export function unlessAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+export function unlessAborted<T>(promise: Promise<T>, signal: Signal): Promise<T> {
   return new Promise((resolve, reject) => {
     if (signal.aborted) reject(signal.reason);
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });

@@ -14,7 +14,6 @@ const {
   symlinkSync,
   writeFileSync,
 } = require('node:fs');
-const { runInNewContext } = require('node:vm');
 
 const isRuntimeOnly = existsSync('node_modules/.installed-runtime');
 const pbjsOptions =
@@ -76,13 +75,18 @@ function bundle() {
     run('deploy/build/bundle.cjs', []);
 }
 
-/** Copies the script of the page /docs, below its licence. Scalar's package has it only as a string in its source. */
+/**
+ * Copies the script of the page /docs, below its licence. Scalar's package has it only as a string in its source, and
+ * running that source would take 17 more packages.
+ */
 function copyScalar() {
   /** @param {string} file */
   const read = (file) => readFileSync(`node_modules/@scalar/fastify-api-reference/${file}`, 'utf8');
   const literal = read('dist/index.js').match(/^var standalone_default = ("[^\n]*");$/m)?.[1];
   if (literal === undefined) throw new Error('This version of Scalar keeps its script elsewhere. Adapt copyScalar.');
-  const script = `/*! Scalar API Reference\n\n${read('LICENSE')}*/\n${runInNewContext(literal)}`;
+  // The literal is JSON, except that it has raw control characters.
+  const json = literal.replace(/\p{Cc}/gu, (control) => JSON.stringify(control).slice(1, -1));
+  const script = `/*! Scalar API Reference\n\n${read('LICENSE')}*/\n${JSON.parse(json)}`;
   const file = 'dist/scalar.js';
   // A running node may be reading the file.
   if (!existsSync(file) || readFileSync(file, 'utf8') !== script) writeFileSync(file, script);

@@ -1,15 +1,16 @@
 #!/usr/bin/env node
 // The first file. It loads no package before Node's version is known, because native modules silently crash an old Node.
-const { isNewEnough } = await import('./commands/shell/second-node.ts');
+const { isNewEnough, lacksIcuData } = await import('./commands/shell/second-node.ts');
 
 // Before the branch, because an old Node stays in the process list as the parent of the newer one.
 const { hidePasswordArguments } = await import('./commands/storage/without-password.ts');
 hidePasswordArguments();
 
-if (isNewEnough) {
+const isService = process.argv[2] === 'serve';
+if (isNewEnough && (isService || !lacksIcuData)) {
   process.env.NODE_ENV ??= 'production'; // React's development build costs twice the CPU.
   // A service may have no home folder, and it starts too rarely to gain anything.
-  if (process.argv[2] !== 'serve') await import('./compile-cache.ts');
+  if (!isService) await import('./compile-cache.ts');
   const { loadBundle } = await import('./bundled-program.ts');
   const { main } = (await loadBundle()) ?? (await import('./run-cli.ts'));
   await main();

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { secondNode } from './commands/shell/second-node.ts';
+import { isNewEnough, secondNode } from './commands/shell/second-node.ts';
 
 const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2'] as const;
 
@@ -11,7 +11,9 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT', 'SIGUSR1', 'SIGUSR2']
 export function runWithNewerNode(): void {
   const node = process.env[secondNode] === undefined ? (findInstalledNode() ?? downloadNode()) : undefined;
   if (node === undefined) {
-    const problem = `Chasqui needs Node 24.7 or newer; this is ${process.versions.node}.`;
+    const problem = isNewEnough
+      ? 'Chasqui needs a Node with full ICU, which your system may offer as the package nodejs-full-i18n.'
+      : `Chasqui needs Node 24.7 or newer; this is ${process.versions.node}.`;
     process.stderr.write(`chasqui: ${problem} ${howToGetNode()} (failure)\n`);
     process.exitCode = 1;
     return;

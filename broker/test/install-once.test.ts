@@ -41,10 +41,10 @@ test('a Ctrl-C ends the installation at once, and does not begin it again', () =
   }));
 
 /** Runs the installation in an empty folder, on a machine that claims to have these properties of `process`. */
-function installOn(folder: string, machine: object, npm = 'process.exit(1)') {
+function installOn(folder: string, machine: object, npm = 'process.exit(1)', before = '') {
   copyFileSync('package-lock.json', join(folder, 'package-lock.json'));
   writeFileSync(join(folder, 'npm.cjs'), npm);
-  const program = `
+  const program = `${before};
     for (const [name, value] of Object.entries(${JSON.stringify(machine)})) Object.defineProperty(process, name, { value });
     require(${JSON.stringify(resolve('deploy/build/install-once.cjs'))});`;
   const env = { ...process.env, npm_execpath: join(folder, 'npm.cjs') };
@@ -59,6 +59,21 @@ test('Windows, and an old Node on a platform without a download, are refused fir
     assert.match(onOldNode.stderr, /^chasqui: Node 20.18.1 is too old, .*-arm: install Node 24.7 or newer.\n$/);
     assert.equal([onWindows.status, onOldNode.status], [1, 1]);
   }));
+
+test('a glibc that is too old for SQLite is named first', () =>
+  withTemporaryFolder(async (folder) => {
+    const report = `process.report.getReport = () => ({ header: { glibcVersionRuntime: '2.4' } })`;
+    const { stderr } = installOn(folder, {}, undefined, report);
+    assert.match(stderr, /^chasqui: SQLite needs glibc 2.34, and this system has 2.4: run the broker in the container/);
+  }));
+
+test('a command on a Node without ICU data looks for another Node, and says so if there is none', () => {
+  const smallIcu = `Object.defineProperty(process, 'config', { value: { variables: { icu_small: true } } });
+    Intl.Collator.supportedLocalesOf = () => []`;
+  const args = ['--import', `data:text/javascript,${encodeURIComponent(smallIcu)}`, 'dist/tui/main.js', '--version'];
+  const env = { ...process.env, CHASQUI_SECOND_NODE: '1' };
+  assert.match(spawnSync(process.execPath, args, { env, encoding: 'utf8' }).stderr, 'needs a Node with full ICU');
+});
 
 test('a download of Node with a wrong checksum is not unpacked', () =>
   withTemporaryFolder(async (folder) => {

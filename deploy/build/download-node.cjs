@@ -49,7 +49,7 @@ function checkLibatomic(node) {
 async function downloadForPackage(folder) {
   const machine = thisMachine();
   exitUnlessSupported(machine);
-  const problem = `Node ${process.versions.node} is too old.`;
+  const problem = `Node ${machine.node} ${machine.hasSmallIcu ? 'has only a small ICU' : 'is too old'}.`;
   console.error(`chasqui: ${problem} Downloading Node ${nodeVersion} into ${folder} (once) …`);
   const stop = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => stop.abort());

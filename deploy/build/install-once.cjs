@@ -6,7 +6,7 @@ const { existsSync, readFileSync, renameSync, rmSync, writeFileSync } = require(
 const { join } = require('node:path');
 const { checkLibatomic, downloadNode } = require('./download-node.cjs');
 const { installPackages, keepOnlyPlatform, linkNode, scalar } = require('./install-runtime.cjs');
-const { exitUnlessSupported, needsDownload, nodePackages, nodeVersion, thisMachine } = require('./platforms.cjs');
+const { exitUnlessSupported, needsDownload, nodePackages, nodeVersion, thisMachine, warnOfOldGlibc } = require('./platforms.cjs');
 const { runNpm, withRetry } = require('./run-npm.cjs');
 
 const fullStamp = 'node_modules/.installed-lock';
@@ -71,6 +71,7 @@ async function installRuntime() {
 
 async function main() {
   exitUnlessSupported(machine);
+  warnOfOldGlibc(machine);
   if (isCurrent(fullStamp)) return;
   const hasTestTools = existsSync('node_modules/@biomejs') && !existsSync(runtimeStamp);
   const mode = process.argv[2];

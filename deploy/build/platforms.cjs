@@ -30,6 +30,7 @@ const nodePackages = {
  * @typedef {object} Machine
  * @property {string} platform Such as `linux-x64`. A Linux without glibc is `linuxmusl-x64`.
  * @property {string} node The version of the Node that runs this script.
+ * @property {string | undefined} glibc The version of glibc, on a Linux that has it.
  * @property {boolean} hasSmallIcu Such a Node crashes in `Intl.Segmenter`, which the screen needs.
  */
 
@@ -38,14 +39,14 @@ function thisMachine() {
   const { header } = /** @type {{ header: { glibcVersionRuntime?: string } }} */ (process.report.getReport());
   const system = process.platform === 'linux' && !header.glibcVersionRuntime ? 'linuxmusl' : process.platform;
   const hasSmallIcu = Reflect.get(process.config.variables, 'icu_small') === true;
-  return { platform: `${system}-${process.arch}`, node: process.versions.node, hasSmallIcu };
+  return { platform: `${system}-${process.arch}`, node: process.versions.node, glibc: header.glibcVersionRuntime, hasSmallIcu };
 }
 
-/** @param {string} version */
-function isNewEnough(version) {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  return major > 24 || (major === 24 && minor >= 7);
-}
+/** @type {(version: string, oldest: string) => boolean} */
+const isAtLeast = (version, oldest) => version.localeCompare(oldest, 'en', { numeric: true }) >= 0;
+
+/** @param {string} node */
+const isNewEnough = (node) => isAtLeast(node, '24.7');
 
 /**
  * Whether the machine's own Node does not fit, and another can be downloaded.
@@ -69,4 +70,13 @@ function exitUnlessSupported({ platform, node }) {
   process.exit(1);
 }
 
-module.exports = { exitUnlessSupported, needsDownload, nodePackages, nodeVersion, thisMachine };
+/**
+ * Warns if SQLite's binary cannot load. The commands and the other stores work without it.
+ * @param {Machine} machine
+ */
+function warnOfOldGlibc({ glibc }) {
+  if (glibc === undefined || isAtLeast(glibc, '2.34')) return;
+  console.error(`chasqui: SQLite needs glibc 2.34, and this system has ${glibc}: run the broker in the container.`);
+}
+
+module.exports = { exitUnlessSupported, needsDownload, nodePackages, nodeVersion, thisMachine, warnOfOldGlibc };

@@ -1,34 +1,55 @@
 import { execFileSync } from 'node:child_process';
-import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { testUnless } from '../test/rig/test-unless.ts';
 
-/** Prints the growth that the collector is given while the heap is small, large, and small again. */
-const program = `
-  import { syncBuiltinESMExports } from 'node:module';
-  import v8 from 'node:v8';
-  let percent = 0;
-  v8.setFlagsFromString = (flag) => (percent = Number(/growing-percent=(\\d+)/.exec(flag)?.[1] ?? percent));
-  syncBuiltinESMExports();
-  const { tuneCollector } = await import(${JSON.stringify(import.meta.resolve('./tune-collector.js'))});
-  const collect = async () => {
-    for (let round = 0; round < 5; round++) await gc({ type: 'major', execution: 'async' });
-    return percent;
-  };
-  tuneCollector({ cluster: {} });
-  const seen = [await collect()];
-  globalThis.kept = Array.from({ length: 120 }, () => new Array(128 * 1024).fill(1));
-  seen.push(await collect());
-  globalThis.kept = undefined;
-  console.log(JSON.stringify([...seen, await collect()]));
-`;
+const test = testUnless(Number.parseInt(process.versions.v8, 10) < 14 ? 'the flags need V8 14' : undefined);
 
-function growthWith(heapMegabytes: number): number[] {
-  const flags = ['--expose-gc', `--max-old-space-size=${heapMegabytes}`, '--input-type=module'];
-  return JSON.parse(execFileSync(process.execPath, [...flags, '-e', program], { encoding: 'utf8' }));
+/** Runs a program in a new process, and returns the number that it prints. `fill` takes mebibytes of heap. */
+function numberFrom(program: string, ...flags: string[]): number {
+  const start = `
+    import { GCProfiler, getHeapStatistics } from 'node:v8';
+    import { tuneCollector } from ${JSON.stringify(import.meta.resolve('./tune-collector.js'))};
+    const fill = (length) => Array.from({ length }, () => new Array(128 * 1024).fill(1));`;
+  const args = [...flags, '--input-type=module', '-e', start + program];
+  return Number(execFileSync(process.execPath, args, { encoding: 'utf8', env: { ...process.env, FORCE_COLOR: '0' } }));
 }
 
-test('only a small heap may grow fourfold between collections', () => assert.equal(growthWith(2_048), [300, 0, 300]));
+/** Counts the full collections while 600 payloads of a mebibyte pass a node whose heap grew to `live` mebibytes. */
+function collectionsWith({ live, limit }: { live: number; limit: number }): number {
+  const program = `
+    tuneCollector({ cluster: {} });
+    globalThis.kept = fill(${live});
+    for (let round = 0; round < 3; round++) await gc({ type: 'major', execution: 'async' });
+    const profiler = new GCProfiler();
+    profiler.start();
+    const inFlight = [];
+    for (let sent = 0; sent < 600; sent++) {
+      inFlight[sent % 16] = Buffer.allocUnsafeSlow(2 ** 20);
+      if (sent % 4 === 0) await gc({ type: 'minor', execution: 'async' });
+    }
+    console.log(profiler.stop().statistics.filter(({ gcType }) => gcType === 'MarkSweepCompact').length);`;
+  return numberFrom(program, '--expose-gc', `--max-old-space-size=${limit}`);
+}
 
-test('a node with little memory keeps the growth that V8 chooses', () => assert.equal(growthWith(512), [0, 0, 0]));
+test('large payloads cause few full collections in a small heap', () => {
+  // There are 4 with both flags, and at least 8 if V8 ignores one.
+  const collections = collectionsWith({ live: 40, limit: 2_048 });
+  assert.ok(collections <= 6, `${collections} collections`);
+});
+
+test('a large heap, and a node with little memory, do not grow fourfold between collections', () => {
+  assert.ok(collectionsWith({ live: 120, limit: 2_048 }) > 2);
+  assert.ok(collectionsWith({ live: 40, limit: 512 }) > 6);
+});
+
+test('a single node returns the memory that its start has left in the heap', () => {
+  const freed = numberFrom(`
+    globalThis.kept = fill(30);
+    globalThis.kept = undefined;
+    const before = getHeapStatistics().total_physical_size;
+    tuneCollector({});
+    console.log((before - getHeapStatistics().total_physical_size) / 2 ** 20);`);
+  assert.ok(freed > 25, `${freed} MiB`);
+});
 
 test.run();

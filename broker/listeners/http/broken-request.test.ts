@@ -36,6 +36,13 @@ test('an oversized or malformed request gets an error, also on a reused connecti
     assert.match(await exchange(url, good, 'what?\r\n\r\n'), 'This is not an HTTP/1.1 request.');
   }));
 
+test('a malformed request does not corrupt an answer that has begun', () =>
+  withHttpEdge({}, async ({ app }) => {
+    const url = await app.listen({ host: '127.0.0.1', port: 0 });
+    app.server.removeAllListeners('request').on('request', (_request, response) => response.write('begun'));
+    assert.match(await exchange(url, good, 'what?\r\n\r\n'), /^HTTP\/1\.1 200 .*begun\r\n$/s);
+  }));
+
 test('a request with too many headers is refused before anything is done, and one with many is not', () =>
   withHttpEdge({}, async ({ app }) => {
     const url = await app.listen({ host: '127.0.0.1', port: 0 });

@@ -199,7 +199,7 @@ const socketFailures: Readonly<Record<string, CallFailure>> = {
  */
 export function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket): void {
   const isClosed = error.code === 'ECONNRESET' || !socket.writable;
-  if (isClosed || isUnused(socket) || isAnswering(socket) || isHandshaking(socket)) {
+  if (isClosed || isUnused(socket) || isAnswering(socket)) {
     socket.destroy();
     return;
   }
@@ -223,14 +223,9 @@ export function answerBrokenRequest(error: NodeJS.ErrnoException, socket: Socket
 
 /**
  * Whether a client has sent nothing on this socket yet. Such a socket must get no error response: a browser or proxy
- * that connected in advance would take it for the answer to its first request.
+ * that connected in advance would take it for the answer to its first request. The bytes of a TLS handshake do not count.
  */
 const isUnused = ({ bytesRead }: Socket): boolean => bytesRead === 0;
-
-/** Whether the TLS handshake is unfinished. A write would wait for it for ever and keep the connection open. */
-function isHandshaking(socket: Socket): boolean {
-  return (socket as { readonly secureConnecting?: boolean }).secureConnecting === true;
-}
 
 /** Whether a response has begun, so that a second one would corrupt it. Node checks the same internal field. */
 function isAnswering(socket: Socket): boolean {

@@ -6,7 +6,14 @@ const { existsSync, readFileSync, renameSync, rmSync, writeFileSync } = require(
 const { join } = require('node:path');
 const { checkLibatomic, downloadNode } = require('./download-node.cjs');
 const { installPackages, keepOnlyPlatform, linkNode, scalar } = require('./install-runtime.cjs');
-const { exitUnlessSupported, needsDownload, nodePackages, nodeVersion, thisMachine, warnOfOldGlibc } = require('./platforms.cjs');
+const {
+  exitUnlessSupported,
+  needsDownload,
+  nodePackages,
+  nodeVersion,
+  thisMachine,
+  warnOfOldGlibc,
+} = require('./platforms.cjs');
 const { runNpm, withRetry } = require('./run-npm.cjs');
 
 const fullStamp = 'node_modules/.installed-lock';

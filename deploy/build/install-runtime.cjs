@@ -1,4 +1,6 @@
 // Installs only the files that a running broker needs: for `npm start`, and for the archives of `npm run release`.
+// npm installs them into a folder of this script's own, from a reduced copy of the lock file. On its own, npm would
+// download 100 MB instead of 40, and leave 190 MB instead of 105.
 const { execFileSync } = require('node:child_process');
 const { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } = require('node:fs');
 const { join } = require('node:path');

@@ -39,7 +39,12 @@ function thisMachine() {
   const { header } = /** @type {{ header: { glibcVersionRuntime?: string } }} */ (process.report.getReport());
   const system = process.platform === 'linux' && !header.glibcVersionRuntime ? 'linuxmusl' : process.platform;
   const hasSmallIcu = Reflect.get(process.config.variables, 'icu_small') === true;
-  return { platform: `${system}-${process.arch}`, node: process.versions.node, glibc: header.glibcVersionRuntime, hasSmallIcu };
+  return {
+    platform: `${system}-${process.arch}`,
+    node: process.versions.node,
+    glibc: header.glibcVersionRuntime,
+    hasSmallIcu,
+  };
 }
 
 /** @type {(version: string, oldest: string) => boolean} */

@@ -38,13 +38,14 @@ async function startClone(name: string, PATH: string): Promise<string> {
   return cwd;
 }
 
-test('npm start in a fresh clone installs little, reports its steps and delivers a message', async () => {
+test('npm start in a fresh clone installs little, reports its steps and delivers a message, and npm pack works after it', async () => {
   const cwd = await startClone('clone', userEnv.PATH!);
   const mebibytes = Number.parseInt(await run(['du', '-sm', 'node_modules'], { cwd }), 10);
   assert.ok(mebibytes <= mebibytesMax, `node_modules has ${mebibytes} MiB`);
-  if (!isFullMatrix) return;
-  await run(['npm', 'run', 'release', '--', 'client'], { cwd });
+  if (isFullMatrix) await run(['npm', 'run', 'release', '--', 'client'], { cwd });
   assert.match(await run(['npm', 'pack', '--silent'], { cwd }), /chasqui-.*\.tgz/);
+  assert.match(await run(['./chasqui', '--version'], { cwd }), /^\d/, 'the clone still works');
+  if (!isFullMatrix) return;
   assert.match(await run(['npm', 'test', '--', 'install-once'], { cwd }), / 0 failed/);
   await run(['npm', 'run', 'prestart'], { cwd });
   assert.ok(existsSync(join(cwd, 'node_modules/uvu')), 'a later start keeps the tools for tests');

@@ -1,7 +1,7 @@
-import type { Signal } from '../transport/aborter.ts';
 import type { Settled } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
+import type { Signal } from '../transport/aborter.ts';
 import { Fetcher, type FetcherOptions } from './fetcher.ts';
 import { ReceivedMessage } from './received-message.ts';
 import type { Settlement, Settler } from './settler.ts';

@@ -19,8 +19,8 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
+import type { CallOptions, OwnCallOptions, RestCall } from '../transport/call.ts';
 import type { MessageCall } from '../transport/message-call.ts';
-import type { RestCall, CallOptions, OwnCallOptions } from '../transport/call.ts';
 
 export interface SearchOptions extends CallOptions {
   /** State of the messages to search. Default: ready. */

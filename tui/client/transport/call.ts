@@ -1,5 +1,5 @@
-import type { Signal } from './aborter.ts';
 import { callOptions } from '../known-options.ts';
+import type { Signal } from './aborter.ts';
 import type { Place } from './leaders.ts';
 
 export interface CallOptions {

@@ -1,6 +1,6 @@
-import type { Signal } from './aborter.ts';
 import type { Dispatcher } from 'undici/index.js';
 import { joinBytes } from '../../../proto/bytes.ts';
+import type { Signal } from './aborter.ts';
 import type { Pool } from './pool.ts';
 import { after } from './timers.ts';
 

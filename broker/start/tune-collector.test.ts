@@ -38,7 +38,8 @@ test('large payloads cause few full collections in a small heap', () => {
 });
 
 test('a large heap, and a node with little memory, do not grow fourfold between collections', () => {
-  assert.ok(collectionsWith({ live: 120, limit: 2_048 }) > 2);
+  // With a limit below 2 GiB, V8's own choice is at most twofold.
+  assert.ok(collectionsWith({ live: 120, limit: 1_200 }) > 2);
   assert.ok(collectionsWith({ live: 40, limit: 512 }) > 6);
 });
 

@@ -58,7 +58,7 @@ export const nodeMetricTable = {
   },
   chasqui_webhooks: {
     type: 'gauge',
-    help: 'Webhooks that this node pushes, by state: working, down (the target fails) or stopped (the owner may not receive).',
+    help: 'Webhooks that this node pushes, by state: working, down (the target fails) or stopped (the owner has no right to receive).',
     labels: ['state'],
   },
   chasqui_webhook_requests_total: {

@@ -100,7 +100,7 @@ export class Topics extends RestCalls {
 
   /**
    * Says who would get a message to an address, and who would not and why. Publishes nothing.
-   * @throws ChasquiError `invalid_address`, `forbidden` if you may not see the topic.
+   * @throws ChasquiError `invalid_address`, `forbidden` if you have no right to see the topic.
    */
   explain(query: ExplainQuery, options: CallOptions = {}): Promise<RouteExplanation> {
     return this.calls.ask({ ...options, method: 'GET', path: topicPaths.explain, query, repeatable: true });

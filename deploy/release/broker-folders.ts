@@ -28,7 +28,7 @@ const copiedFiles = [
   'deploy/*.{md,service,env,sh,cfg,json,yaml}',
 ];
 const sourceFiles = '{broker,migrations,proto,storage-adapters,tui}/**/*.{ts,tsx}';
-const notShipped = /\.test\.|\.d\.ts$|\/(?:test|bench|conformance)\/|^tui\/(?:pictures|reference)\//;
+const notShipped = /\.test\.|\.d\.ts$|\/(?:test|bench|conformance|statements)\/|^tui\/(?:pictures|reference)\//;
 
 /** Builds the folder `chasqui` for each platform once. It has the layout of a clone, so the systemd unit fits both. */
 export class BrokerFolders {

@@ -17,7 +17,7 @@ export interface Release {
 
 /** Unpacks the compiled package of a commit, once. */
 export function unpackRelease(commit: keyof typeof featureLevels): Release {
-  // Inside `node_modules`, its programs find the packages that they import.
+  // Inside `node_modules`, its programs find the packages that they import. `prom-client` is a devDependency only for them.
   const unpacked = `node_modules/.release-${commit}`;
   if (!existsSync(unpacked)) {
     const folder = mkdtempSync(`${unpacked}-`);

@@ -217,7 +217,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'access: every user can read a private queue',
     find: "who === 'everyone' && !thing.options.private",
-    replace: "who === 'everyone' && (!thing.options.private || accessTable[action].right === 'consume')",
+    replace:
+      "who === 'everyone' && (!thing.options.private || (accessTable[action] as AccessRule).right === 'consume')",
     killer: { simulator: 'cluster' },
   },
   {

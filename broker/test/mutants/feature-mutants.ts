@@ -181,10 +181,10 @@ export const featureMutants: readonly Mutant[] = [
     killer: { test: 'random-histories.long' },
   },
   {
-    name: 'rights: a feed shows the addresses of others',
+    name: 'rights: a feed shows the messages of a deleted private topic',
     find: 'page.entries = entries.filter(visibleTo(directory, actor, feed.subject));',
     replace: 'page.entries = entries;',
-    killer: { test: 'random-histories.long' },
+    killer: { test: 'address-grants.test' },
   },
   {
     name: 'rights: one allowed message lets the rest of its run through',

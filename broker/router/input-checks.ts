@@ -390,7 +390,8 @@ export function payloadFault(payload: Uint8Array, contentType: string): Fault {
 
 function isJsonText(bytes: Buffer): boolean {
   try {
-    JSON.parse(bytes.toString());
+    // The syntax of JSON is ASCII, so the faster decoding as Latin-1 gives the same verdict.
+    JSON.parse(bytes.toString('latin1'));
     return isUtf8(bytes);
   } catch {
     return false;

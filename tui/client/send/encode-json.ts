@@ -32,7 +32,7 @@ export function encodeJson(value: unknown, path = ''): string {
   }
   if (json === undefined) throw wrongField(path, 'is not a JSON value nor bytes');
   if (json === '{}' && isErrorOrPattern(value)) throw arrivesEmpty(path, value);
-  return json.includes('{}') ? encodeHiddenContent(value, path) : json;
+  return typeof value !== 'string' && json.includes('{}') ? encodeHiddenContent(value, path) : json;
 }
 
 /** Returns the error for one wrong field of a request; `path` is a JSON pointer. */

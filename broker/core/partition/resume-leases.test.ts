@@ -55,6 +55,16 @@ for (const [state, retryDelayMs] of [
   });
 }
 
+test('a late ack is stale if its token is of an earlier message with the same offset, epoch and attempt', () => {
+  const { leader, grants } = expired();
+  const fromBeforeRestore = grants.map((one) => ({
+    ...one,
+    lease: { ...one.lease, nonce: one.lease.nonce + 2 ** 20 },
+  }));
+  assert.is(late(leader, fromBeforeRestore), 'stale_lease');
+  assert.is(late(leader, grants), 'acked');
+});
+
 test('only acks and extensions can be late', () => {
   const { leader, grants } = expired();
   for (const action of [nack, release, { kind: 'reject', reason: '' } as const]) {

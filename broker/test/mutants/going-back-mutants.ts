@@ -26,7 +26,7 @@ export const goingBackMutants: readonly Mutant[] = [
     name: 'going back: an old handle deletes a new message whose lease ran out',
     find: 'isSameLease(expired.lease, claim)',
     replace: 'expired.lease.leaderEpoch === claim.leaderEpoch',
-    killer: { seams: 'repeated epoch' },
+    killer: { test: 'resume-leases' },
   },
   {
     name: 'going back: a waiting sender gets the result of a new message',

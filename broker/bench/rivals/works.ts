@@ -99,7 +99,7 @@ export const works: readonly Work[] = [
   {
     title: '50 jobs at a time, prefetch 250',
     needs: 'work',
-    aims: { RabbitMQ: 1 },
+    aims: { RabbitMQ: 1.2 },
     run: jobs({ concurrency: 50, prefetch: 250 }, 15_000),
   },
   { title: 'one send', isTimed: true, aims: { RabbitMQ: 1 }, run: sends(1) },

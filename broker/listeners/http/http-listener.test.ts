@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { withClock } from '../../../tui/client/test/with-clock.ts';
 import type { Delivery, SettleRequest } from '../../router/messages/message-types.ts';
 import { unheardMetrics } from '../../test/rig/unheard-metrics.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
@@ -175,14 +176,17 @@ test('a call on an idle connection of a closing listener is refused cleanly', ()
     await withSocket(listener.address, async (socket) => {
       socket.write(request('GET', '/healthz'));
       await once(socket, 'data');
-      const closed = listener.close(1000);
-      // Let all work finish that does not wait for a timer.
-      for (let turn = 0; turn < 50; turn++) await new Promise((resolve) => setImmediate(resolve));
-      socket.write(request('GET', '/v1/me'));
-      const text = await readToEnd(socket);
-      assert.match(text, /^HTTP\/1\.1 503 /);
-      assert.match(text, /"code":"shutting_down"/);
-      await closed;
+      await withClock(async (pass) => {
+        const closed = listener.close(1000);
+        // Let all work finish that does not wait for a timer.
+        for (let turn = 0; turn < 50; turn++) await new Promise((resolve) => setImmediate(resolve));
+        socket.write(request('GET', '/v1/me'));
+        const text = await readToEnd(socket);
+        assert.match(text, /^HTTP\/1\.1 503 /);
+        assert.match(text, /"code":"shutting_down"/);
+        await pass(1000);
+        await closed;
+      });
     });
   }));
 

@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import type { EventEmitter } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
@@ -43,7 +42,7 @@ export function addLifecycle(app: FastifyInstance, waiting: WaitingCalls, afterL
   });
   app.addHook('preClose', async () => {
     waiting.endAll();
-    if ((await connectionsOf(app)) > 0) await sleep(lingerMs);
+    if ((await connectionsOf(app)) > 0) await new Promise((resolve) => setTimeout(resolve, lingerMs));
     afterLinger();
   });
 }

@@ -363,7 +363,7 @@ test('leases of prefetched messages are extended, and a message whose lease is l
       'the others are extended',
       () => last === n + 1 || queue.leases('extend').includes(`lease-${n + 1}`),
     );
-    await waitUntil('the lost one was asked for', () => queue.refused.has(`lease-${last}`));
+    await waitUntil('the lost one is refused', () => queue.refused.has(`lease-${last}`));
     assert.not(queue.leases('extend').includes(first.lease));
     await first.ack();
     const rest: unknown[] = [];

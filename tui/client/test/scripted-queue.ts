@@ -20,7 +20,7 @@ export class ScriptedQueue {
   readonly received: Record<string, unknown>[] = [];
   /** Leases that have ended. */
   readonly stale = new Set<string>();
-  /** Stale leases that the client tried to settle. */
+  /** Stale leases that were refused for the last time: even the client's late try has failed. */
   readonly refused = new Set<string>();
   readonly attempts = new Map<unknown, number>();
   /** Payloads that are to be handled alone. */
@@ -90,7 +90,7 @@ export class ScriptedQueue {
     const results = (Object.keys(outcomes) as (keyof typeof outcomes)[]).flatMap((kind) =>
       (body[kind] ?? []).map((one: string | Omit<SettledLease, 'kind'>) => {
         const fields: Omit<SettledLease, 'kind'> = typeof one === 'string' ? { lease: one } : one;
-        if (this.stale.has(fields.lease)) this.refused.add(fields.lease);
+        if (this.stale.has(fields.lease) && body.late) this.refused.add(fields.lease);
         if (this.stale.has(fields.lease)) return { lease: fields.lease, error: { code: 'stale_lease' } };
         this.settled.push({ kind, ...fields });
         if (kind === 'release') released.push(this.#payloads.get(fields.lease));

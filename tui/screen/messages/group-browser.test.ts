@@ -122,7 +122,10 @@ test('a message that a consumer takes stays readable, and no key acts on it or o
 
 test('scrolling loads more messages, and the node searches all of them', () =>
   withQueue(orders(300), async (ui) => {
-    await ui.press('<tab>G');
+    await ui.press('<tab>');
+    // On a busy machine the first request can time out, and G would then find an empty list.
+    await ui.until(/ 1 of 300 /);
+    await ui.press('G');
     await ui.until(/ 300 of 300 /);
     assert.match(await ui.press('/key:customer-2 129<enter>'), /1290 +Alan.* 1 of 4 /s);
     assert.match(await ui.press('/nowhere<enter>'), 'No message matches the filter.');

@@ -43,7 +43,11 @@ test('a subscription delivers like a queue, and the life of its message names ev
 test('a topic lists its subscription also behind 500 others', () =>
   withScreen({ view: 'users', given }, async (ui, client) => {
     await client.topics.create({ name: 'zoo' });
-    await Promise.all(Array.from({ length: 500 }, (_, n) => client.subscriptions.put(`a${n}`, { filter: 'zoo/#' })));
+    // With 500 calls at once, the last would time out on a busy machine.
+    for (let first = 0; first < 500; first += 25) {
+      const names = Array.from({ length: 25 }, (_, n) => `a${first + n}`);
+      await Promise.all(names.map((name) => client.subscriptions.put(name, { filter: 'zoo/#' })));
+    }
     assert.match(await ui.press('2'), /billing +shop\/# +150/);
   }));
 

@@ -90,8 +90,7 @@ export class ScriptedQueue {
     const results = (Object.keys(outcomes) as (keyof typeof outcomes)[]).flatMap((kind) =>
       (body[kind] ?? []).map((one: string | Omit<SettledLease, 'kind'>) => {
         const fields: Omit<SettledLease, 'kind'> = typeof one === 'string' ? { lease: one } : one;
-        if (this.stale.has(fields.lease) && body.late) this.refused.add(fields.lease);
-        if (this.stale.has(fields.lease)) return { lease: fields.lease, error: { code: 'stale_lease' } };
+        if (this.stale.has(fields.lease)) return this.#refuse(fields.lease, body.late);
         this.settled.push({ kind, ...fields });
         if (kind === 'release') released.push(this.#payloads.get(fields.lease));
         const leaseUntil =
@@ -101,5 +100,10 @@ export class ScriptedQueue {
     );
     this.#ready.unshift(...released);
     return { body: { results } };
+  }
+
+  #refuse(lease: string, late: boolean | undefined) {
+    if (late) this.refused.add(lease);
+    return { lease, error: { code: 'stale_lease' } };
   }
 }

@@ -55,14 +55,14 @@ for (const [state, retryDelayMs] of [
   });
 }
 
-test('a late ack is stale if its token is of an earlier message with the same offset, epoch and attempt', () => {
+test('a late ack changes nothing if its token is of an earlier message with the same offset, epoch and attempt', () => {
   const { leader, grants } = expired();
   const fromBeforeRestore = grants.map((one) => ({
     ...one,
     lease: { ...one.lease, nonce: one.lease.nonce + 2 ** 20 },
   }));
   assert.is(late(leader, fromBeforeRestore), 'stale_lease');
-  assert.is(late(leader, grants), 'acked');
+  assert.is(leader.receive(9)[0]?.lease.attempt, 2, 'the new message is ready, and its first attempt still counts');
 });
 
 test('only acks and extensions can be late', () => {

@@ -23,7 +23,7 @@ export const goingBackMutants: readonly Mutant[] = [
     killer: { seams: 'repeated epoch' },
   },
   {
-    name: 'going back: an old handle deletes a new message whose lease ran out',
+    name: 'going back: an old handle resumes the expired lease of a new message',
     find: 'isSameLease(expired.lease, claim)',
     replace: 'expired.lease.leaderEpoch === claim.leaderEpoch',
     killer: { test: 'resume-leases' },

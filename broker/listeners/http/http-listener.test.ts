@@ -1,4 +1,5 @@
 import { once } from 'node:events';
+import { syncBuiltinESMExports } from 'node:module';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -177,6 +178,8 @@ test('a call on an idle connection of a closing listener is refused cleanly', ()
       socket.write(request('GET', '/healthz'));
       await once(socket, 'data');
       await withClock(async (pass) => {
+        // This also stops the timers that modules have imported, and so keeps the idle connection open.
+        syncBuiltinESMExports();
         const closed = listener.close(1000);
         // Let all work finish that does not wait for a timer.
         for (let turn = 0; turn < 50; turn++) await new Promise((resolve) => setImmediate(resolve));
@@ -186,7 +189,18 @@ test('a call on an idle connection of a closing listener is refused cleanly', ()
         assert.match(text, /"code":"shutting_down"/);
         await pass(1000);
         await closed;
-      });
+      }).finally(syncBuiltinESMExports);
+    });
+  }));
+
+test('a listener with an idle connection closes although the global timers stand still', () =>
+  withListener({}, async (listener) => {
+    await withSocket(listener.address, async (socket) => {
+      socket.write(request('GET', '/healthz'));
+      await once(socket, 'data');
+      const ended = readToEnd(socket);
+      await withClock(() => listener.close(1000));
+      assert.is(await ended, '');
     });
   }));
 

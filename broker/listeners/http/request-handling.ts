@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { EventEmitter } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
@@ -42,7 +43,8 @@ export function addLifecycle(app: FastifyInstance, waiting: WaitingCalls, afterL
   });
   app.addHook('preClose', async () => {
     waiting.endAll();
-    if ((await connectionsOf(app)) > 0) await new Promise((resolve) => setTimeout(resolve, lingerMs));
+    // Not the global timer: a node must also close in a test that has fake timers.
+    if ((await connectionsOf(app)) > 0) await sleep(lingerMs);
     afterLinger();
   });
 }

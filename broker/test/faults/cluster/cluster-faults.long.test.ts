@@ -3,6 +3,7 @@ import { missingPackage, testUnless } from '../../rig/test-unless.ts';
 import { mariadbPackages } from '../../rig/with-mysql.ts';
 import { postgresPackages } from '../../rig/with-postgres.ts';
 import { zookeeperPackages } from '../../rig/with-zookeeper.ts';
+import { checkOrder } from './check-order.ts';
 import { runClusterFaults } from './cluster-faults.ts';
 import { describeReport } from './cluster-report.ts';
 import { databaseKilled } from './database-faults.ts';
@@ -23,6 +24,8 @@ test('with a node on each kind of store, killed and paused leaders and databases
     databases: true,
     sharesMachine: true,
     plan: { faults },
+    // More than is asserted below: a receive that fails later takes some messages out of the judgement.
+    isEnough: (history) => history.deliveries.length > 500 && checkOrder(history).judged > 150,
     tell: (text) => told.push(text),
   });
   for (const line of describeReport(report)) console.log(line);

@@ -2,7 +2,7 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Release } from '../../compat/releases.ts';
 import { type SendFigures, slownessOf } from '../../rig/neighbour.ts';
-import { longPatienceMs } from '../../rig/wait-until.ts';
+import { longPatienceMs, slowly, waitUntil } from '../../rig/wait-until.ts';
 import { Random } from '../../simulation/random.ts';
 import type { Anomaly } from './anomaly.ts';
 import { checkHistory } from './check-history.ts';
@@ -32,6 +32,8 @@ export interface FaultSettings {
   readonly release?: Release;
   /** The faults to inject: a fixed sequence, or random ones for `stormMs`. With `apart`, they never overlap. */
   readonly plan: { readonly stormMs: number; readonly apart: boolean } | { readonly faults: readonly Fault[] };
+  /** Keeps the clients at work after the faults until this is true, because a busy machine does less in the same time. */
+  readonly isEnough?: (history: History) => boolean;
   /** Receives progress lines during the test. */
   readonly tell?: (text: string) => void;
 }
@@ -119,7 +121,7 @@ interface Weathered {
 
 async function weather(
   cluster: FaultCluster,
-  { seed, plan, mqtt, release, sharesMachine }: FaultSettings,
+  { seed, plan, mqtt, release, sharesMachine, isEnough = () => true }: FaultSettings,
   tell: (text: string) => void,
 ): Promise<Weathered> {
   const random = new Random(seed);
@@ -155,6 +157,7 @@ async function weather(
     .catch((error: Error) => healing.push({ kind: 'unhealed' as const, text: error.message }));
   const tookMs = performance.now() - healingAt;
   tell(`healed ${Math.round(tookMs)} ms after the last fault`);
+  if (healing.length === 0) await waitUntil('the clients have done enough', () => isEnough(workload.history), slowly);
   const neighbour = sharesMachine ? undefined : await measureNeighbour(cluster.client);
   const slow = neighbour && slownessOf(neighbour);
   if (slow !== undefined) healing.push({ kind: 'slow', text: slow });

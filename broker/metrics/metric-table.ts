@@ -97,7 +97,10 @@ export const nodeMetricTable = {
   chasqui_journal_bytes_total: { type: 'counter', help: 'Bytes of log entries submitted to the store.' },
   chasqui_journal_waiting_bytes: { type: 'gauge', help: 'Bytes of log entries that are not on disk yet.' },
   chasqui_storage_bytes: { type: 'gauge', help: 'Size of the store.' },
-  chasqui_storage_free_bytes: { type: 'gauge', help: 'Free space in the store, if known.' },
+  chasqui_storage_free_bytes: {
+    type: 'gauge',
+    help: 'Free space in the store. Left out for a database server, which does not report it.',
+  },
   chasqui_http_request_seconds: {
     type: 'histogram',
     help: 'Request duration until the response was written. It includes the wait of long-polls, and the calls on the socket of the SDK.',

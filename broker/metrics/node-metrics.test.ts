@@ -82,4 +82,11 @@ test('the dashboard and the alerts use only metrics that exist', () => {
   assert.is(JSON.parse(readFileSync('deploy/grafana.json', 'utf8')).title, 'Chasqui');
 });
 
+test('a store that cannot tell its free space has no such series', () =>
+  withNode({ store: 'memory:' }, async ({ address }) => {
+    const found = await scrape(address);
+    assert.is(found.get('chasqui_ready'), 1);
+    assert.not(found.has('chasqui_storage_free_bytes'));
+  }));
+
 test.run();

@@ -30,6 +30,8 @@ function createMetrics<T extends Table>(table: T, registry: Prometheus.Registry)
       type === 'histogram'
         ? new Histogram(name, metric)
         : new metricClasses[type]({ name, help, labelNames, registers: [] });
+    // The library starts a gauge without labels at 0, which would show an unknown value as zero.
+    if (type === 'gauge') (created as Gauge).remove({});
     registry.registerMetric(created as Counter);
     return [name, created];
   });
@@ -125,17 +127,17 @@ export class NodeMetrics {
     setByLabel(metrics.chasqui_schedule_runs_skipped_total, 'reason', figures.scheduleRuns.skipped);
     setByLabel(metrics.chasqui_webhooks, 'state', this.webhooks?.states ?? {});
     setByLabel(metrics.chasqui_webhook_requests_total, 'outcome', this.webhooks?.requests ?? {});
-    const { connections = 0, max = 0, waiting = 0 } = this.webhooks?.load ?? {};
-    metrics.chasqui_webhook_connections.set(connections);
-    metrics.chasqui_webhook_connections_max.set(max);
-    metrics.chasqui_webhooks_waiting.set(waiting);
+    setIfKnown(metrics.chasqui_webhook_connections, this.webhooks?.load.connections);
+    setIfKnown(metrics.chasqui_webhook_connections_max, this.webhooks?.load.max);
+    setIfKnown(metrics.chasqui_webhooks_waiting, this.webhooks?.load.waiting);
     const { packedBytes, ...entries } = figures.fold;
     setByLabel(metrics.chasqui_fold_entries, 'kind', entries);
     metrics.chasqui_fold_bytes.set(packedBytes);
     setTotal(metrics.chasqui_journal_bytes_total, journal.handedInBytes);
     metrics.chasqui_journal_waiting_bytes.set(journal.inFlightBytes);
-    metrics.chasqui_storage_bytes.set(storage.bytes);
-    if (storage.freeBytes !== undefined) metrics.chasqui_storage_free_bytes.set(storage.freeBytes);
+    // The size is 0 until the store has been measured.
+    setIfKnown(metrics.chasqui_storage_bytes, storage.bytes || undefined);
+    setIfKnown(metrics.chasqui_storage_free_bytes, storage.freeBytes);
   }
 
   #updateMqtt({ sessionDrops }: NodeFigures): void {
@@ -175,6 +177,12 @@ export class NodeMetrics {
     }
     this.#delay.reset();
   }
+}
+
+/** Sets a gauge, or leaves it out of the page while its value is unknown. */
+function setIfKnown(gauge: Gauge, value: number | undefined): void {
+  if (value === undefined) gauge.remove({});
+  else gauge.set(value);
 }
 
 /** Sets a counter to a total that is counted elsewhere. */

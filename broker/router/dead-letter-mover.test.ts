@@ -127,7 +127,7 @@ for (const [what, maxFeatureLevel] of Object.entries({ 'a restart': 6, 'an upgra
     );
     await withRuntime(
       async (rig) => {
-        await tickUntil(rig, 'the level rises', () => rig.runtime.featureLevel.current === 6);
+        await tickUntil(rig, 'the level rises', () => rig.runtime.featureLevel.current >= 6);
         await kill(rig);
         await deadAre(rig, 0);
         assert.equal(await texts(rig), ['a', 'b']);

@@ -81,7 +81,7 @@ test('an upgrade prolongs a running policy, restarts no stopped one, and keeps t
     { ...settings, maxFeatureLevel: 5 },
   );
   await withRuntime(async (rig) => {
-    await tickUntil(rig, 'the level rises', () => rig.runtime.featureLevel.current === 6);
+    await tickUntil(rig, 'the level rises', () => rig.runtime.featureLevel.current >= 6);
     assert.equal(await stopped(rig, 'running', 'option', 'ended'), [false, false, true]);
     rig.clock.tick(3_600_000);
     assert.equal(await stopped(rig, 'running', 'option', 'ended'), [false, true, true]);

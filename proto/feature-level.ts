@@ -1,6 +1,6 @@
 import { everyUser, isAddressPattern } from './address-pattern.ts';
 import { limits } from './limits.ts';
-import type { IEntry, IGroupOptions } from './log-messages.ts';
+import type { IEntry } from './log-messages.ts';
 import { wrappedHashPrefix } from './mosquitto-hash.ts';
 import type { OptionTable } from './option-spec.ts';
 import { groupOptions, topicOptions } from './options.ts';
@@ -11,7 +11,7 @@ import { hasFreePeriod } from './typed-rate.ts';
  * a level is written before the cluster is at that level: an older node would stop at a new kind, or drop a new field.
  * Raise this number when a release adds a kind or a field, and describe the level in `docs/install.md#feature-levels`.
  */
-export const supportedFeatureLevel = 6;
+export const supportedFeatureLevel = 7;
 
 /** The feature level that MQTT needs. It adds retained messages, automatic topics and client sessions. */
 export const mqttFeatureLevel = 3;
@@ -60,56 +60,66 @@ export function payloadBytesMaxAt(level: number): number {
   return level >= 6 ? limits.payloadBytesMax : limits.earlierPayloadBytesMax;
 }
 
-/** The log format version assumed for nodes and stores that are too old to report one. */
+/** The feature level assumed for nodes and stores that are too old to report one. */
 export const firstFeatureLevel = 1;
 
-/** The log format version that the cluster must have enabled before this entry may enter its catalog. */
+interface LevelRule {
+  readonly level: number;
+  /** Returns a truthy value if the entry has a field of this level. */
+  readonly applies: (entry: IEntry) => unknown;
+}
+
+const grantOf = (entry: IEntry) => entry.grantDefined?.grant ?? entry.sessionDefined?.scope;
+const webhookOf = (entry: IEntry) => entry.groupDefined?.options?.webhook;
+
+/** Makes one rule for each option, with the level that its row names. */
+function rulesOfOptions(table: OptionTable, definition: 'groupDefined' | 'topicDefined'): LevelRule[] {
+  return Object.entries(table).map(([name, { level = firstFeatureLevel }]) => ({
+    level,
+    applies: (entry) => Reflect.get(entry[definition]?.options ?? {}, name),
+  }));
+}
+
+/** The fields of catalog entries that came after level 1. The order of the rules has no meaning. */
+const levelRules: readonly LevelRule[] = [
+  ...rulesOfOptions(groupOptions, 'groupDefined'),
+  ...rulesOfOptions(topicOptions, 'topicDefined'),
+
+  { level: 2, applies: (entry) => entry.ownerChanged },
+
+  { level: 3, applies: (entry) => entry.topicDefined?.automatic },
+
+  { level: 4, applies: (entry) => entry.scheduleDefined || entry.scheduleRemoved },
+  { level: 4, applies: (entry) => grantOf(entry)?.rights?.includes('watch') },
+
+  { level: 5, applies: (entry) => entry.signingKeyDefined?.replaces || entry.sessionDefined?.form },
+  { level: 5, applies: (entry) => entry.settingsDefined || entry.userDefined?.quotas },
+  { level: 5, applies: (entry) => isAddressPattern(grantOf(entry)?.pattern ?? '') },
+  { level: 5, applies: (entry) => entry.grantDefined?.owner || entry.grantDefined?.user === everyUser },
+  { level: 5, applies: (entry) => entry.topicDefined?.firstUser || entry.topicRemoved?.keepsPrivate },
+  { level: 5, applies: (entry) => entry.scheduleDefined?.queueId || entry.scheduleDefined?.token },
+  { level: 5, applies: (entry) => entry.scheduleDefined?.skipOverlap },
+  { level: 5, applies: (entry) => webhookOf(entry)?.setBy || webhookOf(entry)?.headers?.length },
+  { level: 5, applies: (entry) => hasFreePeriod(entry.groupDefined?.options?.rate ?? '') },
+  { level: 5, applies: (entry) => entry.clientAttached?.token },
+
+  { level: 6, applies: (entry) => entry.groupDefined?.maker || entry.groupDefined?.routes?.length },
+  { level: 6, applies: (entry) => entry.groupDefined?.options?.hasDefaultAttempts },
+  { level: 6, applies: (entry) => entry.groupDefined?.options?.deadRoute?.isSqsPolicy },
+  { level: 6, applies: (entry) => entry.sessionDefined?.form === 'sqs' },
+  { level: 6, applies: (entry) => entry.userRemoved },
+  { level: 6, applies: (entry) => entry.userDefined?.quotas?.mqtt5WhenFull },
+  { level: 6, applies: (entry) => entry.userDefined?.name?.includes(':') },
+  { level: 6, applies: (entry) => entry.userDefined?.passwordHash?.startsWith(wrappedHashPrefix) },
+];
+
+/** The feature level that the cluster must have before its catalog takes this entry: the highest among its fields. */
 export function levelNeededBy(entry: IEntry): number {
-  if (entry.groupDefined?.maker || entry.groupDefined?.routes?.length) return sharesFeatureLevel;
-  if (entry.userRemoved) return userRemovalFeatureLevel;
-  if (hasSqsRule(entry.groupDefined?.options)) return sqsRulesFeatureLevel;
-  if (entry.userDefined?.quotas?.mqtt5WhenFull) return quotaRefusalFeatureLevel;
-  const user = entry.userDefined;
-  if (user?.name?.includes(':') || user?.passwordHash?.startsWith(wrappedHashPrefix)) return importFeatureLevel;
-  return releasedLevelOf(entry);
-}
-
-/** The level that an entry needs for its fields of levels 1 to 5. */
-function releasedLevelOf(entry: IEntry): number {
-  if (entry.sessionDefined?.form === 'sqs') return sqsFormFeatureLevel;
-  if (entry.signingKeyDefined?.replaces || entry.sessionDefined?.form) return keyReplacementFeatureLevel;
-  if (hasTeamsField(entry)) return teamsFeatureLevel;
-  if (entry.scheduleDefined?.skipOverlap || hasFreePeriod(entry.groupDefined?.options?.rate ?? '')) return 5;
-  if (entry.scheduleDefined || entry.scheduleRemoved) return 4;
-  if (entry.topicDefined?.automatic) return mqttFeatureLevel;
-  if ((entry.grantDefined?.grant ?? entry.sessionDefined?.scope)?.rights?.includes('watch')) return 4;
-  if (entry.ownerChanged) return 2;
-  if (entry.groupDefined?.options) return levelOfOptions(groupOptions, entry.groupDefined.options);
-  if (entry.topicDefined?.options) return levelOfOptions(topicOptions, entry.topicDefined.options);
-  return firstFeatureLevel;
-}
-
-const hasSqsRule = (options?: IGroupOptions | null) => options?.hasDefaultAttempts || options?.deadRoute?.isSqsPolicy;
-
-function hasTeamsField(entry: IEntry): boolean {
-  const { grantDefined, sessionDefined, topicDefined, scheduleDefined } = entry;
-  return [
-    entry.settingsDefined || entry.userDefined?.quotas,
-    isAddressPattern((grantDefined?.grant ?? sessionDefined?.scope)?.pattern ?? ''),
-    grantDefined?.owner || grantDefined?.user === everyUser,
-    topicDefined?.firstUser || entry.topicRemoved?.keepsPrivate,
-    scheduleDefined?.queueId || scheduleDefined?.token,
-    entry.groupDefined?.options?.webhook?.setBy || entry.groupDefined?.options?.webhook?.headers?.length,
-    entry.clientAttached?.token,
-  ].some(Boolean);
-}
-
-function levelOfOptions(table: OptionTable, options: object): number {
-  const levels = Object.entries(options).map(([name, value]) => (value && table[name]?.level) || 0);
+  const levels = levelRules.filter((rule) => rule.applies(entry)).map((rule) => rule.level);
   return Math.max(firstFeatureLevel, ...levels);
 }
 
-/** The error message of a node that stops because the log format version is newer than it supports. */
+/** The error message of a node that stops because the feature level is newer than it supports. */
 export function levelTooNewText(level: number): string {
   return `The data is at feature level ${level}, and this release understands level ${supportedFeatureLevel}. Upgrade this node.`;
 }

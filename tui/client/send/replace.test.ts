@@ -62,6 +62,8 @@ test('below feature level 6, unique ids and replace are refused, and a handler w
   withNode({ store: 'memory:', maxFeatureLevel: 5 }, async ({ address, token }) => {
     await using client = await connect({ nodes: address, token });
     assert.match(await errorOf(client.queues.create({ name: 'jobs', dedupUntil: 'end' })), /^upgrade_needed/);
+    const withOlderOption = client.queues.create({ name: 'jobs', dedupUntil: 'end', rate: '1000/d' });
+    assert.match(await errorOf(withOlderOption), /^upgrade_needed/);
     await client.queues.create({ name: 'jobs' });
     const jobs = client.queue('jobs');
     assert.match(await errorOf(jobs.send(job(1))), /^upgrade_needed/);

@@ -38,7 +38,7 @@ export const errorCatalogue = {
   invalid_search: kind(
     400,
     2,
-    'The search is invalid; `detail` gives the position. Use words, "two words", !not, key:, address:, header.NAME:, after: and before:.',
+    'The search is invalid. It takes words, "two words", !not, json.FIELD:, name:, error:, cause:, key:, address:, header.NAME:, sender:, consumer:, attempts:, priority:, after: and before:.',
   ),
   invalid_start: kind(
     400,

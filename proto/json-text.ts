@@ -128,7 +128,7 @@ class ValueFinder {
     const step = this.#path[level];
     if (step !== undefined) {
       if (step === '*' && this.#json[at] === openList) return this.#readList(at + 1, level);
-      if (step !== '*' && this.#json[at] === openObject) return this.#readObject(at + 1, level, step);
+      if (this.#json[at] === openObject) return this.#readObject(at + 1, level, step);
     }
     const end = endOfValue(this.#json, at, this.#depthMax - level);
     if (step === undefined) this.found.push({ start: at, end });
@@ -173,14 +173,16 @@ class ValueFinder {
   }
 }
 
+/** Whether a byte of a JSON string is a whole character, and not part of an escape or of a longer UTF-8 sequence. */
+const isPlainLetter = (byte: number): boolean => byte < 0x80 && byte !== backslash;
+
 function isName(json: Uint8Array, start: number, end: number, name: string): boolean {
   const length = end - start;
   if (length < name.length) return false;
   let at = 0;
-  while (at < length && json[start + at] === name.charCodeAt(at)) at += 1;
+  while (at < length && isPlainLetter(json[start + at]!) && json[start + at] === name.charCodeAt(at)) at += 1;
   if (at === length) return true;
-  // A letter may be written as an escape.
-  if (json.subarray(start + at, end).indexOf(backslash) < 0) return false;
+  if (isPlainLetter(json[start + at]!)) return false;
   try {
     return JSON.parse(decodeUtf8(json, start - 1, end + 1)) === name;
   } catch {

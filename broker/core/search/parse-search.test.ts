@@ -2,14 +2,16 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../broker-error.ts';
-import { parseSearch, type SearchedMessage } from './parse-search.ts';
+import { parseSearch } from './parse-search.ts';
+import type { SearchedMessage } from './searched-message.ts';
 
 const now = Date.parse('2030-01-31T12:00:00Z');
 
 const order: SearchedMessage = {
   id: '7-1234',
   timestamp: now - 3_600_000,
-  cause: 'rejected Card declined',
+  reason: 'rejected',
+  error: 'Card declined',
   message: {
     key: 'order-42',
     address: '$orders/eu/created',
@@ -63,7 +65,100 @@ test('after and before take a time, a day or a duration', () => {
 test('quotation marks make special characters literal, and a backslash escapes them', () => {
   assert.ok(finds('"a:b"'));
   assert.ok(finds('"\\"city\\":\\"Cusco\\""'));
-  assert.ok(finds('ci"ty', { ...order, cause: 'ci"ty' }));
+  assert.ok(finds('ci"ty', { ...order, error: 'ci"ty' }));
+});
+
+function withPayload(json: string, contentType = 'application/json'): SearchedMessage {
+  return { ...order, message: { contentType, payload: Buffer.from(json) } };
+}
+
+function check(searched: SearchedMessage, found: string, missed: string): void {
+  for (const search of found.split(' | ')) assert.ok(finds(search, searched), `finds ${search}`);
+  for (const search of missed.split(' | ')) assert.not.ok(finds(search, searched), `misses ${search}`);
+}
+
+test('a json term finds the value of one field, and quotation marks find only a string', () => {
+  check(
+    withPayload(
+      '{"id":1,"customer":{"id":4711,"zip":"08001","Name":"Ana P"},"paid":true,"note":null,"año":"","n":"5"}',
+    ),
+    'json.customer.id:4711 | json.customer.id:47* | json.customer.zip:08001 | json.customer.Name:"Ana P" | JSON.id:1.0 | json.paid:true | json.note:null | json.año:"" | json.n:5 | json.n:"5"',
+    'json.id:4711 | json.customer.id:471 | json.customer.id:"4711" | json.customer.zip:8001 | json.customer.name:* | json.paid:"true" | json.id.x:1',
+  );
+});
+
+test('a field is missing if it has no value at all, and null is a value', () => {
+  check(
+    withPayload('{"a":null,"b":{},"c":[]}'),
+    'json.a:* | json.b:* | json.c:* | !json.d:* | !json.b.x:*',
+    'json.d:*',
+  );
+});
+
+test('numbers compare exactly, however large, and dates compare as text', () => {
+  check(
+    withPayload(
+      '{"id":9007199254740993,"total":-12.50,"price":"1200.00","big":1e400,"day":"2030-01-31T10:00Z","zero":-0}',
+    ),
+    'json.id:9007199254740993 | json.id:>9007199254740992 | json.id:<=9007199254740993 | json.total:-12.5 | json.total:<-12.49 | json.total:>=-1.25e1 | json.price:>1000 | json.big:>1e399 | json.day:>2030-01-31 | json.zero:0 | json.zero:<0.001',
+    'json.id:9007199254740992 | json.id:>9007199254740993 | json.total:>0 | json.total:<-12.5 | json.day:>5 | json.id:>2030-01-31 | json.none:<1 | json.zero:<0',
+  );
+});
+
+test('a list is searched by place, by any item, or as a whole', () => {
+  check(
+    withPayload('{"tags":["a", "b"],"items":[{"sku":"x"},{"n":2},{"sku":"y"}],"none":[ ]}'),
+    'json.tags:b | json.tags.0:a | json.items.2.sku:y | json.items.*.sku:y | json.items.*.n:>1 | json.none:[] | json.tags:["a","b"]',
+    'json.tags:c | json.tags.0:b | json.items.1.sku:* | json.items.3:* | json.items.*.sku:z | json.none.*:* | json.tags:[]',
+  );
+});
+
+test('a payload has fields if it is valid JSON, whatever its content type', () => {
+  check(withPayload('{"a":1}', ''), 'json.a:1', 'json.a:2');
+  check(withPayload(' 21.5', 'text/plain'), 'json:>20 | json:*', 'json:>22');
+  for (const broken of ['{"a":1', 'hello', '', '{"a":"\\x"}'])
+    check(withPayload(broken, 'text/plain'), '!json.a:* | !json:*', 'json.a:1 | json:hello');
+});
+
+test('the name, sender, consumer, priority and attempts are searched by their columns', () => {
+  const headers = [{ name: 'chasqui-name', value: 'resize' }];
+  check(
+    { ...order, attempts: 3, consumer: 'web-3', message: { headers, publishedBy: 'ana', lane: 2 } },
+    'name:resize | name:re* | sender:ana | consumer:web-* | priority:2 | attempts:>2 | key:""',
+    'name:size | !name:* | sender:an | consumer:web | priority:>2 | attempts:<3',
+  );
+  check(order, '!name:* | priority:0 | attempts:0', 'name:* | key:""');
+});
+
+test('error finds a part of the error, and cause finds the errors that differ only in ids', () => {
+  check(order, 'error:DECLINED | error:rejected | error:card* | error:*', 'error:cusco | error:""');
+  check({ ...order, reason: '', error: '' }, 'error:"" | !error:*', 'error:card');
+  check(
+    { ...order, error: 'order 1234567 failed with HTTP 502' },
+    'cause:"order 7654321 failed with HTTP 502" | cause:"order # failed with HTTP 502"',
+    'cause:"order # failed with HTTP 404" | cause:order | cause:rejected',
+  );
+  check({ ...order, error: undefined }, 'cause:rejected', 'cause:declined');
+});
+
+test('text that looks like a field stays text', () => {
+  check(withPayload('a=b order_id:42 json."x":1', 'text/plain'), 'a=b | order_id:42 | json."x":1', '!a=b');
+  check(withPayload('{"a":"b","order_id":42}'), '!a=b', 'a=b | order_id:42');
+});
+
+test('a refused search suggests the json term', () => {
+  const meant = {
+    'customer.id:4711': 'json.customer.id:4711',
+    'x !Total:>5': '!json.Total:>5',
+    '"id": 4711': 'json.id:4711',
+    '"city":"San José"': 'json.city:"San José"',
+    'id: 4711': 'json.id:4711',
+    'json.id: 4711': 'json.id:4711',
+    'priority:high': 'json.priority:high',
+  };
+  for (const [search, term] of Object.entries(meant))
+    assert.ok(refusalOf(search)?.detail?.endsWith(`write ${term}`), `${search}: ${refusalOf(search)?.detail}`);
+  for (const search of ['key: 5', 'https://example.com']) assert.not.match(refusalOf(search)!.detail!, 'json.');
 });
 
 test('an invalid search is refused with the position of the error', () => {
@@ -78,6 +173,9 @@ test('an invalid search is refused with the position of the error', () => {
     'address:a/#b': 1,
     'x after:yesterday': 3,
     'header.:x': 1,
+    'json.total:>1,000': 1,
+    'json.total:>': 1,
+    'attempts:many': 1,
     [Array.from({ length: limits.searchTermsMax + 1 }, () => 'x').join(' ')]: 2 * limits.searchTermsMax + 1,
   };
   for (const [search, character] of Object.entries(refused)) {

@@ -1,50 +1,30 @@
+import { errorPattern } from '../../../proto/error-pattern.ts';
+import { jobNameHeader } from '../../../proto/job-name.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { IMessage } from '../../../proto/log-messages.ts';
+import { jsonPathOf, meantJsonTerm, type Term, termsOf } from '../../../proto/search-term.ts';
 import { timeOf } from '../../../proto/typed-time.ts';
 import { BrokerError } from '../broker-error.ts';
 import { addressTest } from '../routing/address-test.ts';
 import { withoutMark } from '../routing/filter.ts';
-
-export interface SearchedMessage {
-  readonly id: string;
-  /** The publish date, in ms. */
-  readonly timestamp: number;
-  readonly message: IMessage;
-  /** A dead letter's reason and its last consumer's error text. */
-  readonly cause: string;
-}
-
-export type Search = (searched: SearchedMessage) => boolean;
-
-/** One term of a search, as typed. */
-interface Term {
-  /** The term's position in the search text, from 0. */
-  readonly at: number;
-  readonly isInverse: boolean;
-  readonly field: string | undefined;
-  readonly value: string;
-  /** Whether the search term's value was in quotes, so that no character in it is special. */
-  readonly isQuoted: boolean;
-}
-
-const term = /(!?)(?:([a-z]+(?:\.[^\s:"]*)?):)?(?:"((?:[^"\\]|\\.)+)"(?!\S)|([^\s"]\S*))?/iy;
+import { jsonTest } from './json-test.ts';
+import type { Search, SearchedMessage } from './searched-message.ts';
+import { numberTest, textTest, type WholeTerm } from './value-tests.ts';
 
 /**
- * Compiles a search. A message must match every term, and `!` negates a term. Terms: `text` or `"two words"` (anywhere,
- * ignoring case), `key:order-42`, `key:order-*`, `address:orders/#`, `header.type:invoice`, `after:2h`,
- * `before:2030-01-31T12:00Z`.
+ * Compiles a search. A message must match every term, and `!` negates a term. `docs/queues.md` lists the terms.
  *
  * @throws BrokerError `invalid_search`, with the position
  */
 export function parseSearch(text: string, now: number): Search {
-  const terms = termsOf(text);
+  const terms = termsOf(text).map((term, index) => checked(term, index, text));
   const words = terms
     .filter(({ field }) => field === undefined)
-    .map((each) => ({ ...each, value: each.value.toLowerCase() }));
-  const fields = terms.flatMap((each) => {
-    if (each.field === undefined) return [];
-    const fits = fieldTest(each, each.field, now);
-    return each.isInverse ? (searched: SearchedMessage) => !fits(searched) : fits;
+    .map((term) => ({ ...term, value: term.value.toLowerCase() }));
+  const fields = terms.flatMap((term) => {
+    if (term.field === undefined) return [];
+    const fits = fieldTest(term, term.field, now);
+    if (typeof fits === 'string') throw wrong(term.at, fits);
+    return term.isInverse ? (searched: SearchedMessage) => !fits(searched) : fits;
   });
   return (searched) => {
     if (!fields.every((fits) => fits(searched))) return false;
@@ -56,33 +36,31 @@ export function parseSearch(text: string, now: number): Search {
 
 const decoder = new TextDecoder();
 
+const failureOf = ({ reason = '', error = '' }: SearchedMessage): string => `${reason} ${error}`;
+
 /** The searchable text of a message, in lower case. */
-function textOf({ cause, id, message }: SearchedMessage): string {
-  const { address, headers, key, payload } = message;
+function textOf(searched: SearchedMessage): string {
+  const { address, headers, key, payload } = searched.message;
   const named = (headers ?? []).flatMap(({ name, value }) => [name, value]);
-  const parts = [id, key, withoutMark(address ?? ''), cause, ...named, decoder.decode(payload ?? undefined)];
-  return parts.join('\n').toLowerCase();
+  const parts = [searched.id, key, withoutMark(address ?? ''), failureOf(searched), ...named];
+  return [...parts, decoder.decode(payload ?? undefined)].join('\n').toLowerCase();
 }
 
-function termsOf(text: string): Term[] {
-  const terms: Term[] = [];
-  for (let at = text.search(/\S/); at >= 0 && at < text.length; ) {
-    term.lastIndex = at;
-    const [all, mark, field, quoted, plain] = term.exec(text)!;
-    const value = quoted?.replace(/\\(.)/g, '$1') ?? plain;
-    if (value === undefined) throw wrong(at + all.length, whatIsMissing(text[at + all.length]));
-    terms.push({ at, isInverse: mark === '!', field: field?.toLowerCase(), value, isQuoted: quoted !== undefined });
-    if (terms.length > limits.searchTermsMax) throw wrong(at, `a search has at most ${limits.searchTermsMax} terms.`);
-    const rest = text.slice(at + all.length).search(/\S/);
-    at = rest < 0 ? text.length : at + all.length + rest;
-  }
-  return terms;
+function checked(term: Term, index: number, search: string): WholeTerm {
+  if (index >= limits.searchTermsMax) throw wrong(term.at, `a search has at most ${limits.searchTermsMax} terms.`);
+  if (term.value !== undefined) return { ...term, value: term.value };
+  const end = term.at + term.text.replace(/""$/, '').length;
+  const fault =
+    search[end] === '"'
+      ? 'a quotation mark is not closed, the quoted text is empty, or no space follows it.'
+      : 'something to look for is missing.';
+  const isOwnField = term.field !== undefined && builderOf(term.field) !== undefined && !jsonPathOf(term.field);
+  throw wrong(end, `${fault}${isOwnField ? '' : suggestion(search.slice(term.at))}`);
 }
 
-function whatIsMissing(next: string | undefined): string {
-  return next === '"'
-    ? 'a quotation mark is not closed, the quoted text is empty, or no space follows it.'
-    : 'something to look for is missing.';
+function suggestion(typed: string): string {
+  const meant = meantJsonTerm(typed);
+  return meant === undefined ? '' : ` For a field of the payload, write ${meant}`;
 }
 
 /** Builds the error for an invalid search. The position `at` counts from 0, and the error text counts from 1. */
@@ -90,38 +68,85 @@ function wrong(at: number, what: string): BrokerError {
   return new BrokerError('invalid_search', { detail: `At character ${at + 1}: ${what}` });
 }
 
-function fieldTest(each: Term, field: string, now: number): Search {
-  const fits = valueTest(each);
-  if (field === 'key') return ({ message }) => fits(message.key ?? '');
-  if (field === 'address') return addressed(each);
-  if (field === 'after' || field === 'before') {
-    const time = timeIn(each, now);
-    return ({ timestamp }) => (field === 'after' ? timestamp >= time : timestamp < time);
-  }
-  const header = /^header\.(.+)/.exec(field)?.[1];
-  if (header === undefined) {
-    const known = 'key, address, header.NAME, after and before';
-    throw wrong(each.at, `there is no ${field}, only ${known}. Put text with a colon in quotation marks.`);
-  }
-  // Header names ignore case, as in HTTP.
-  return ({ message }) =>
-    (message.headers ?? []).some(({ name, value }) => name?.toLowerCase() === header && fits(value ?? ''));
+/** Builds the test for a term, or returns what is wrong with the term's value. */
+type TestBuilder = (term: WholeTerm, now: number) => Search | string;
+
+function fieldTest(term: WholeTerm, field: string, now: number): Search | string {
+  const build = builderOf(field);
+  if (build !== undefined) return build(term, now);
+  return `there is no ${field}. Put text with a colon in quotation marks.${suggestion(term.text)}`;
 }
 
-/** Builds a predicate for a search term's value: an exact match, or a prefix match if it ends in an unquoted `*`. */
-function valueTest({ isQuoted, value }: Term): (text: string) => boolean {
-  const beginning = value.slice(0, -1);
-  return !isQuoted && value.endsWith('*') ? (text) => text.startsWith(beginning) : (text) => text === value;
+function builderOf(field: string): TestBuilder | undefined {
+  const path = jsonPathOf(field);
+  if (path !== undefined) return (term) => jsonTest(path, term);
+  const name = field.toLowerCase();
+  const header = /^header\.(.+)/.exec(name)?.[1];
+  return header === undefined ? builders.get(name) : byHeader(header);
 }
 
-function addressed({ at, value }: Term): Search {
+const byText =
+  (read: (searched: SearchedMessage) => string | null | undefined): TestBuilder =>
+  (term) => {
+    const fits = textTest(term);
+    return (searched) => fits(read(searched) ?? '');
+  };
+
+const byNumber =
+  (read: (searched: SearchedMessage) => number | null | undefined): TestBuilder =>
+  (term) => {
+    const fits = numberTest(term.value);
+    if (fits === undefined) return `${term.value} is not a number, or a comparison such as >2.${suggestion(term.text)}`;
+    return (searched) => fits(String(read(searched) ?? 0));
+  };
+
+/** Header names ignore case, as in HTTP. */
+const byHeader =
+  (header: string): TestBuilder =>
+  (term) => {
+    const fits = textTest(term);
+    return ({ message }) =>
+      (message.headers ?? []).some(({ name, value }) => name?.toLowerCase() === header && fits(value ?? ''));
+  };
+
+const byTime =
+  (fits: (timestamp: number, time: number) => boolean): TestBuilder =>
+  ({ value }, now) => {
+    const time = timeOf(value, now);
+    if (time !== undefined) return ({ timestamp }) => fits(timestamp, time);
+    return `${value} is not a time. Write 2030-01-31T12:00:00Z, 2030-01-31, or 2h for two hours ago.`;
+  };
+
+const byAddress: TestBuilder = ({ value }) => {
   const fits = addressTest(value);
-  if (fits === undefined) throw wrong(at, `${value} is not an address filter such as orders/*/created.`);
+  if (fits === undefined) return `${value} is not an address filter such as orders/*/created.`;
   return ({ message: { address } }) => Boolean(address) && fits(address!);
-}
+};
 
-function timeIn({ at, value }: Term, now: number): number {
-  const time = timeOf(value, now);
-  if (time !== undefined) return time;
-  throw wrong(at, `${value} is not a time. Write 2030-01-31T12:00:00Z, 2030-01-31, or 2h for two hours ago.`);
-}
+/** `error:` finds its text anywhere in the error, so a closing `*` adds nothing. `error:""` finds messages without one. */
+const byError: TestBuilder = ({ value, isQuoted }) => {
+  const wanted = (isQuoted ? value : value.replace(/\*$/, '')).toLowerCase();
+  return (searched) => {
+    const failure = failureOf(searched).trim().toLowerCase();
+    return value === '' || failure === '' ? value === failure : failure.includes(wanted);
+  };
+};
+
+const byCause: TestBuilder = ({ value }) => {
+  const wanted = errorPattern(value);
+  return ({ reason = '', error }) => errorPattern(error || reason) === wanted;
+};
+
+const builders: ReadonlyMap<string, TestBuilder> = new Map([
+  ['name', byHeader(jobNameHeader)],
+  ['key', byText(({ message }) => message.key)],
+  ['address', byAddress],
+  ['sender', byText(({ message }) => message.publishedBy)],
+  ['consumer', byText(({ consumer }) => consumer)],
+  ['priority', byNumber(({ message }) => message.lane)],
+  ['attempts', byNumber(({ attempts }) => attempts)],
+  ['error', byError],
+  ['cause', byCause],
+  ['after', byTime((timestamp, time) => timestamp >= time)],
+  ['before', byTime((timestamp, time) => timestamp < time)],
+]);

@@ -38,9 +38,11 @@ export async function browseGroup(
     let last = found.at(-1)?.offset ?? wanted.at(-1)!;
     for (const row of found) {
       page.bytes += row.bytes.length;
-      const cause = causes.get(row.offset);
-      if (isFound !== undefined && !isFound(searchedRow(source.partition, row, cause))) continue;
-      page.rows.push(browsed(source, group, row, state, cause));
+      const shown = browsed(source, group, row, state, causes.get(row.offset));
+      // The column of attempts counts a running one, too.
+      const attempts = shown.attempts + Number(shown.leaseUntil !== undefined);
+      if (isFound !== undefined && !isFound(searchedRow(source.partition, row, { ...shown, attempts }))) continue;
+      page.rows.push(shown);
       if (page.rows.length < until.rows) continue;
       last = row.offset;
       break;

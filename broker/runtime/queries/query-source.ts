@@ -9,7 +9,7 @@ import type { TopicStream } from '../../core/group/topic-stream.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { QueuePartition } from '../../core/partition/queue-partition.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
-import type { SearchedMessage } from '../../core/search/parse-search.ts';
+import type { SearchedDelivery, SearchedMessage } from '../../core/search/searched-message.ts';
 import type { NodeHooks } from '../node-hooks.ts';
 import type { QueueRunner } from '../partition/partition-runner.ts';
 import { type After, withinTime } from '../time/clock.ts';
@@ -97,10 +97,13 @@ export async function* readEntries(
 }
 
 /** Decodes a stored message into the form that search expressions are tested against. */
-export function searchedRow(partition: number, { offset, bytes }: ReadRow, cause?: DeadLetterCause): SearchedMessage {
+export function searchedRow(
+  partition: number,
+  { offset, bytes }: ReadRow,
+  delivery?: SearchedDelivery,
+): SearchedMessage {
   const { timestamp, message } = Entry.decode(bytes);
-  const died = cause === undefined ? '' : `${cause.reason} ${cause.error}`;
-  return { id: formatMessageId(partition, offset), timestamp, message: message ?? {}, cause: died };
+  return { ...delivery, id: formatMessageId(partition, offset), timestamp, message: message ?? {} };
 }
 
 /** Why a message became a dead letter, and its last consumer's error. Either may be empty. */

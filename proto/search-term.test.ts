@@ -1,0 +1,81 @@
+import fc from 'fast-check';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { parseSearch } from '../broker/core/search/parse-search.ts';
+import type { IMessage } from './log-messages.ts';
+import { meantJsonTerm, searchTerm } from './search-term.ts';
+
+const finds = (term: string, message: IMessage, error = '') =>
+  parseSearch(term, 0)({ id: '1-1', timestamp: 0, message, error });
+
+const jsonMessage = (value: unknown) => ({ payload: Buffer.from(JSON.stringify(value)) });
+
+/** The start of a term that release 0.3.0 reads as a field, and therefore refuses if it does not know the field. */
+const fieldOfOldRelease = /^!?[a-z]+(?:\.[^\s:"]*)?:/i;
+
+const oddText = fc.string({
+  unit: fc.constantFrom(...'ab1 .:"\\*%!<>#[\'\n\u001b\u202e\u00a0ñ😀', '%20', 'null'),
+  maxLength: 6,
+});
+
+test('a term is as plain as its value allows', () => {
+  assert.is(searchTerm({ json: ['customer', 'id'] }, '4711'), 'json.customer.id:4711');
+  assert.is(searchTerm({ json: ['currency'] }, '"JPY"'), 'json.currency:JPY');
+  assert.is(searchTerm({ json: ['id'] }, '"4711"'), 'json.id:"4711"');
+  assert.is(searchTerm({ json: ['first name', 'a.b'] }, '"A\\nB"'), 'json.first%20name.a%2Eb:"A\\u000aB"');
+  assert.is(searchTerm('name', 'resize'), 'name:resize');
+  assert.is(searchTerm({ header: 'type' }, 'a*'), 'header.type:"a*"');
+  assert.is(searchTerm('cause', 'smtp 421 try later'), 'cause:"smtp 421 try later"');
+});
+
+test('the term for a missing field finds only messages without it', () => {
+  const headers = ['chasqui-name', 'type'].map((name) => ({ name, value: 'x' }));
+  const full = { ...jsonMessage({ a: null }), headers, key: 'k', address: 'a/b', publishedBy: 'ana' };
+  for (const field of ['name', 'key', 'address', 'sender', { header: 'type' }, { json: ['a'] }] as const) {
+    const term = searchTerm(field, undefined)!;
+    assert.equal([finds(term, jsonMessage({})), finds(term, full)], [true, false], term);
+  }
+});
+
+test('there is no term for a value that is too long or cannot be typed', () => {
+  assert.is(searchTerm({ json: ['a'] }, JSON.stringify('x'.repeat(600))), undefined);
+  assert.is(searchTerm({ header: 'two words' }, 'x'), undefined);
+  assert.is(searchTerm('key', 'a\nb'), undefined);
+});
+
+test('a json term finds its own value and no other, and an older release refuses it', () => {
+  const property = fc.property(oddText, oddText, oddText, (name, value, other) => {
+    const term = searchTerm({ json: ['in', name] }, JSON.stringify(value))!;
+    assert.match(term, fieldOfOldRelease);
+    assert.not.match(term, /\p{C}/u);
+    assert.ok(finds(term, jsonMessage({ in: { [name]: value } })), term);
+    assert.is(finds(term, jsonMessage({ in: { [name]: other } })), other === value, term);
+    assert.is(finds(term, jsonMessage({ in: { [other]: value } })), other === name, term);
+  });
+  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 1_000 });
+});
+
+test('the terms for a key, a sender and a cause find their own value', () => {
+  const property = fc.property(oddText, oddText, (value, other) => {
+    const byKey = searchTerm('key', value);
+    if (byKey !== undefined) assert.is(finds(byKey, { key: other }), other === value, byKey);
+    assert.ok(finds(searchTerm('sender', value)!, { publishedBy: value }));
+    assert.ok(finds(searchTerm('cause', value)!, {}, value));
+  });
+  fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 500 });
+});
+
+test('other ways to write a field lead to its json term', () => {
+  const meant = {
+    'customer.id=4711': 'json.customer.id:4711',
+    'order_id:42': 'json.order_id:42',
+    '!total>=10': '!json.total:>=10',
+    'id":4711,': 'json.id:4711',
+    'json.a==b': 'json.a:b',
+    declined: undefined,
+    '12:30': undefined,
+  };
+  for (const [typed, term] of Object.entries(meant)) assert.is(meantJsonTerm(typed), term, typed);
+});
+
+test.run();

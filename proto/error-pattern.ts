@@ -1,20 +1,86 @@
-// Errors that differ only in numbers and ids have one cause. HTTP statuses stay apart.
+// The one grouping of failures. Errors that differ only in ids, numbers or addresses have one cause. Status codes,
+// such as 421 and 550, stay apart.
 
-const statusOrId = /(?:HTTP|status|code) \d{3}\b|([\w-]*\d[\w-]*|#)/g;
+const url = String.raw`\b[a-z]+://[^\s"'<>)]*[\w/#]`;
+const mailAddress = String.raw`(?<![\w.+-])[\w.+-]+@[\w.-]*\w`;
+const hostAndPort = String.raw`(?<![\w.-])[a-z][\w-]*(?:\.[\w-]+)+:\d+`;
+const id = String.raw`(?=[\w-]*[\d#])[\w#-]+`;
+/** One id or several that are joined, as in a decimal number, a time or an IP address. */
+const ids = String.raw`(?<![\w#-])${id}(?:[.,:]{1,2}${id})*`;
 
-/** An error with `#` for each number and id. It is equal for errors of one cause. */
-export const errorPattern = (error: string): string => error.replace(statusOrId, (all, id) => (id ? '#' : all));
+const statusWord = String.raw`\b(?:https?(?:/[\d.]+)?|smtp|ftp|status|(?:status_?)?code|error|response|responded with|returned)`;
+const unit = String.raw`(?:ms|s|seconds|bytes|rows|items|of)\b`;
+/** A status code follows a word that announces it, or begins a clause: `HTTP 503`, `failed: 550 no such user`. */
+const status = String.raw`(?:${statusWord}[ :="(]{1,3}\d{3}\b|(?:^|: )[45]\d\d(?=[ -]))(?! ${unit})`;
+
+const statusOrVariable = new RegExp(`${status}|(${url}|${mailAddress}|${hostAndPort}|${ids})`, 'gi');
+
+/** The characters of an error that are examined, and those of its pattern that decide the cause. */
+const lengthMax = { examined: 1_000, pattern: 200, shown: 100 };
+
+function lineOf(text: string, length: number): string {
+  const [line = ''] = text
+    .trimStart()
+    .slice(0, length)
+    .split(/[\r\n]/, 1);
+  return line.trimEnd();
+}
+
+/** The first line of a text, shortened for a sentence. */
+export function firstLine(text: string): string {
+  const line = lineOf(text, lengthMax.examined);
+  return line.length > lengthMax.shown ? `${line.slice(0, lengthMax.shown).toWellFormed()}…` : line;
+}
+
+/** The first line of an error, with `#` for each id, number and address. It is equal for errors of one cause. */
+export function errorPattern(error: string): string {
+  const line = lineOf(error, lengthMax.examined);
+  return line.replace(statusOrVariable, (all, variable) => (variable ? '#' : all)).slice(0, lengthMax.pattern);
+}
+
+/** The id of an error's cause: eight hexadecimal digits, the FNV-1a hash of its pattern. */
+export function causeIdOf(error: string): string {
+  const pattern = errorPattern(error);
+  let hash = 0x811c9dc5;
+  for (let at = 0; at < pattern.length; at++) hash = Math.imul(hash ^ pattern.charCodeAt(at), 0x01000193);
+  return (hash >>> 0).toString(16).padStart(8, '0');
+}
 
 /** One text for two errors of the same pattern. It has `#` where they differ: `no route to 10.0.3.#`. */
 export function mergeErrors(one: string, other: string): string {
-  const others = other.matchAll(statusOrId);
-  return one.replace(statusOrId, (part) => (others.next().value?.[0] === part ? part : '#'));
+  const others = other.matchAll(statusOrVariable);
+  return one.replace(statusOrVariable, (part) => mergeParts(part, others.next().value?.[0] ?? ''));
+}
+
+function mergeParts(one: string, other: string): string {
+  const pieces = one.split(/([.:/])/);
+  const others = other.split(/([.:/])/);
+  if (pieces.length !== others.length) return '#';
+  return pieces.map((piece, at) => (piece === others[at] ? piece : '#')).join('');
+}
+
+export interface ErrorGroup<T> {
+  readonly id: string;
+  /** The errors of the items, merged into one line. */
+  error: string;
+  readonly items: T[];
+}
+
+/** Groups items by the cause of their errors. The commonest cause comes first. */
+export function groupByCause<T>(items: Iterable<T>, errorOf: (item: T) => string): ErrorGroup<T>[] {
+  const groups = new Map<string, ErrorGroup<T>>();
+  for (const item of items) {
+    const text = errorOf(item);
+    const id = causeIdOf(text);
+    const error = firstLine(text);
+    const group = groups.get(id) ?? { id, error, items: [] };
+    groups.set(id, group);
+    if (group.error !== error) group.error = mergeErrors(group.error, error);
+    group.items.push(item);
+  }
+  return [...groups.values()].sort((a, b) => b.items.length - a.items.length);
 }
 
 /** The commonest cause among errors, merged into one text. */
-export function commonestError(errors: readonly string[]): string | undefined {
-  const byPattern = new Map<string, string[]>();
-  for (const error of errors)
-    byPattern.set(errorPattern(error), [...(byPattern.get(errorPattern(error)) ?? []), error]);
-  return [...byPattern.values()].sort((a, b) => b.length - a.length)[0]?.reduce(mergeErrors);
-}
+export const commonestError = (errors: readonly string[]): string | undefined =>
+  groupByCause(errors, (error) => error)[0]?.error;

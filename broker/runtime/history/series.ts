@@ -1,7 +1,7 @@
 // The counts of one queue, subscription or topic over a day. Only seconds with a change take memory, and older seconds
 // are merged into longer steps. A series is plain data, because it is saved and sent to other nodes.
 import { crc32 } from 'node:zlib';
-import { errorPattern, mergeErrors } from '../../../proto/error-pattern.ts';
+import { errorPattern, firstLine, mergeErrors } from '../../../proto/error-pattern.ts';
 import { historySpans } from '../../../proto/history-spans.ts';
 import { VarintReader } from '../../core/group/varint.ts';
 
@@ -174,19 +174,13 @@ export function addMark(series: Series, what: string, at: number): void {
 export const causesMax = 5;
 /** A cause that returns after this time is a new incident. */
 const quietMs = 3_600_000;
-const errorLengthMax = 100;
-
-export function firstLine(text: string): string {
-  const [line = ''] = text.trim().split(/[\r\n]/, 1);
-  return line.length > errorLengthMax ? `${line.slice(0, errorLengthMax).toWellFormed()}…` : line;
-}
 
 /** Counts a failed attempt. Errors of the same pattern have one cause. */
 export function addFailure(series: Series, text: string, at: number): void {
   let cause = series.causes.find(({ error }) => error === text);
   // The copy lets go of the whole text, which may be a long stack trace.
   const error = cause?.error ?? Buffer.from(firstLine(text)).toString();
-  const key = cause?.key ?? crc32(errorPattern(error)) >> 2;
+  const key = cause?.key ?? crc32(errorPattern(text)) >> 2;
   cause ??= series.causes.find((one) => one.key === key);
   if (cause === undefined || at - cause.lastAt > quietMs) {
     const weight = ({ count, lastAt }: FailureCause) => (at - lastAt > quietMs ? 0 : count);

@@ -1,4 +1,5 @@
 // The data that a partition's leader supplies for health verdicts.
+import { firstLine } from '../../../proto/error-pattern.ts';
 import { isSqsConsumer } from '../../../proto/sqs-workers.ts';
 import { fullness, type Health, type Symptoms } from '../../../proto/verdict.ts';
 import type { Lease } from '../../core/dispatch/lease.ts';
@@ -6,7 +7,6 @@ import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { needsDeadTo } from '../../core/group/moved-letters.ts';
 import type { Meters } from '../../core/partition/activity.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
-import { firstLine } from '../history/series.ts';
 import { endWaitsOf } from './message-ends.ts';
 import { type QuerySource, readDeadLetterCauses, readEntries } from './query-source.ts';
 

@@ -258,7 +258,7 @@ async function openCoordination(
   }
   log.info({ address: network.address }, 'other nodes reach this one');
   return {
-    coordinator: () => new ZooKeeperCoordinator({ ...place, node, secret, onFailure }),
+    coordinator: () => new ZooKeeperCoordinator({ ...place, node, secret, onFailure, watchesEnsemble: true }),
     cluster: {
       network,
       address: network.address,

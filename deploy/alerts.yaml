@@ -40,8 +40,14 @@ groups:
         expr: min(chasqui_coordinator_reachable) == 0
         for: 1m
         annotations:
-          summary: 'A node cannot reach ZooKeeper. Clients still work, but if a node fails now, its partitions get no new leader.'
+          summary: 'A node cannot reach ZooKeeper. If a node fails now, the partitions that have a copy on it refuse sends.'
           runbook: docs/troubleshooting.md#zookeeper-is-unreachable
+      - alert: ChasquiCoordinatorLacksServer
+        expr: max(chasqui_coordinator_servers{state="down"}) > 0
+        for: 5m
+        annotations:
+          summary: '{{ $value }} ZooKeeper servers are down. ZooKeeper stops when half of its servers are down.'
+          runbook: docs/troubleshooting.md#a-zookeeper-server-is-down
       - alert: ChasquiDiskFillsUp
         expr: chasqui_storage_free_bytes < 1e9
         for: 5m

@@ -12,7 +12,7 @@ interface EventKind {
 export const eventTable = {
   coordinator_away: {
     level: 'warn',
-    text: 'ZooKeeper cannot be reached. Messages are still sent and received, but a node that fails now is not replaced.',
+    text: 'ZooKeeper cannot be reached. Until it is back, a partition refuses sends if a node with one of its copies fails.',
   },
   coordinator_back: { level: 'info', text: 'ZooKeeper answers again, after {seconds} s.' },
   controller_changed: {
@@ -52,6 +52,10 @@ export const eventTable = {
   },
   node_joined: { level: 'info', text: 'Node {peer} has joined the cluster.' },
   node_left: { level: 'info', text: 'Node {peer} has stopped.' },
+  node_unregistered: {
+    level: 'warn',
+    text: 'Node {peer} has no session in ZooKeeper any more. It cannot reach ZooKeeper, or it ended without notice.',
+  },
   node_down: { level: 'warn', text: 'Node {peer} is down: it does not answer.' },
   node_paused: {
     level: 'warn',
@@ -83,6 +87,7 @@ export const eventTable = {
     text: 'Partitions that refuse sends: {partitions}. Too few of their copies answer. Messages in them can still be received.',
   },
   sends_accepted: { level: 'info', text: 'All partitions that this node leads accept sends again.' },
+  sends_moved: { level: 'info', text: 'This node no longer leads the partitions that refused sends.' },
   store_away: { level: 'error', text: 'The store does not answer. Sends and settlements wait for it.' },
   store_back: { level: 'info', text: 'The store answers again, after {seconds} s.' },
   disk_full: {
@@ -156,7 +161,7 @@ export type EventCode = keyof typeof eventTable;
 
 /** Section of docs/troubleshooting.md → the events that it explains. */
 const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
-  'node-down': ['node_joined', 'node_left', 'node_down', 'node_paused', 'node_back'],
+  'node-down': ['node_joined', 'node_left', 'node_unregistered', 'node_down', 'node_paused', 'node_back'],
   'zookeeper-is-unreachable': ['coordinator_away', 'coordinator_back'],
   'zookeeper-has-lost-its-data': ['cluster_recovered', 'cluster_founded'],
   'a-node-waits': ['node_waits'],
@@ -165,7 +170,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'a-partition-has-no-copy-left': ['partitions_revived'],
   'a-node-returns-after-a-revival': ['copies_set_aside'],
   'a-store-is-damaged': ['store_set_aside'],
-  'sends-are-refused': ['sends_refused', 'sends_accepted', 'leaders_missing', 'leaders_complete'],
+  'sends-are-refused': ['sends_refused', 'sends_accepted', 'sends_moved', 'leaders_missing', 'leaders_complete'],
   'copies-are-missing': ['node_catching_up', 'node_in_sync', 'copies_moving', 'copies_moved', 'copies_fetched'],
   'mqtt-publishes-are-dropped': ['publish_dropped'],
   'dead-letters-pile-up': ['dead_letters'],

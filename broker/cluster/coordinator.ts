@@ -72,6 +72,14 @@ export type CoordinatorEvent =
   /** The controller has changed. While there is none, every registered node tries to become it. */
   | { readonly type: 'controller'; readonly seat: ControllerSeat | undefined };
 
+/** One server of a replicated coordinator. */
+export interface CoordinatorServer {
+  /** `host:port`. */
+  readonly address: string;
+  /** Whether the server answered its last check, and was part of a majority. */
+  readonly isUp: boolean;
+}
+
 export type OnOutcome = (outcome: ProposalOutcome) => void;
 
 /**
@@ -84,6 +92,8 @@ export type OnOutcome = (outcome: ProposalOutcome) => void;
 export interface Coordinator {
   /** Undefined for a single node, whose records cannot be lost. */
   readonly recovery?: RecoveryCalls;
+  /** The coordinator's servers as this node sees them. Undefined unless there are several, and they were checked. */
+  readonly servers?: readonly CoordinatorServer[] | undefined;
 
   /** Connects to the cluster coordinator; `hear` gets its events. Call it once, before any other method. */
   open(hear: (event: CoordinatorEvent) => void): void;

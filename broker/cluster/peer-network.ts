@@ -63,6 +63,8 @@ export type PeerCall =
   | { readonly type: 'report'; readonly report: NodeReport }
   /** Asks a node for its status. With `events`, the answer includes its operational events after that position. */
   | { readonly type: 'describe'; readonly events?: EventPosition }
+  /** Tells a node that the caller stops on purpose. */
+  | { readonly type: 'stopping' }
   /**
    * Asks a node for new messages in the partitions that it leads. The cursor of the answer is valid at that node only.
    */

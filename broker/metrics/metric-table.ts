@@ -17,6 +17,11 @@ export const nodeMetricTable = {
     type: 'gauge',
     help: '1 while ZooKeeper answers. A single node, which needs no ZooKeeper, also reports 1.',
   },
+  chasqui_coordinator_servers: {
+    type: 'gauge',
+    help: 'The ZooKeeper servers in --coordinator, by state: up, or down as this node sees it. Both are 0 unless there are several servers.',
+    labels: ['state'],
+  },
   chasqui_partitions: {
     type: 'gauge',
     help: 'Partitions with a copy on this node, including the catalog.',

@@ -112,6 +112,8 @@ export class NodeMetrics {
     const { messages, journal, storage } = figures;
     metrics.chasqui_ready.set(Number(figures.isReady));
     metrics.chasqui_coordinator_reachable.set(Number(figures.isCoordinatorReachable));
+    const up = figures.coordinatorServers.filter(({ isUp }) => isUp).length;
+    setByLabel(metrics.chasqui_coordinator_servers, 'state', { up, down: figures.coordinatorServers.length - up });
     setByLabel(metrics.chasqui_partitions, 'role', { leader: figures.led, follower: figures.followed });
     metrics.chasqui_partitions_lacking_copies.set(figures.lackingCopies);
     setByLabel(metrics.chasqui_partitions_refusing_sends, 'lack', figures.refusingSends);

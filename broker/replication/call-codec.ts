@@ -68,6 +68,8 @@ function toCallRequest(call: PeerCall): ICallRequest {
       return { handOver: call };
     case 'describe':
       return { describe: call.events === undefined ? {} : { events: encodePlain(call.events) } };
+    case 'stopping':
+      return { describe: { callerStops: true } };
     case 'feed':
       return { feed: encodePlain({ actor: call.actor, query: call.query }) };
   }
@@ -130,6 +132,7 @@ function toCall(call: ICallRequest): PeerCall {
   if (catalogEnd) return { type: 'catalogEnd' };
   if (obey) return { type: 'obey', ...scalarsOf(obey) };
   if (handOver) return { type: 'handOver', partition: numberOf(handOver.partition) };
+  if (describe?.callerStops) return { type: 'stopping' };
   if (describe) {
     const { events } = describe;
     return { type: 'describe', ...(events?.length && { events: recordOf<EventPosition>(decodePlain(events)) }) };

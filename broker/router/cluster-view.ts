@@ -8,10 +8,14 @@ import type { ClusterDescription, LedPartition } from '../runtime/membership/nod
 
 export interface ClusterView {
   readonly id: string;
+  /** The node whose view this is. */
+  readonly node?: string;
   /** The kind of cluster coordinator, as the scheme of its URL: for example `zookeeper`. */
   readonly coordinator: string;
   /** Whether this node can reach the coordinator. Without it, leaders keep working but cannot be replaced. */
   readonly coordinatorReachable: boolean;
+  /** The coordinator's servers, if it has several. Only admins get their addresses. */
+  readonly coordinatorServers?: readonly { readonly address: string | undefined; readonly up: boolean }[];
   /** The node that assigns leaders. Undefined if there is none at the moment, or none is needed. */
   readonly controller: string | undefined;
   /** The replication factor: the configured number of replicas per partition, or fewer if the cluster has too few nodes. */
@@ -20,13 +24,18 @@ export interface ClusterView {
   readonly featureLevel?: number;
   readonly nodes: readonly {
     readonly name: string;
-    /** The node's network address. Empty if the node does not answer. */
+    /** The node's last known URL for clients. Empty if it never told one. */
     readonly address: string;
     readonly version: string;
     readonly startedAt: number | undefined;
     /** The highest feature level that the node understands. */
     readonly featureLevel?: number;
     readonly live: boolean;
+    /** The node announced its stop. */
+    readonly stopped?: boolean;
+    /** The node's own report: whether it is cut off, and which peers it cannot reach. */
+    readonly cutOff?: boolean | undefined;
+    readonly unreachable?: readonly string[] | undefined;
     readonly draining: boolean;
     /** The number of partitions that the node leads. */
     readonly leads: number;
@@ -43,20 +52,22 @@ export interface ClusterView {
   };
 }
 
-export interface PartitionView extends Omit<LedPartition, 'behind'> {
+export interface PartitionView extends Omit<LedPartition, 'behind' | 'lacksReplicas'> {
   /** The name of the node that leads the partition. Empty while it has no leader. */
   readonly leader: string;
   /** For each replica, the number of entries missing on its disk. Undefined if the leader has not heard from it. */
   readonly lag: readonly (number | undefined)[];
   /** The partition has no leader, too few live replicas or too little disk space. */
   readonly refusesSends: boolean;
+  /** The partition has a leader, but too few of its replicas answer to confirm a message. */
+  readonly tooFewCopies?: boolean;
 }
 
 type Topology = Omit<ClusterView, 'id' | 'storage'>;
-type Placement = Omit<PartitionView, 'refusesSends'>;
+type Placement = Omit<PartitionView, 'refusesSends'> & Pick<LedPartition, 'lacksReplicas'>;
 
 /** Builds the cluster's status from the nodes' own reports. A leaderless partition shows its last known replicas. */
-export function clusterView(described: ClusterDescription, partitionCount: number): Topology {
+export function clusterView(described: ClusterDescription, partitionCount: number, isAdmin = false): Topology {
   const led = new Map<number, { readonly leader: string; readonly led: LedPartition }>();
   for (const { name, description } of described.nodes) {
     for (const one of description?.led ?? []) {
@@ -71,14 +82,19 @@ export function clusterView(described: ClusterDescription, partitionCount: numbe
   });
   const { coordinator, isReachable, controller, copies, featureLevel } = described;
   const nodes = nodesOf(described, partitions);
+  const servers = described.coordinatorServers?.map(({ address, isUp }) => ({
+    address: isAdmin ? address : undefined,
+    up: isUp,
+  }));
   return {
     coordinator,
     coordinatorReachable: isReachable,
+    ...(servers && { coordinatorServers: servers }),
     controller,
     copies,
     ...(featureLevel !== undefined && { featureLevel }),
     nodes,
-    partitions: partitions.map((one) => ({ ...one, refusesSends: refusesSends(one, nodes) })),
+    partitions: partitions.map((one) => withRefusal(one, nodes, isReachable)),
   };
 }
 
@@ -104,15 +120,23 @@ function leaderless({ remembered }: ClusterDescription, partition: number): Plac
   };
 }
 
-/** Whether a partition refuses publishes for lack of a leader, in-sync replicas or disk space. */
-function refusesSends({ partition, leader, inSync, minInSync }: Placement, nodes: ClusterView['nodes']): boolean {
-  // The catalog takes no messages.
-  if (partition === catalogPartition) return false;
+/** Adds whether a partition refuses publishes for lack of a leader, in-sync replicas or disk space. */
+function withRefusal(
+  { lacksReplicas, ...placement }: Placement,
+  nodes: ClusterView['nodes'],
+  isCoordinatorReachable: boolean,
+): PartitionView {
+  const { partition, leader, inSync, minInSync } = placement;
   const live = new Map(nodes.flatMap((node) => (node.live ? [[node.name, node]] : [])));
   const answering = inSync.filter((node) => live.has(node));
-  if (!live.has(leader) || answering.length < minInSync) return true;
+  // Without the coordinator, a leader cannot drop a replica from the in-sync set. An older leader does not report that.
+  const isWaiting = lacksReplicas ?? (!isCoordinatorReachable && answering.length < inSync.length);
+  const tooFewCopies = live.has(leader) && (isWaiting || answering.length < minInSync);
   const freeOf = (node: string) => live.get(node)?.freeBytes ?? Number.POSITIVE_INFINITY;
-  return lacksDiskSpace(roomForEntries(freeOf(leader), leader, { inSync: answering, minInSync }, freeOf));
+  const isFull = lacksDiskSpace(roomForEntries(freeOf(leader), leader, { inSync: answering, minInSync }, freeOf));
+  // The catalog takes no messages.
+  const refusesSends = partition !== catalogPartition && (!live.has(leader) || tooFewCopies || isFull);
+  return { ...placement, refusesSends, ...(tooFewCopies && { tooFewCopies }) };
 }
 
 /**
@@ -135,7 +159,12 @@ function nodesOf(described: ClusterDescription, partitions: readonly Placement[]
   }));
   const all = [...described.nodes, ...gone].sort((a, b) => (a.name < b.name ? -1 : 1));
   return all.map(({ name, isDraining, description }) => {
-    const { address = '', version = '', startedAt, freeBytes } = description ?? {};
+    const {
+      address = described.peerNotes.addresses.get(name) ?? '',
+      version = '',
+      startedAt,
+      freeBytes,
+    } = description ?? {};
     return {
       name,
       address,
@@ -143,6 +172,9 @@ function nodesOf(described: ClusterDescription, partitions: readonly Placement[]
       startedAt,
       ...(description && { featureLevel: description.featureLevel ?? firstFeatureLevel }),
       live: description !== undefined,
+      ...(description === undefined && described.peerNotes.stopped.has(name) && { stopped: true }),
+      cutOff: description?.isCutOff,
+      unreachable: description?.unreachable,
       draining: isDraining,
       leads: leads.get(name)?.length ?? 0,
       replicas: partitions.filter(({ replicas }) => replicas.includes(name)).length,

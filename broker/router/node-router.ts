@@ -6,7 +6,7 @@ import { deliveryOptions, deliveryOptionsOf, queueMessageOptions } from '../../p
 import { BrokerError } from '../core/broker-error.ts';
 import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';
-import { mustBeAllowed } from '../core/catalog/may.ts';
+import { may, mustBeAllowed } from '../core/catalog/may.ts';
 import { warningsOf } from '../runtime/events/event-watch.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { AddressGuard } from '../webhook-security/address-guard.ts';
@@ -192,13 +192,14 @@ export class NodeRouter implements Router {
     return readLatest(this.#directory, actor, query);
   }
 
-  async cluster(_actor: Actor): Promise<ClusterView> {
-    const { cluster, membership, description } = this.#runtime;
+  async cluster(actor: Actor): Promise<ClusterView> {
+    const { name, cluster, membership, description } = this.#runtime;
     const described = await membership.describe(description);
     const stats = this.#runtime.storageStats;
     const full = stats.freeBytes !== undefined && lacksDiskSpace(stats.freeBytes);
     const storage = { kind: this.#storageKind, ...stats, full };
-    return { id: cluster.id, ...clusterView(described, cluster.partitions), storage };
+    const view = clusterView(described, cluster.partitions, may(actor, 'manageNodes'));
+    return { id: cluster.id, node: name, ...view, storage };
   }
 
   settings(actor: Actor) {

@@ -182,6 +182,7 @@ export class NodeRuntime {
       ...partitionFigures(this.#hosted, this.membership.wantedCopies),
       isReady: this.#state === 'serving',
       isCoordinatorReachable: this.membership.isReachable,
+      coordinatorServers: this.membership.coordinatorServers ?? [],
       refusingSends: refusingSends(this.#hosted, this.membership, this.freeBytes),
       scheduleRuns: this.#scheduler.runs,
       journal: this.#journal,
@@ -198,6 +199,7 @@ export class NodeRuntime {
       freeBytes: this.freeBytes,
       isClockOff: this.membership.isClockOff,
       refusing: this.#state === 'serving' ? refusingSends(this.#hosted, this.membership, this.freeBytes).copies : 0,
+      isLeader: this.#hosted.data.some(({ leading }) => leading !== undefined),
       fetched: this.#hosted.fetched,
       fetching: this.#hosted.fetching,
       miscounted: this.#hosted.data.flatMap(({ log }) => [...log.fold.miscounted]),
@@ -313,8 +315,9 @@ export class NodeRuntime {
     this.#ticker.stop();
     if (this.#state !== 'failed') {
       this.#state = 'stopping';
-      if (this.membership.isAlone) saveLeases(this, this.#hosted);
-      else await stepDownEverywhere(this, this.#hosted);
+      const { isAlone, calls, nodes } = this.membership;
+      if (isAlone) saveLeases(this, this.#hosted);
+      else await Promise.all([calls.announceStop(nodes.keys()), stepDownEverywhere(this, this.#hosted)]);
       // Finish the pending writes first. Refusing them would make their senders send again.
       await this.#journal.drained();
       for (const runner of this.#hosted.all) runner.retire('shutting_down');

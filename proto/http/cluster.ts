@@ -4,10 +4,16 @@ import { Counter, component, exact, Instant, optionalInteger, optionalString } f
 
 export const Cluster = component('Cluster', {
   id: Type.String(),
+  node: optionalString({ description: 'The node whose view this is. Absent from older nodes' }),
   coordinator: Type.String({ description: '`standalone`, or the scheme of its URL' }),
   coordinatorReachable: Type.Boolean({
-    description: 'While it is unreachable, messages still flow, but a node that fails is not replaced',
+    description: 'While it is unreachable, a partition refuses sends if a node with one of its copies fails',
   }),
+  coordinatorServers: Type.Optional(
+    Type.Array(exact({ address: optionalString({ description: 'Only for admins' }), up: Type.Boolean() }), {
+      description: 'The servers of ZooKeeper, if there are several. Absent from older nodes',
+    }),
+  ),
   controller: optionalString({ description: 'The node that elects leaders and places copies' }),
   featureLevel: optionalInteger({
     minimum: 1,
@@ -29,14 +35,19 @@ export const Cluster = component('Cluster', {
   nodes: Type.Array(
     exact({
       name: Type.String(),
-      address: Type.String({ description: 'URL for clients; empty while the node is down' }),
+      address: Type.String({ description: 'The last known URL for clients; empty if none is known' }),
       version: Type.String(),
       featureLevel: optionalInteger({
         minimum: 1,
         description: 'The highest feature level that the node offers; absent while it is down',
       }),
       startedAt: Type.Optional(Instant),
-      live: Type.Boolean(),
+      live: Type.Boolean({ description: 'It answers the node whose view this is' }),
+      stopped: Type.Optional(Type.Boolean({ description: 'It is not live, and has announced that it stops' })),
+      cutOff: Type.Optional(Type.Boolean({ description: 'It reports that it is cut off, and serves no clients' })),
+      unreachable: Type.Optional(
+        Type.Array(Type.String(), { description: 'The nodes that it cannot hear or call, by its own report' }),
+      ),
       draining: Type.Boolean({ description: 'Its leaders and copies move to other nodes' }),
       leads: Type.Integer({ minimum: 0, description: 'Partitions that it leads' }),
       replicas: Type.Integer({ minimum: 0, description: 'Partitions of which it has a copy' }),
@@ -63,6 +74,9 @@ export const Cluster = component('Cluster', {
         Type.Array(Type.String(), { description: 'The nodes that will have its copies after the running move' }),
       ),
       minInSync: Counter,
+      tooFewCopies: Type.Optional(
+        Type.Boolean({ description: 'Too few copies answer its leader to confirm a message' }),
+      ),
       highWatermark: Counter,
       logEnd: Counter,
     }),

@@ -201,8 +201,20 @@ export class Chasqui implements AsyncDisposable {
     return this.#calls.ask({ ...options, method: 'GET', path: statsPaths.history, query, repeatable: true });
   }
 
+  /** Returns the status of the cluster, as the node that answers sees it. */
   cluster(options?: CallOptions): Promise<api.Cluster> {
     return this.#discovery.cluster(options);
+  }
+
+  /** Asks every known node once for its view of the cluster. Nodes that do not answer in time are left out. */
+  async clusterViews(options: CallOptions = {}): Promise<api.Cluster[]> {
+    const call = { ...options, method: 'GET', path: clusterPaths.cluster, repeatable: false } as const;
+    const views = await this.#calls.askEach<api.Cluster>({ ...call, resultField: 'nodes' });
+    return [...views].map(([url, view]) => {
+      // An older node does not say its name.
+      const node = view.node ?? view.nodes.find(({ address }) => address === url)?.name;
+      return node === undefined ? view : { ...view, node };
+    });
   }
 
   /** Returns the newest cluster events, or all events since `cursor`. For admins. @throws ChasquiError `forbidden` */

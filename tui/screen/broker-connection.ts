@@ -3,8 +3,9 @@ import { trafficSecondsMax } from '../../proto/list-search.ts';
 import type { Chasqui } from '../client/client.ts';
 import type { ContextMark } from '../client/internal.ts';
 import { describeError } from '../commands/print/describe-error.ts';
+import { clusterReport } from '../operations/cluster-report.ts';
 import { totals } from '../operations/lists-and-totals.ts';
-import { type PollFetch, Polls } from './polls.ts';
+import { Polls } from './polls.ts';
 
 /** A broker that the screen can show. */
 export interface Broker {
@@ -61,25 +62,9 @@ export class BrokerConnection {
     });
   }
 
-  /** The status of the cluster. Each node that is not live also gets `stopped`. */
+  /** The status of the cluster, from the node that sees most of it. */
   cluster() {
-    const reading = this.polls.read('cluster', (call) => this.broker.client.cluster(call));
-    for (const node of reading.value?.nodes ?? [])
-      if (!node.live) Object.assign(node, { stopped: this.#wasStopped(node.name) });
-    return reading;
-  }
-
-  /** Whether a node was shut down on purpose. Only the cluster's events show this, and only admins may read them. */
-  #wasStopped(name: string): boolean {
-    const { client } = this.broker;
-    const fetch: PollFetch<boolean> = async (call) => {
-      const { events } = (await client.users.me(call)).admin ? await client.clusterEvents({}, call) : { events: [] };
-      const last = events.findLast(
-        ({ code, facts }) => facts.peer === name && /^node_(joined|left|down|back)$/.test(code),
-      );
-      return last?.code === 'node_left';
-    };
-    return this.polls.read(`stopped ${name}`, fetch, { everyMs: 2_000 }).value === true;
+    return this.polls.read('cluster', (call) => clusterReport(this.broker.client, call));
   }
 
   async leave(keepsClient: boolean): Promise<void> {

@@ -14,6 +14,7 @@ import type {
 } from '../coordinator.ts';
 import { clusterChanges, nothing, proposalChanges, seatChanges, seatRemoval, writeChange } from './cluster-changes.ts';
 import { absentNodes, readNodes, readOrAwait, readRecords, registeredNodes, versionedRecord } from './cluster-reads.ts';
+import { EnsembleWatch } from './ensemble-watch.ts';
 import { NodeRegistration, type OwnRegistration } from './node-registration.ts';
 import type { ZooKeeperPlace } from './parse-zookeeper-url.ts';
 import { RecoveryZnodes } from './recovery-znodes.ts';
@@ -28,6 +29,8 @@ export interface ZooKeeperOptions extends ZooKeeperPlace {
   /** The secret that all nodes share. Without it, the znodes can be neither read nor changed. */
   readonly secret: string;
   readonly sessionTimeoutMs?: number;
+  /** Whether to check all servers regularly, if there are several. */
+  readonly watchesEnsemble?: boolean;
   /** Called at a permanent error, such as a wrong secret or a znode with foreign content. */
   readonly onFailure: (error: Error) => void;
 }
@@ -48,6 +51,7 @@ export class ZooKeeperCoordinator implements Coordinator {
   readonly #paths: ZnodePaths;
   readonly #registration: NodeRegistration;
   readonly #recovery: RecoveryZnodes;
+  readonly #ensemble: EnsembleWatch;
   #guard: CoordinatorGuard | undefined;
   /** The listener for coordinator events. Undefined before `open` and after `close`. */
   #hear: ((event: CoordinatorEvent) => void) | undefined;
@@ -78,6 +82,11 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#paths = znodePaths(options.path);
     this.#registration = new NodeRegistration(this.#paths, options.node);
     this.#recovery = new RecoveryZnodes(this.#paths, options.node);
+    this.#ensemble = new EnsembleWatch(options.servers);
+  }
+
+  get servers(): Coordinator['servers'] {
+    return this.#ensemble.servers;
   }
 
   readonly recovery: RecoveryCalls = {
@@ -105,6 +114,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#watches.set('controller', new WatchedRead((changed) => this.#readSeat(changed), this.#failed));
     this.#watches.set('placement', new WatchedRead((changed) => this.#readPlacement(changed), this.#failed));
     this.#watches.set('recovery', new WatchedRead((changed) => this.#readRecovery(changed), this.#failed));
+    if (this.#options.watchesEnsemble && this.#options.servers.length > 1) void this.#ensemble.start();
     this.#reconcileTimer = setInterval(() => {
       if (this.#isReady) this.#refreshWatches();
     }, reconcileMs);
@@ -114,6 +124,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     this.#hear = undefined;
     this.#stateChanges += 1;
     clearInterval(this.#reconcileTimer);
+    this.#ensemble.close();
     this.#session?.close();
   }
 

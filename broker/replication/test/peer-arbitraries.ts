@@ -211,6 +211,7 @@ export const peerCall = fc.oneof(
   record({ type: of('obey'), partition, catalogOffset: natural }),
   record({ type: of('report'), report }),
   record({ type: of('handOver'), partition }),
+  record({ type: of('stopping') }),
   record({ type: of('describe') }),
   record({
     type: of('feed'),

@@ -18,6 +18,7 @@ type Mark = Omit<History['marks'][number], 'at'> & { readonly at: number };
 
 const nodeMarks: Record<string, string> = {
   node_down: 'down',
+  node_unregistered: 'down',
   node_left: 'stopped',
   node_back: 'up',
   node_joined: 'up',

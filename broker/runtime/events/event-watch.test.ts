@@ -12,6 +12,7 @@ const quiet: OwnState = {
   freeBytes: 2 ** 40,
   isClockOff: false,
   refusing: 0,
+  isLeader: true,
   fetched: 0,
   fetching: 0,
   miscounted: [],
@@ -37,6 +38,7 @@ class Story {
   state: ClusterState = {
     nodes: new Map(['n1', 'n2', 'n3'].map((name) => registered(name))),
     connected: new Set(['n2', 'n3']),
+    stopped: new Set(),
     seat: { node: 'n1', incarnation: 'n1-1-1', controllerEpoch: 1 },
     records: evenlyLed(),
     firstRecords: evenlyLed(),
@@ -126,7 +128,23 @@ test('a node that stops on purpose is not called down', () => {
   const story = new Story();
   const { nodes } = story.state;
   story.state = { ...story.state, nodes: new Map([...nodes].slice(0, 2)), connected: new Set(['n2']) };
+  story.state = { ...story.state, stopped: new Set(['n3']) };
   assert.equal(story.pass(3_000), ['Node n3 has stopped.']);
+});
+
+test('a node whose session with ZooKeeper ends is not said to have stopped', () => {
+  const story = new Story();
+  const { nodes } = story.state;
+  story.state = { ...story.state, nodes: new Map([...nodes].slice(0, 2)), connected: new Set(['n2']) };
+  assert.match(story.pass(3_000).join(), /^Node n3 has no session in ZooKeeper any more\./);
+});
+
+test('a node that has lost its partitions does not say that they accept sends', () => {
+  const story = new Story();
+  story.own = { ...quiet, refusing: 7 };
+  story.pass(10_000);
+  story.own = { ...quiet, isLeader: false };
+  assert.equal(story.pass(10_000), ['This node no longer leads the partitions that refused sends.']);
 });
 
 test('a node that does not answer for a moment, or has a new session with ZooKeeper, is no news', () => {

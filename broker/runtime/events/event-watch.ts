@@ -14,6 +14,8 @@ export interface ClusterState {
   readonly nodes: RegisteredNodes;
   /** Nodes that there is a connection to. */
   readonly connected: ReadonlySet<string>;
+  /** Nodes that announced their stop. */
+  readonly stopped: ReadonlySet<string>;
   readonly seat: ControllerSeat | undefined;
   /** The leader and replicas of every partition; undefined unless this node is the controller. */
   readonly records: Records | undefined;
@@ -85,7 +87,7 @@ interface KnownPeer {
   losses: number;
 }
 
-/** A peer is reported as down after this long without a connection. A peer that stops on purpose unregisters sooner. */
+/** A peer is reported as down after this long without a connection. */
 const lostMs = 1_000;
 
 /** Reports peers that join, stop or fail, and controller changes. Every node reports them, with the same event ids. */
@@ -100,7 +102,8 @@ class PeerWatch {
     this.#events = events;
   }
 
-  look({ nodes, connected, seat }: ClusterState, now: number): void {
+  look(state: ClusterState, now: number): void {
+    const { nodes, seat } = state;
     // The state at the start is not an event.
     const isFirst = this.#peers === undefined;
     this.#peers ??= new Map();
@@ -110,27 +113,20 @@ class PeerWatch {
       this.#peers.set(peer, { process, silent: new Condition(lostMs), wasReached: false, losses: 0 });
       if (!isFirst) this.#events.note('node_joined', { peer }, process);
     }
-    for (const [peer, known] of this.#peers) this.#lookAt(peer, known, { nodes, connected }, now);
+    for (const [peer, known] of this.#peers) this.#lookAt(peer, known, state, now);
     this.#lookAtSeat(seat);
   }
 
-  #lookAt(
-    peer: string,
-    known: KnownPeer,
-    { nodes, connected }: Pick<ClusterState, 'nodes' | 'connected'>,
-    now: number,
-  ): void {
+  #lookAt(peer: string, known: KnownPeer, { nodes, connected, stopped }: ClusterState, now: number): void {
     known.wasReached ||= connected.has(peer);
     const change = known.silent.look(known.wasReached && !connected.has(peer), now);
     if (change === undefined) return;
     if (change === 'began') known.losses += 1;
     const occurrence = `${known.process}:${known.losses}`;
     if (change === 'ended') this.#events.note('node_back', { peer }, occurrence);
-    else if (nodes.has(peer)) this.#events.note('node_down', { peer }, occurrence);
-    else {
-      this.#events.note('node_left', { peer }, occurrence);
-      this.#peers!.delete(peer);
-    }
+    else if (stopped.has(peer)) this.#events.note('node_left', { peer }, occurrence);
+    else this.#events.note(nodes.has(peer) ? 'node_down' : 'node_unregistered', { peer }, occurrence);
+    if (change === 'began' && !nodes.has(peer)) this.#peers!.delete(peer);
   }
 
   #lookAtSeat(seat: ControllerSeat | undefined): void {
@@ -246,6 +242,8 @@ export interface OwnState {
   readonly isClockOff: boolean;
   /** Partitions led here that refuse sends because too few copies answer. */
   readonly refusing: number;
+  /** Whether this node leads any partition that takes messages. */
+  readonly isLeader: boolean;
   /** The number of partition snapshots fetched from other nodes since the process started. */
   readonly fetched: number;
   readonly fetching: number;
@@ -284,8 +282,7 @@ class OwnWatch {
   }
 
   look(state: OwnState, now: number): void {
-    const { isCoordinatorReachable, isStoreAway, isDiskFull, freeBytes, isClockOff, refusing, fetched, fetching } =
-      state;
+    const { isCoordinatorReachable, isStoreAway, isDiskFull, freeBytes, isClockOff, fetched, fetching } = state;
     const events = this.#events;
     const coordinator = this.#coordinator.look(!isCoordinatorReachable, now);
     if (coordinator === 'began') events.note('coordinator_away', {});
@@ -304,9 +301,7 @@ class OwnWatch {
     if (clock === 'began') events.note('clock_off', {});
     if (clock === 'ended') events.note('clock_right', {});
 
-    const sends = this.#refusing.look(refusing > 0, now);
-    if (sends === 'began') events.note('sends_refused', { partitions: refusing });
-    if (sends === 'ended') events.note('sends_accepted', {});
+    this.#lookAtSends(state, now);
 
     for (const name of state.miscounted) {
       if (!this.#miscounted.has(name)) events.note('counts_estimated', { name });
@@ -317,6 +312,12 @@ class OwnWatch {
     if (this.#fetched.look(partitions > 0 && fetching === 0, now) !== 'began') return;
     this.#fetchedBefore = fetched;
     events.note('copies_fetched', { partitions });
+  }
+
+  #lookAtSends({ refusing, isLeader }: OwnState, now: number): void {
+    const sends = this.#refusing.look(refusing > 0, now);
+    if (sends === 'began') this.#events.note('sends_refused', { partitions: refusing });
+    if (sends === 'ended') this.#events.note(isLeader ? 'sends_accepted' : 'sends_moved', {});
   }
 }
 

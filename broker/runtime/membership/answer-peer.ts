@@ -59,6 +59,9 @@ export async function answerPeer(
       return undefined;
     case 'describe':
       return { ...runtime.description, ...(call.events && { events: runtime.events.since(call.events) }) };
+    case 'stopping':
+      runtime.membership.peerNotes.stopped.add(from);
+      return undefined;
     case 'feed':
       return runtime.hooks.answerFeed?.(call, signal) ?? Promise.reject(new BrokerError('shutting_down'));
     case 'handOver':

@@ -30,6 +30,7 @@ import { missingNodes, wantedCopies } from './missing-nodes.ts';
 import { moveLeader } from './move-leader.ts';
 import { type ClusterDescription, type NodeDescription, nodeReport } from './node-description.ts';
 import { PeerCalls } from './peer-calls.ts';
+import { PeerNotes } from './peer-notes.ts';
 import { ReplicaOpener } from './replica-opener.ts';
 import { prepareToRunAlone } from './start-alone.ts';
 
@@ -65,6 +66,7 @@ const readMs = 500;
 export class Membership {
   readonly leaders: Leaders;
   readonly calls: PeerCalls;
+  readonly peerNotes: PeerNotes;
   readonly replicas: ReplicaOpener;
   /** The random id of this run of the node. */
   process = '';
@@ -101,6 +103,7 @@ export class Membership {
     this.leaders = new Leaders({ read: (...call) => this.coordinator.read(...call) }, () => clock.steady());
     const isServing = (partition: number) => hosted.runnerOf(partition)?.isServing === true;
     this.calls = new PeerCalls({ name, leaders: this.leaders, network: cluster?.network, after, isServing, answer });
+    this.peerNotes = new PeerNotes(this.calls);
     this.replicas = new ReplicaOpener({
       ...options,
       leaders: this.leaders,
@@ -118,6 +121,10 @@ export class Membership {
   get coordinator(): Coordinator {
     assert(this.#coordinator !== undefined, 'the coordinator is asked before the node has registered');
     return this.#coordinator;
+  }
+
+  get coordinatorServers(): Coordinator['servers'] {
+    return this.#coordinator?.servers;
   }
 
   get nodes(): ReadonlyMap<string, { readonly address: string; readonly isDraining: boolean }> {
@@ -138,7 +145,8 @@ export class Membership {
     if (this.isAlone || this.#cluster === undefined) return undefined;
     const records = this.isReachable ? this.#controller?.records : undefined;
     const firstRecords = this.#controller?.firstRecords;
-    return { nodes: this.#nodes, connected: this.#connected, seat: this.#seat, records, firstRecords };
+    const { stopped } = this.peerNotes;
+    return { nodes: this.#nodes, connected: this.#connected, stopped, seat: this.#seat, records, firstRecords };
   }
 
   get isAlone(): boolean {
@@ -228,12 +236,14 @@ export class Membership {
 
   connected(node: string): void {
     this.#connected.add(node);
+    this.peerNotes.connected(node);
     this.#controller?.connected(node);
     this.#options.hosted.tell({ type: 'connected', node });
   }
 
   disconnected(node: string): void {
     this.#connected.delete(node);
+    this.peerNotes.disconnected(node);
     const now = this.#options.clock.steady();
     this.#controller?.disconnected(node, now);
     this.#options.hosted.tell({ type: 'disconnected', node });
@@ -246,12 +256,14 @@ export class Membership {
     const { name } = this.#options;
     const others = [...this.#nodes].filter(([node]) => node !== name);
     const nodes = others.map(async ([node, { isDraining }]) => {
-      return { name: node, isDraining, description: await this.calls.describe(node) };
+      return { name: node, isDraining, description: await this.peerNotes.describe(node) };
     });
     const isDraining = this.#nodes.get(name)?.isDraining ?? false;
     return {
       coordinator: this.isAlone ? 'standalone' : 'zookeeper',
       isReachable: this.isReachable,
+      coordinatorServers: this.coordinatorServers,
+      peerNotes: this.peerNotes,
       controller: this.#seat?.node,
       featureLevel: this.#options.hosted.catalog.log.fold.featureLevel,
       copies: this.wantedCopies,
@@ -320,6 +332,7 @@ export class Membership {
    */
   tick(now: number, isFull: boolean): void {
     this.admission?.tick(now);
+    this.peerNotes.tick(now);
     if (now - this.#decidedAt >= decideMs) {
       this.#decidedAt = now;
       this.#controller?.tick(now);

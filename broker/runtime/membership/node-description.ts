@@ -1,8 +1,9 @@
-import type { AbsentNodes } from '../../cluster/coordinator.ts';
+import type { AbsentNodes, Coordinator } from '../../cluster/coordinator.ts';
 import type { NodeReport } from '../../core/controller/controller-view.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { EventPage } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
+import type { PeerNotes } from './peer-notes.ts';
 
 /** Facts about a node for operators and clients. */
 export interface NodeAbout {
@@ -26,6 +27,8 @@ export interface LedPartition {
   readonly logEnd: number;
   /** Follower → entries that it lags behind. A follower that has not answered yet is absent. */
   readonly behind: ReadonlyMap<string, number>;
+  /** The leader refuses sends, because too few replicas answer it. Releases before 0.4.0 leave it out. */
+  readonly lacksReplicas?: boolean;
 }
 
 /** A node's report about itself and the partitions that it leads, for the cluster's status. */
@@ -35,6 +38,10 @@ export interface NodeDescription extends NodeAbout {
   /** The highest feature level that the node offers. Level 1 releases leave it out. */
   readonly featureLevel?: number;
   readonly led: readonly LedPartition[];
+  /** Whether the node reaches too little of the cluster to serve. Releases before 0.4.0 leave it out. */
+  readonly isCutOff?: boolean;
+  /** The registered peers that the node cannot hear or call. Releases before 0.4.0 leave it out. */
+  readonly unreachable?: readonly string[];
   /** The node's recent operator events, such as a lost peer, if the caller asked for them. Older releases send none. */
   readonly events?: EventPage;
 }
@@ -44,6 +51,8 @@ export interface ClusterDescription {
   /** `standalone` or `zookeeper`. */
   readonly coordinator: string;
   readonly isReachable: boolean;
+  readonly coordinatorServers?: Coordinator['servers'];
+  readonly peerNotes: Pick<PeerNotes, 'addresses' | 'stopped'>;
   /** Name of the controller node. */
   readonly controller: string | undefined;
   /** Replicas that a healthy partition has: the configured number, limited by the nodes that are not drained. */
@@ -61,13 +70,13 @@ export interface ClusterDescription {
 }
 
 export function describeNode({ all }: HostedPartitions, about: Omit<NodeDescription, 'led'>): NodeDescription {
-  const led = all.flatMap(({ partition, log, leading }): LedPartition[] => {
+  const led = all.flatMap(({ partition, log, leading, lacksReplicas }): LedPartition[] => {
     if (leading === undefined) return [];
     const { view, behind } = leading;
     const { leaderEpoch, replicas, target, inSync, minInSync } = view.record;
     const { highWatermark, logEnd } = log;
     const places = { replicas, target, inSync: inSync.map(({ node }) => node), minInSync };
-    return [{ partition, leaderEpoch, ...places, highWatermark, logEnd, behind }];
+    return [{ partition, leaderEpoch, ...places, highWatermark, logEnd, behind, lacksReplicas }];
   });
   return { ...about, led };
 }

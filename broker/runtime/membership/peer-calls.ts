@@ -9,6 +9,8 @@ import type { NodeDescription } from './node-description.ts';
 const handOverMs = 1_000;
 /** Timeout for a status request to another node. After it, that node counts as down. */
 const describeMs = 1_000;
+/** How long a stopping node waits for its peers to hear of the stop. */
+const announceMs = 500;
 /** How long a call waits for a partition to get a leader. */
 const leaderWaitMs = 500;
 
@@ -67,6 +69,13 @@ export class PeerCalls {
   async handOver(leader: string, partition: number): Promise<void> {
     const asked = this.ask(leader, { type: 'handOver', partition }).catch(() => undefined);
     await withinTime(this.#tools.after, handOverMs, asked);
+  }
+
+  /** Tells the other nodes that this one stops on purpose. Resolves when they have heard it, or after a timeout. */
+  async announceStop(nodes: Iterable<string>): Promise<void> {
+    const others = [...nodes].filter((node) => node !== this.#tools.name);
+    const told = Promise.allSettled(others.map((node) => this.ask(node, { type: 'stopping' })));
+    await withinTime(this.#tools.after, announceMs, told);
   }
 
   /** Asks a node for its status, and for its operator events after position `events`. Undefined after a timeout. */

@@ -79,6 +79,11 @@ export class AuthorizedCalls {
     }
   }
 
+  /** Sends a GET to every known node once, and returns the results by node URL. */
+  async askEach<T>(call: RestCall): Promise<Map<string, T>> {
+    return (await this.#transport.askEach(call, await this.#tokens.current())) as Map<string, T>;
+  }
+
   /** Makes a REST call and returns its parsed body, without checking that it is a `T`. */
   async ask<T>(call: RestCall): Promise<T> {
     const { body, bytes } = await this.call(call);

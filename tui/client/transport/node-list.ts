@@ -59,6 +59,10 @@ export class NodeList {
     this.#turn = Math.floor(Math.random() * this.#nodes.length);
   }
 
+  get all(): readonly Node[] {
+    return this.#nodes;
+  }
+
   get count(): number {
     return this.#nodes.length;
   }

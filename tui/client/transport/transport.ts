@@ -176,6 +176,22 @@ export class Transport {
     }
   }
 
+  /**
+   * Sends one GET to every known node, without retries, and returns the results by node URL. A node that fails is left
+   * out. This does not change which nodes the client prefers.
+   */
+  async askEach(call: RestCall, token: string | undefined): Promise<Map<string, unknown>> {
+    const request = { method: 'GET', headers: headersOf(call, token), body: null, timeoutMs: this.#timeoutMs(call) };
+    const asked = this.#nodes.all.map(async ({ url, pool, address }) => {
+      const answer = await exchange(pool, { ...request, path: address.prefix + call.path, signal: call.signal });
+      const body = parse(decodeUtf8(answer.body));
+      return isSuccess(answer.status, body, call) ? [[url, body] as const] : [];
+    });
+    const outcomes = await Promise.allSettled(asked);
+    this.#throwIfEnded(call);
+    return new Map(outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : [])));
+  }
+
   async close(): Promise<void> {
     this.#closed = true;
     await this.#nodes.close();

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../client/client.ts';
+import type { ClusterReport } from '../../operations/cluster-report.ts';
 import { bytesText, countText } from '../../text/numbers.ts';
 import { details } from '../print/view.ts';
 
@@ -6,13 +7,18 @@ type ClusterNode = Cluster['nodes'][number];
 type Partition = Cluster['partitions'][number];
 
 /** Formats the cluster's status, with one line for each partition that `listed` accepts. */
-export function clusterText(cluster: Cluster, listed: (partition: Partition, cluster: Cluster) => boolean): string {
-  const { id, coordinator, coordinatorReachable, controller, nodes, partitions, storage } = cluster;
+export function clusterText(
+  cluster: ClusterReport,
+  listed: (partition: Partition, cluster: Cluster) => boolean,
+): string {
+  const { id, coordinator, coordinatorReachable, controller, nodes, partitions, storage, findings = [] } = cluster;
   const reach = coordinatorReachable
     ? ''
-    : ', not reachable: messages still flow, but a node that fails is not replaced';
+    : ', not reachable: a partition refuses sends while a node with one of its copies is down';
   return details([
     ['cluster', id],
+    ['view', coordinator === 'standalone' ? undefined : cluster.node && `as ${cluster.node} sees it`],
+    ...findings.map(({ text }) => ['problem', text] as const),
     ['coordinator', `${coordinator}${reach}`],
     ['controller', controller],
     ['features', featureLevelText(cluster)],
@@ -42,9 +48,14 @@ function featureLevelText({ featureLevel, nodes }: Cluster): string | undefined 
   return `level ${featureLevel}${isWaiting ? `; level ${highest} waits for ${behind.join(', ')}` : ''}`;
 }
 
-function nodeText({ address, version, startedAt, live, draining, leads, replicas, freeBytes }: ClusterNode): string {
+function nodeText(node: ClusterNode): string {
+  const { address, version, startedAt, live, stopped, cutOff, draining, leads, replicas, freeBytes } = node;
   const load = `leads ${leads} of ${countText(replicas, 'partition')}`;
-  if (!live) return `down: it does not answer, ${load}${draining ? ', drains' : ''}`;
+  const trouble =
+    (cutOff && 'cut off: it runs, but apart from the cluster') ||
+    (stopped && 'stopped: it was shut down on purpose') ||
+    (!live && 'down: it does not answer');
+  if (trouble) return `${trouble}, ${load}${draining ? ', drains' : ''}`;
   const room = freeBytes === undefined ? '' : `, ${bytesText(freeBytes)} free`;
   return `${address}, version ${version}, since ${startedAt}, ${load}${room}${draining ? ', drains' : ''}`;
 }

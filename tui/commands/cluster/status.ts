@@ -1,5 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import type { Cluster } from '../../client/client.ts';
+import { type ClusterReport, clusterReport } from '../../operations/cluster-report.ts';
 import { defineCommand } from '../command.ts';
 import { flag } from '../option.ts';
 import { text } from '../print/view.ts';
@@ -12,7 +12,7 @@ export const status = defineCommand({
   name: 'cluster status',
   summary: 'Show nodes, partitions and storage',
   details:
-    'The command lists the partitions that lack a leader or a copy, or are being moved. --partitions lists all partitions.',
+    'The command lists the partitions that lack a leader or a copy, or are being moved. --partitions lists all partitions. If nodes cannot reach each other, it asks them all, and shows the view of the node that sees most.',
   arguments: {},
   options: {
     partitions: flag('List every partition: leader, copies in sync, how far the others are behind'),
@@ -28,12 +28,13 @@ export const status = defineCommand({
   client: true,
   stopsWithReader: true,
   stopsCleanly: ({ watch }) => watch,
-  view: ({ partitions }) => text((cluster: Cluster) => clusterText(cluster, partitions ? () => true : isWorthALine)),
+  view: ({ partitions }) =>
+    text((cluster: ClusterReport) => clusterText(cluster, partitions ? () => true : isWorthALine)),
   async *run({ options, context }) {
     const client = await context.client();
     const pause = () => wait(againMs, undefined, { signal: context.signal });
-    const askUntilAnswered = () => untilAnswered(context, (options) => client.cluster(options));
-    let cluster = options.wait ? await askUntilAnswered() : await client.cluster(context.call);
+    const askUntilAnswered = () => untilAnswered(context, (options) => clusterReport(client, options));
+    let cluster = options.wait ? await askUntilAnswered() : await clusterReport(client, context.call);
     while (options.wait && cluster.underReplicated > 0) {
       await pause();
       cluster = await askUntilAnswered();
@@ -52,9 +53,10 @@ export const status = defineCommand({
  * Summarises the parts of the cluster status whose change is worth showing. Log positions are left out, because all
  * traffic changes them.
  */
-function shapeOf({ nodes, partitions, controller, coordinatorReachable, storage: { full } }: Cluster): string {
+function shapeOf(cluster: ClusterReport): string {
+  const { nodes, partitions, controller, coordinatorReachable, storage, findings } = cluster;
   const places = partitions.map(({ leader, leaderEpoch, replicas, target }) => {
     return [leader, leaderEpoch, replicas.map(({ node, inSync }) => [node, inSync]), target];
   });
-  return JSON.stringify([nodes, places, controller, coordinatorReachable, full]);
+  return JSON.stringify([nodes, places, controller, coordinatorReachable, storage.full, findings]);
 }

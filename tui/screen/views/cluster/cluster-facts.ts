@@ -18,6 +18,7 @@ export const longName = ({ partition }: Partition): string =>
 
 export function nodeState({ partitions }: Cluster, node: ClusterNode) {
   if (node.stopped) return { text: '○ stopped', token: 'warn' } as const;
+  if (node.cutOff) return { text: '✖ cut off', token: 'danger' } as const;
   if (!node.live) return { text: '✖ down', token: 'danger' } as const;
   if (node.draining) return { text: '▼ draining', token: 'warn' } as const;
   const isBehind = partitions.some((partition) => copyState(partition, node) === 'catching up');
@@ -37,6 +38,7 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
   return {
     State: nodeState(cluster, node).text,
     Address: address,
+    'Cannot reach': node.unreachable?.join(', '),
     Version: version,
     Started: uptime(node, now) && `${uptime(node, now)} ago, at ${startedAt}`,
     'Free space': freeBytes !== undefined && bytesText(freeBytes),
@@ -48,6 +50,7 @@ export function nodeFacts(cluster: Cluster, node: ClusterNode, now: number): Fac
     'Moving here': listed('arriving'),
     'Moving away': listed('leaving'),
     Cluster: clusterText(cluster),
+    ZooKeeper: cluster.coordinatorServers?.map(({ address = 'a server', up }) => `${address} is ${up ? 'up' : 'down'}`),
   };
 }
 
@@ -91,7 +94,7 @@ export function partitionFacts(cluster: Cluster, partition: Partition, change: s
     Epoch: thousandsText(leaderEpoch),
     Followers: copyTexts(cluster, partition),
     'Moving to': target?.join(', '),
-    Needs: `${minInSync} ${minInSync === 1 ? 'copy' : 'copies'} in sync${isShort ? '. It has fewer, and refuses messages.' : ''}`,
+    Needs: `${minInSync} ${minInSync === 1 ? 'copy' : 'copies'} in sync${isShort ? '. Too few answer, so it refuses messages.' : ''}`,
     Log: leader !== '' && `ends at ${thousandsText(logEnd)}, committed up to ${thousandsText(highWatermark)}`,
   };
 }

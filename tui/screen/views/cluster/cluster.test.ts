@@ -59,9 +59,14 @@ function troubled(): Cluster {
 }
 
 /** Shows a made-up status, because a real cluster does not stay in these states. */
-function withStatus(cluster: Cluster, body: Parameters<typeof withScreen>[1], setup: Setup = {}) {
+function withStatus(
+  cluster: Cluster,
+  body: Parameters<typeof withScreen>[1],
+  setup: Setup & { others?: Cluster[] } = {},
+) {
   const given = async (client: Chasqui) => {
     client.cluster = async () => structuredClone(cluster);
+    client.clusterViews = async () => structuredClone(setup.others ?? []);
   };
   return withScreen({ view: 'cluster', isSteady: true, given, ...setup }, body);
 }
@@ -246,5 +251,20 @@ test('a single node cannot be drained, and its last map stays when it cannot be 
       /unknown whether your data is safe\. No answer\..*■ ■.*as they were \d+s ago/s,
     );
   }));
+
+test('logged in at a node that is cut off, the screen shows the view of the others, and names that node', () => {
+  const alone = { ...kill(kill(clusterOf(3, 5), 'n2'), 'n3'), node: 'n1' };
+  const others = ['n2', 'n3'].map((node) => ({ ...kill(clusterOf(3, 5), 'n1'), node, refusingSends: 0 }));
+  return withStatus(
+    alone,
+    async (ui) => {
+      const text = await ui.press('');
+      assert.match(text, /✖ n1 cut off.*as n2 sees them.*n1 cannot reach n2 and n3; they serve all queues\./s);
+      assert.match(text, /n1 +✖ cut off.*n2 +● live.*n3 +● live/s);
+      assert.match(await ui.press('0'), 'n1 cannot reach n2 and n3');
+    },
+    { others: [alone, ...others] },
+  );
+});
 
 test.run();

@@ -1,7 +1,7 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { limits } from '../../../../proto/limits.ts';
 
-export type ClusterNode = Cluster['nodes'][number] & { readonly stopped?: boolean };
+export type ClusterNode = Cluster['nodes'][number];
 export type Partition = Cluster['partitions'][number];
 
 export const isStandalone = ({ coordinator }: Cluster): boolean => coordinator === 'standalone';
@@ -42,7 +42,7 @@ export function troubleOf(cluster: Cluster, partition: Partition): Trouble | und
   const { leader, minInSync, replicas, target } = partition;
   const healthy = completeCopies(cluster, partition);
   if (leader === '') return 'without a leader';
-  if (healthy < minInSync) return 'with too few copies';
+  if (healthy < minInSync || partition.tooFewCopies) return 'with too few copies';
   if (healthy < Math.max((target ?? replicas).length, cluster.copies ?? 0)) return 'missing a copy';
   return target === undefined ? undefined : 'moving';
 }

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
+import type { ClusterReport } from '../../../operations/cluster-report.ts';
 import { bytesText } from '../../../text/numbers.ts';
 import { errorText } from '../../broker-connection.ts';
 import { type Column, countColumn, nameColumn, tableLines } from '../../lists/columns.ts';
@@ -9,7 +10,7 @@ import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { clickable, fitLine, type Line, paragraph, type Span, span, wrapFacts } from '../../terminal/line.ts';
 import { fitText, truncateName } from '../../terminal/text-width.ts';
 import { nodeState, uptime } from './cluster-facts.ts';
-import { type ClusterNode, copyState, type Partition, troubleOf } from './health.ts';
+import { type ClusterNode, copyState, isStandalone, type Partition, troubleOf } from './health.ts';
 import type { PartitionPane } from './partition-pane.ts';
 import { type Safety, safetyOf } from './safety.ts';
 
@@ -72,7 +73,7 @@ export class NodeMap extends List<ClusterNode> {
   rowsNeeded(width: number): number {
     const cluster = this.#screen.connection.cluster().value;
     const mapRows = cluster === undefined ? 4 : gridOf(cluster, width - 2).blocks * (cluster.nodes.length + 1);
-    return 2 + 2 * textRows + mapRows;
+    return 2 + 2 * textRows + mapRows + findingLines(cluster, width - 2).length;
   }
 
   override draw(size: Size, isFocused: boolean): Box {
@@ -83,17 +84,19 @@ export class NodeMap extends List<ClusterNode> {
       error === undefined
         ? safetyOf(cluster)
         : { text: `✖ It is unknown whether your data is safe. ${errorText(error)}`, token: 'danger' };
-    const sentence = paragraph(safety.text, size.width, safety.token).slice(0, textRows + 1);
+    const findings = error === undefined ? findingLines(cluster, size.width) : [];
+    const sentence = [...findings, ...paragraph(safety.text, size.width, safety.token).slice(0, textRows + 1)];
     const cells = this.rows.map((node) => cluster.partitions.map((each) => this.#sign(cluster, each, node)));
     const legend = legendLines(new Set(cells.flat()), size.width);
+    const viewer = !isStandalone(cluster) && cluster.node;
     const above = sentence.length < textRows ? [...sentence, []] : sentence;
     const height = size.height - above.length - legend.length;
     const { lines, foot } = this.#map(gridOf(cluster, size.width), cells, { width: size.width, height }, isFocused);
     return {
-      title: list.title,
+      title: [...(list.title ?? []), span(viewer ? `  as ${viewer} sees them` : '', 'muted')],
       foot: [...foot, ...(list.foot ?? [])],
       lines: [...above, ...lines, ...(lines.length < height ? [[]] : []), ...legend],
-      spoken: `${safety.text} ${list.spoken}`,
+      spoken: [...(cluster.findings ?? []).map(({ text }) => text), safety.text, list.spoken].join(' '),
     };
   }
 
@@ -167,6 +170,14 @@ export class NodeMap extends List<ClusterNode> {
     if (mark < 0 || mark >= width) return [heading, span(numbers, 'muted')];
     return [heading, span(numbers.slice(0, mark), 'muted'), span('▾', 'key'), span(numbers.slice(mark + 1), 'muted')];
   }
+}
+
+/** The sentences about broken links and ZooKeeper's servers. Home lists all of them. */
+function findingLines(cluster: ClusterReport | undefined, width: number): Line[] {
+  const lines = cluster?.findings?.flatMap(({ text, isSevere }) =>
+    isSevere ? paragraph(`✖ ${text}`, width, 'danger') : paragraph(`! ${text}`, width, 'warn'),
+  );
+  return lines?.slice(0, 2 * textRows) ?? [];
 }
 
 function legendLines(drawn: ReadonlySet<Span>, width: number): Line[] {

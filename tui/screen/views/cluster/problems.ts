@@ -1,4 +1,4 @@
-import type { Cluster } from '../../../../proto/http/cluster.ts';
+import type { ClusterReport } from '../../../operations/cluster-report.ts';
 import { bytesText, counted } from '../../../text/numbers.ts';
 import { type ClusterNode, diskOf, partitionsByTrouble } from './health.ts';
 
@@ -16,26 +16,33 @@ export interface ClusterProblem {
 const troubleTexts = {
   'without a leader': 'No leader: messages cannot be sent or received.',
   'with too few copies': 'Not enough copies: new messages are refused.',
-  'missing a copy': 'A copy is missing. Messages still flow.',
+  'missing a copy': 'A copy is missing.',
 };
 const lowDiskBytes = 1024 ** 3;
 
+function troubleOfNode(cluster: ClusterReport, node: ClusterNode): [string, string, isSevere?: boolean] | undefined {
+  const { freeBytes: free, full } = diskOf(cluster, node);
+  const isExplained = cluster.findings?.some((each) => each.kind === 'link' && each.node === node.name);
+  if (node.cutOff) return isExplained ? undefined : ['cut off', 'Cut off: it runs, but apart from the cluster.'];
+  if (node.stopped) return ['stopped', 'Stopped: it was shut down on purpose.'];
+  if (!node.live) return ['down', 'Down: it does not answer.'];
+  if (full) return ['disk full', 'Disk full: new messages are refused.'];
+  return free < lowDiskBytes ? ['low on disk', `Only ${bytesText(free)} of disk space is free.`, false] : undefined;
+}
+
 /** The problems of a cluster or a single node, the severe ones first. */
-export function clusterProblems(cluster: Cluster): ClusterProblem[] {
-  const problems: ClusterProblem[] = [];
+export function clusterProblems(cluster: ClusterReport): ClusterProblem[] {
+  const problems = (cluster.findings ?? []).map(({ node, text, short, isSevere }): ClusterProblem => {
+    return { about: node === '' ? 'coordinator' : `node ${node}`, text, short, isSevere, select: node };
+  });
   if (!cluster.coordinatorReachable) {
-    const text = 'Not reachable: a node that fails is not replaced.';
+    const text = 'Not reachable: if a node fails, partitions with a copy on it refuse sends.';
     problems.push({ about: 'coordinator', text, short: 'no coordinator', isSevere: true, select: '' });
   }
-  for (const node of cluster.nodes as ClusterNode[]) {
-    const { name, live, stopped } = node;
-    const add = (short: string, text: string, isSevere = true) =>
-      problems.push({ about: `node ${name}`, text, short: `${name} ${short}`, isSevere, select: name });
-    const { freeBytes: free, full } = diskOf(cluster, node);
-    if (stopped) add('stopped', 'Stopped: it was shut down on purpose.');
-    else if (!live) add('down', 'Down: it does not answer.');
-    else if (full) add('disk full', 'Disk full: new messages are refused.');
-    else if (free < lowDiskBytes) add('low on disk', `Only ${bytesText(free)} of disk space is free.`, false);
+  for (const node of cluster.nodes) {
+    const { name } = node;
+    const [short, text, isSevere = true] = troubleOfNode(cluster, node) ?? [];
+    if (text) problems.push({ about: `node ${name}`, text, short: `${name} ${short}`, isSevere, select: name });
   }
   for (const [trouble, partitions] of partitionsByTrouble(cluster)) {
     if (trouble === 'moving') continue;

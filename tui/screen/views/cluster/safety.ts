@@ -1,14 +1,6 @@
 import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { counted } from '../../../text/numbers.ts';
-import {
-  type ClusterNode,
-  completeCopies,
-  diskOf,
-  isStandalone,
-  type Partition,
-  partitionsByTrouble,
-  type Trouble,
-} from './health.ts';
+import { completeCopies, diskOf, isStandalone, type Partition, partitionsByTrouble, type Trouble } from './health.ts';
 
 /** One sentence that says whether the data is safe, and its colour. */
 export interface Safety {
@@ -67,9 +59,10 @@ function refusalOf(cluster: Cluster): string | undefined {
 /** The worst problem that does not stop messages, as the end of a sentence. */
 function weaknessOf(cluster: Cluster): string | undefined {
   if (!cluster.coordinatorReachable) return 'the coordinator is not reachable';
-  const [absent, ...more] = cluster.nodes.filter(({ live }) => !live) as ClusterNode[];
+  const [absent, ...more] = cluster.nodes.filter(({ live }) => !live);
   if (more.length > 0) return `${more.length + 1} nodes do not answer`;
-  if (absent !== undefined) return `${absent.name} is ${absent.stopped ? 'stopped' : 'down'}`;
+  if (absent !== undefined)
+    return `${absent.name} is ${(absent.stopped && 'stopped') || (absent.cutOff && 'cut off') || 'down'}`;
   const full = cluster.nodes.find((node) => diskOf(cluster, node).full);
   if (full !== undefined) return `the disk of ${full.name} is full`;
   const missing = partitionsWith(cluster, 'missing a copy');

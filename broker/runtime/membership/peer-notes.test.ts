@@ -1,0 +1,26 @@
+import { setImmediate as turn } from 'node:timers/promises';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { PeerNotes } from './peer-notes.ts';
+
+test('a new peer is asked until it has an address, and the address outlasts the connection', async () => {
+  const addresses = ['', 'http://n2:7470', 'never asked for'];
+  const about = { version: '1', startedAt: 0, freeBytes: undefined, led: [] };
+  const notes = new PeerNotes({ describe: async () => ({ address: addresses.shift()!, ...about }) });
+  notes.connected('n2');
+  for (const now of [0, 10, 1_000, 2_000]) {
+    notes.tick(now);
+    await turn();
+  }
+  notes.disconnected('n2');
+  assert.equal([...notes.addresses], [['n2', 'http://n2:7470']]);
+});
+
+test('a peer that connects again no longer counts as stopped', () => {
+  const notes = new PeerNotes({ describe: async () => undefined });
+  notes.stopped.add('n2');
+  notes.connected('n2');
+  assert.is(notes.stopped.size, 0);
+});
+
+test.run();

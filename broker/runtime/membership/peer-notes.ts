@@ -1,0 +1,47 @@
+import type { PeerCalls } from './peer-calls.ts';
+
+/** The pause before a peer that has not told its address is asked again. */
+const askAgainMs = 1_000;
+
+/** What a node remembers of its peers, so that its status can describe them while they do not answer. */
+export class PeerNotes {
+  /** Each peer's last known URL for clients. */
+  readonly addresses = new Map<string, string>();
+  /** The peers that announced their stop, and have not connected since. */
+  readonly stopped = new Set<string>();
+  readonly #calls: Pick<PeerCalls, 'describe'>;
+  /** The connected peers whose address is not known yet, and the time at which to ask each. */
+  readonly #askAt = new Map<string, number>();
+
+  constructor(calls: Pick<PeerCalls, 'describe'>) {
+    this.#calls = calls;
+  }
+
+  connected(node: string): void {
+    this.stopped.delete(node);
+    this.#askAt.set(node, Number.NEGATIVE_INFINITY);
+  }
+
+  disconnected(node: string): void {
+    this.#askAt.delete(node);
+  }
+
+  /** Asks new peers for their addresses. A peer that is starting has none until it listens. */
+  tick(now: number): void {
+    for (const [node, at] of this.#askAt) {
+      if (now < at) continue;
+      this.#askAt.set(node, now + askAgainMs);
+      void this.describe(node);
+    }
+  }
+
+  /** Asks a peer for its status, and notes its address. Undefined after a timeout. */
+  async describe(node: string): ReturnType<PeerCalls['describe']> {
+    const description = await this.#calls.describe(node);
+    if (description?.address) {
+      this.addresses.set(node, description.address);
+      this.#askAt.delete(node);
+    }
+    return description;
+  }
+}

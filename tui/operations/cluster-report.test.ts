@@ -1,0 +1,115 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Cluster } from '../client/client.ts';
+import { compareViews } from './cluster-report.ts';
+
+const names = ['n1', 'n2', 'n3'];
+
+interface Sight {
+  /** The nodes that do not answer the viewer. */
+  readonly silent?: readonly string[];
+  /** The leaders of partitions 0, 1 and 2. */
+  readonly leaders?: readonly string[];
+  readonly inSync?: readonly string[];
+  /** What the nodes report about themselves. */
+  readonly reports?: Readonly<Record<string, Partial<Cluster['nodes'][number]>>>;
+}
+
+function viewOf(node: string, { silent = [], leaders = names, inSync = names, reports = {} }: Sight = {}): Cluster {
+  const about = { address: '', version: '1', draining: false, leads: 1, replicas: 3 };
+  const replicas = names.map((name) => ({ node: name, inSync: inSync.includes(name) }));
+  const log = { leaderEpoch: 1, minInSync: 2, highWatermark: 0, logEnd: 0, replicas };
+  const partitions = leaders.map((leader, partition) => {
+    return { partition, leader: silent.includes(leader) ? '' : leader, ...log };
+  });
+  return {
+    id: 'c',
+    node,
+    coordinator: 'zookeeper',
+    coordinatorReachable: true,
+    partitionCount: 2,
+    underReplicated: 0,
+    refusingSends: partitions.filter(({ leader }) => leader === '').length,
+    nodes: names.map((name) => ({ name, live: !silent.includes(name), ...about, ...reports[name] })),
+    partitions,
+    storage: { kind: 'sqlite', bytes: 0, full: false, durability: {} },
+  };
+}
+
+const textsOf = (...views: Cluster[]) => compareViews(views[0]!, views).findings!.map(({ text }) => text);
+const withoutN1 = { silent: ['n1'], leaders: ['n2', 'n3', 'n2'] };
+const alone = viewOf('n1', { silent: ['n2', 'n3'] });
+
+test('a healthy cluster and one with a dead node have no finding, and the first view is shown', () => {
+  assert.equal(textsOf(...names.map((name) => viewOf(name))), []);
+  const report = compareViews(viewOf('n3', withoutN1), [viewOf('n2', withoutN1), viewOf('n3', withoutN1)]);
+  assert.equal([report.node, report.findings, report.nodes[0]!.cutOff], ['n3', [], undefined]);
+});
+
+test('a node that is cut off is named, whichever node is asked first', () => {
+  const views = [alone, viewOf('n2', withoutN1), viewOf('n3', withoutN1)];
+  for (const first of views) {
+    const { node, nodes, findings } = compareViews(first, views);
+    assert.is.not(node, 'n1');
+    assert.equal(
+      findings!.map(({ text, short }) => [short, text]),
+      [['n1 cut off', 'n1 cannot reach n2 and n3; they serve all queues.']],
+    );
+    assert.equal(
+      nodes.map(({ cutOff }) => cutOff),
+      [true, undefined, undefined],
+    );
+  }
+});
+
+test('the others are not said to serve all queues before they lead them all', () => {
+  assert.equal(textsOf(alone, viewOf('n2', { silent: ['n1'] })), ['n1 cannot reach n2 and n3.']);
+});
+
+test('a view that nobody confirms is doubted, unless the silent nodes have announced their stop', () => {
+  assert.equal(textsOf(alone), ['n1 cannot reach n2 and n3, nor can this client: they are down, or n1 is cut off.']);
+  const reports = { n2: { stopped: true }, n3: { stopped: true } };
+  assert.equal(textsOf(viewOf('n1', { silent: ['n2', 'n3'], reports })), []);
+});
+
+test('a node that answers is not called stopped, although a peer remembers its stop', () => {
+  const outdated = viewOf('n2', { ...withoutN1, reports: { n1: { stopped: true } } });
+  assert.is(compareViews(outdated, [alone]).nodes[0]!.stopped, false);
+});
+
+test('one broken link is shown from the node that reaches both ends', () => {
+  const leaders = ['n3', 'n3', 'n3'];
+  const views = [viewOf('n1', { silent: ['n2'], leaders }), viewOf('n2', { silent: ['n1'], leaders })];
+  const report = compareViews(views[0]!, [...views, viewOf('n3', { leaders })]);
+  assert.equal(
+    [report.node, report.findings!.map(({ text }) => text)],
+    ['n3', ['n1 cannot reach n2; n3 serves all queues.']],
+  );
+});
+
+test('a closed peer port is named by the reports of the other nodes', () => {
+  const reports = { n2: { unreachable: ['n1'] }, n3: { unreachable: ['n1'] } };
+  assert.equal(textsOf(viewOf('n1', { reports })), ['n2 and n3 cannot reach n1.']);
+});
+
+test('partitions are named if some node cannot reach their leader, and no other node can lead them', () => {
+  const reports = { n2: { unreachable: ['n1'] } };
+  assert.equal(textsOf(viewOf('n3', { reports, leaders: ['n3', 'n1', 'n1'], inSync: ['n1'] })), [
+    'n2 cannot reach n1.',
+    'n2 cannot serve partitions 1 and 2: the leader is n1, and no other node can take over.',
+  ]);
+});
+
+test('a lost ZooKeeper server and a node without ZooKeeper are named', () => {
+  const coordinatorServers = [1, 2, 3].map((number) => ({ address: `zk${number}:2181`, up: number !== 2 }));
+  assert.equal(textsOf({ ...viewOf('n1'), coordinatorReachable: false }, { ...viewOf('n2'), coordinatorServers }), [
+    'n1 cannot reach ZooKeeper.',
+    '1 of 3 ZooKeeper servers is down: zk2:2181. ZooKeeper stops if one more fails.',
+  ]);
+});
+
+test('the view of another cluster is ignored', () => {
+  assert.equal(textsOf(viewOf('n1'), { ...viewOf('n2', withoutN1), id: 'other' }), []);
+});
+
+test.run();

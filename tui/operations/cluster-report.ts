@@ -1,0 +1,51 @@
+import type { CallOptions, Chasqui, Cluster } from '../client/client.ts';
+import { brokenLinks, type Finding, findingsOf } from './cluster-findings.ts';
+
+/** The status of a cluster from the node that sees most of it, and what comparing it with the other views shows. */
+export interface ClusterReport extends Cluster {
+  readonly findings?: readonly Finding[];
+}
+
+/** The time that the other nodes get for their views. A node itself waits a second for each peer that is silent. */
+const otherViewsMs = 2_500;
+
+/** Reads the status of the cluster. If it shows any trouble between nodes, asks all other nodes for theirs too. */
+export async function clusterReport(client: Chasqui, call: CallOptions = {}): Promise<ClusterReport> {
+  const first = await client.cluster(call);
+  const others = isWhole(first) ? [] : await client.clusterViews({ ...call, timeoutMs: otherViewsMs });
+  return compareViews(first, others);
+}
+
+/** Whether a view leaves nothing to ask. An older node does not report whom it cannot reach, so it must be asked. */
+function isWhole({ coordinator, coordinatorReachable, nodes }: Cluster): boolean {
+  const areLinked = nodes.every(({ live, cutOff, unreachable }) => live && !cutOff && unreachable?.length === 0);
+  return coordinator === 'standalone' || nodes.length === 0 || (coordinatorReachable && areLinked);
+}
+
+/** Builds the report from the first answer and from the `later` ones. A node's later view replaces its first one. */
+export function compareViews(first: Cluster, later: readonly Cluster[]): ClusterReport {
+  const named = [first, ...later].filter(({ id, node }) => id === first.id && node !== undefined);
+  const views = [...new Map(named.map((view) => [view.node, view])).values()];
+  const [best = first] = views.toSorted(widestFirst);
+  const links = brokenLinks(views.length > 0 ? views : [first]);
+  const nodes = best.nodes.map((node) => {
+    const reports = views.flatMap((view) => view.nodes.filter(({ name }) => name === node.name));
+    if (links.running.has(node.name)) {
+      const isCutOff = !node.live || reports.some(({ cutOff }) => cutOff);
+      return isCutOff ? { ...node, stopped: false, cutOff: true } : node;
+    }
+    return reports.some(({ stopped }) => stopped) ? { ...node, stopped: true } : node;
+  });
+  const shown = { ...best, nodes };
+  return { ...shown, findings: findingsOf(shown, views, links) };
+}
+
+/** Orders views by how much of the cluster they see. */
+function widestFirst(a: Cluster, b: Cluster): number {
+  const measures = [
+    ({ node, nodes }: Cluster) => Number(!nodes.some(({ name, cutOff }) => name === node && cutOff)),
+    ({ nodes }: Cluster) => nodes.filter(({ live }) => live).length,
+    ({ coordinatorReachable }: Cluster) => Number(coordinatorReachable),
+  ];
+  return measures.map((measure) => measure(b) - measure(a)).find((difference) => difference !== 0) ?? 0;
+}

@@ -92,6 +92,7 @@ export class Chasqui implements AsyncDisposable {
     this.#sender = new Sender(calls, {
       ...options,
       cluster: (call) => this.cluster(call),
+      isUnreachable: () => transport.isUnreachable,
       spreadOf: async (topic, call) => (await this.topics.info(topic, call)).partitions.length,
     });
     const { backoff, timeoutMs } = options;

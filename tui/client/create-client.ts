@@ -43,7 +43,7 @@ export interface ClientOptions {
   readonly timeoutMs?: number | undefined;
   /** Size of the send buffer: the most bytes of messages that await the broker's confirmation. Default 64 MiB. */
   readonly unsentBytesMax?: number | undefined;
-  /** The pauses between retries. Default: from 50 ms up to 5 s. */
+  /** The pauses between retries. Default: from 50 ms up to 5 s. While the cluster changes a leader, at most 2 s. */
   readonly backoff?: Backoff | undefined;
   /** Called before each retry. */
   readonly onRetry?: ((retry: Retry) => void) | undefined;

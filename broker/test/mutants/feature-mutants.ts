@@ -3,6 +3,30 @@ import type { Mutant } from './mutant.ts';
 /** Bugs in the socket, MQTT sessions, webhooks, results, key order, recovery and rights. */
 export const featureMutants: readonly Mutant[] = [
   {
+    name: 'SDK: it forgets the nodes that a cut-off node cannot reach',
+    find: '...(mayForget ? [] : this.learned)',
+    replace: '',
+    killer: { test: 'transport/minority.test' },
+  },
+  {
+    name: 'SDK: it believes a node that reaches no majority',
+    find: 'members.filter(({ live }) => live).length > members.length / 2',
+    replace: 'true',
+    killer: { test: 'transport/minority.test' },
+  },
+  {
+    name: 'SDK: it stays with a leader that refuses',
+    find: 'this.#nodes.at(url)?.health.refused();',
+    replace: '',
+    killer: { test: 'transport/minority.test' },
+  },
+  {
+    name: 'SDK: a stalled queue holds up the sends to other queues',
+    find: 'now - busySince >= stallMs',
+    replace: 'false',
+    killer: { test: 'send/send-lane.test' },
+  },
+  {
     name: 'socket: a cancellation that crosses the answer leaves the messages leased',
     find: '(this.#open.get(id) ?? this.#cancellable.get(id))',
     replace: 'this.#open.get(id)',

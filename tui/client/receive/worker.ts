@@ -7,7 +7,7 @@ import { wrongField } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
 import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
-import { after, sleep, soon } from '../transport/timers.ts';
+import { after, onAbort, sleep, soon } from '../transport/timers.ts';
 import { failureText } from './failure-text.ts';
 import { interruption, Job, JobContext, type JobEnd } from './job.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
@@ -161,12 +161,12 @@ export class Worker implements WorkerControls {
   async #work(): Promise<void> {
     const { signal, open } = this.#options;
     const stop = () => this.#stop(signal.reason);
-    signal.addEventListener('abort', stop, { once: true });
+    const stopListening = onAbort(signal, stop);
     try {
       this.#parts = await open();
       while (this.#parts !== undefined && !this.#stopping) await this.#round(this.#parts);
     } finally {
-      signal.removeEventListener('abort', stop);
+      stopListening();
       this.#stop(signal.reason);
       await this.#releaseWaiting();
       while (this.#taken > 0) await this.#untilWoken();

@@ -8,6 +8,8 @@ export interface OpenRequest {
   /** The messages that were not stored, and need a new sequence number. */
   readonly returned: Unsent[];
   readonly bytes: number;
+  /** When the request took its messages, in `performance.now()` ms. */
+  readonly openedAt: number;
   producerId: string;
   /** The first sequence number of `items` in each of their partitions. */
   readonly firsts: Map<number, number>;

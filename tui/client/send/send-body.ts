@@ -54,14 +54,14 @@ function fieldsOf({ fields, sequence, route, partition }: NumberedMessage): stri
  * Results of a send. `repeated` is true after a lost response: the results may then describe the earlier request that
  * this one repeated.
  */
-export type SendAnswer = SendResults & { readonly repeated: boolean; readonly requestId: string | undefined };
+export type SendAnswer = SendResults & Omit<MessageAnswer, 'body'>;
 
 /** @throws ChasquiError `outcome_unknown` if the answer has no results. */
 export function sendAnswerOf(answer: MessageAnswer): SendAnswer {
   if (!hasResults(answer.body))
     throw new ChasquiError('outcome_unknown', { detail: 'The answer did not come from a Chasqui node.' });
   const { results, requestId = answer.requestId } = answer.body as SendResults & { requestId?: string };
-  return { results, repeated: answer.repeated, requestId };
+  return { results, repeated: answer.repeated, requestId, node: answer.node };
 }
 
 /** Returns one result per message, from results in which a run stands for several receipts. */

@@ -5,6 +5,8 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { openRequestsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { ChasquiError } from '../chasqui-error.ts';
+import { dice } from '../test/dice.ts';
+import { withClock } from '../test/with-clock.ts';
 import type { MessageAnswer, MessageCall } from '../transport/message-call.ts';
 import { nextTurn } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -12,7 +14,11 @@ import { Sender, type SenderOptions } from './sender.ts';
 
 /** A send request that waits for the test to decide its fate. */
 class Request {
-  readonly head: { producerId: string; decidedBelow?: object; messages: { sequence: number; payload: string }[] };
+  readonly head: {
+    producerId: string;
+    decidedBelow?: object;
+    messages: { queue: string; sequence: number; payload: string }[];
+  };
   readonly payloads: string[];
   readonly call: MessageCall;
   readonly result = Promise.withResolvers<MessageAnswer>();
@@ -51,13 +57,14 @@ class Rig {
       return this.requests.at(-1)!.result.promise;
     };
     this.sender = new Sender(
-      { carry },
+      { carry, refusedBy() {} },
       {
         cluster: async () => ({ partitionCount: 64, featureLevel: openRequestsFeatureLevel }) as Cluster,
         spreadOf: async () => 1,
         timeoutMs: 300_000,
         backoff: { baseMs: 0, maxMs: 0 },
         unsentBytesMax: 1e9,
+        isUnreachable: () => false,
         ...options,
       },
     );
@@ -271,5 +278,79 @@ test('a message whose time ends while it waits at the leader has timed out', asy
   rig.requests[0]?.answer(['sequence_early']);
   assert.is(await outcome, 'timed_out');
 });
+
+test('a stalled queue holds up no other queue, keeps its order, and shares requests again afterwards', () =>
+  withClock(async (pass) => {
+    const rig = new Rig();
+    void rig.send('a', 'a1');
+    const stalled = await rig.next();
+    for (const payload of ['a2', 'b1', 'c1', 'b2']) void rig.send(payload[0]!, payload);
+    await pass(1_250);
+    const [b, c, ...more] = await rig.made();
+    assert.equal([b!.payloads, c!.payloads, more], [['b1', 'b2'], ['c1'], []]);
+    b!.answer();
+    await rig.made();
+    for (const payload of ['a3', 'b3', 'c2', 'd1']) void rig.send(payload[0]!, payload);
+    const shared = await rig.next();
+    assert.equal(shared.payloads, ['b3', 'd1']);
+    for (const request of [shared, c!, stalled]) request.answer();
+    const rest = await rig.made();
+    assert.equal(rest.map(({ payloads }) => payloads.join()).sort(), ['a2,a3', 'c2']);
+    assert.ok(rest.some(({ head }) => head.producerId === stalled.head.producerId));
+    for (const request of rest) request.answer();
+    await rig.made();
+    for (const payload of ['a4', 'b4', 'c3']) void rig.send(payload[0]!, payload);
+    assert.equal((await rig.next()).payloads, ['a4', 'b4', 'c3']);
+  }));
+
+test('a queue that shared a request with a refused one goes on alone', () =>
+  withClock(async (pass) => {
+    const rig = new Rig();
+    for (const payload of ['a1', 'b1']) void rig.send(payload[0]!, payload);
+    (await rig.next()).answer(['not_enough_replicas', 'ok']);
+    for (const payload of ['a2', 'b2']) void rig.send(payload[0]!, payload);
+    await pass(1_250);
+    assert.equal(
+      (await rig.made()).map(({ payloads }) => payloads.join()),
+      ['a1', 'b2'],
+    );
+  }));
+
+test('while no node answers, waiting sends open no further requests', () =>
+  withClock(async (pass) => {
+    const rig = new Rig({ isUnreachable: () => true });
+    void rig.send('a', 'first');
+    await rig.next();
+    void rig.send('b', 'second');
+    await pass(2_000);
+    assert.equal(await rig.made(), []);
+  }));
+
+test('under random stalls, each queue has its messages stored once and in order', () =>
+  withClock(async (pass) => {
+    const random = dice(7);
+    const rig = new Rig();
+    const stored = new Map<string, string>();
+    const sent: string[] = [];
+    const serve = (request: Request, isLost: boolean) => {
+      const { producerId, messages } = request.head;
+      const numbers = messages.flatMap(({ queue, sequence, payload }) =>
+        [...payload].map((_, at) => `${producerId} ${queue} ${sequence + at}`),
+      );
+      for (const [at, number] of numbers.entries()) stored.set(number, stored.get(number) ?? request.payloads[at]!);
+      request.answer([isLost ? 'outcome_unknown' : 'ok']);
+    };
+    for (let step = 0; step < 300 || stored.size < sent.length; step++) {
+      const queue = 'abcd'[random(4)]!;
+      if (step < 300) sent.push(queue + step);
+      if (step < 300) void rig.send(queue, queue + step);
+      await pass(100);
+      const due = rig.requests.filter(() => random(100) < 15);
+      for (const request of due) serve(rig.requests.splice(rig.requests.indexOf(request), 1)[0]!, random(100) < 30);
+    }
+    const byQueue = (payloads: string[]) => payloads.toSorted((one, other) => one[0]!.localeCompare(other[0]!));
+    assert.equal(byQueue([...stored.values()]), byQueue(sent));
+    assert.ok(new Set([...stored.keys()].map((number) => number.split(' ')[0])).size > 2, 'several lanes were used');
+  }));
 
 test.run();

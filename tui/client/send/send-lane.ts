@@ -7,19 +7,18 @@ import { digestOfNumbered } from '../../../proto/message-digest.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { Aborter, toAbortSignal } from '../transport/aborter.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
-import { type Backoff, backoffMs } from '../transport/backoff.ts';
+import { type Backoff, backoffMs, duringFailover } from '../transport/backoff.ts';
 import type { MessageAnswer } from '../transport/message-call.ts';
-import { mayHaveHappened } from '../transport/retry-rules.ts';
-import { after, sleep, soon, unlessAborted } from '../transport/timers.ts';
+import { mayHaveHappened, pointsElsewhere } from '../transport/retry-rules.ts';
+import { sleep, soon, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { findFirsts, type OpenRequest } from './open-request.ts';
-import { expandRuns, jsonBody, packedBody, sendAnswerOf } from './send-body.ts';
+import { expandRuns, jsonBody, packedBody, type SendAnswer, sendAnswerOf } from './send-body.ts';
 import {
   isNumberLost,
   isPlaceLost,
   isUnknown,
   judge,
-  notConfirmed,
   refusesPacked,
   spoilsBatch,
   unknownOutcome,
@@ -27,7 +26,14 @@ import {
 } from './send-errors.ts';
 import { batchSize, digests, forgetPlace, partitionOf, type SendRoute, type Unsent } from './unsent.ts';
 
-export type Carrier = Pick<AuthorizedCalls, 'carry'>;
+export type Carrier = Pick<AuthorizedCalls, 'carry' | 'refusedBy'>;
+
+/** What the lanes of a client have learned about its cluster. */
+export interface ClusterFacts {
+  partitionCount: number | undefined;
+  /** Whether the nodes take packed batches, and several open requests. */
+  isPacked: boolean;
+}
 
 export interface SendLaneOptions {
   /** Fetches the cluster's feature level, and its number of partitions, which never changes. */
@@ -38,7 +44,7 @@ export interface SendLaneOptions {
   readonly timeoutMs: number;
   readonly backoff: Backoff;
   /** Called when the send of a message has succeeded, failed or been cancelled, to free its space in the buffer. */
-  readonly onDone: (item: Unsent) => void;
+  readonly onDone: (item: Unsent, isConfirmed: boolean) => void;
 }
 
 /** The most open requests. While the node stores one, the client prepares the next. More only make batches smaller. */
@@ -47,7 +53,6 @@ const openMax = 2;
 const sharedBatchMin = { messages: 64, bytes: 128 * 1024 };
 /** No request is opened beside one that is larger than this. */
 const sharedBytesMax = 1024 * 1024;
-const sweepMs = 250;
 
 const withdrawn = new Error('The request was withdrawn.');
 
@@ -68,6 +73,8 @@ const withdrawn = new Error('The request was withdrawn.');
 export class SendLane {
   readonly #calls: Carrier;
   readonly #options: SendLaneOptions;
+  readonly #facts: ClusterFacts;
+  #unconfirmed = 0;
   /** Partition → the next sequence number of `#producerId`. Invariant: it only grows, until the producer changes. */
   readonly #nextNumber = new Map<number, number>();
   /** The open requests, oldest first. Invariant: they end in this order, and only the oldest is repeated. */
@@ -87,22 +94,45 @@ export class SendLane {
   #renumberings = 0;
   readonly #idleWaiters: (() => void)[] = [];
   #isWaking = false;
-  /** The unconfirmed messages whose timeout is longer than the client's. */
-  readonly #patient = new Set<Unsent>();
-  #cancelSweep: (() => void) | undefined;
   #producerId = randomId();
-  #partitionCount: number | undefined;
-  /** Whether the nodes take packed batches, and several open requests. */
-  #isPacked = false;
   /** Current batch size limit. It is halved to isolate a message that fails its whole batch. */
   #batchMax: number = limits.batchMessagesMax;
 
-  constructor(calls: Carrier, options: SendLaneOptions) {
+  constructor(calls: Carrier, facts: ClusterFacts, options: SendLaneOptions) {
     this.#calls = calls;
+    this.#facts = facts;
     this.#options = options;
   }
 
+  /** Whether every message of the lane has its answer. */
+  get isEmpty(): boolean {
+    return this.#unconfirmed === 0;
+  }
+
+  /** When the oldest open request began, in `performance.now()` ms. */
+  get busySince(): number {
+    return this.#open[0]?.openedAt ?? Number.POSITIVE_INFINITY;
+  }
+
+  /** The messages that a request has taken, and that are not finished. Later messages must not overtake them. */
+  get underway(): Unsent[] {
+    return [...this.#open.flatMap(({ items, returned }) => [...items, ...returned]), ...this.#returned];
+  }
+
+  get waiting(): readonly Unsent[] {
+    return this.#waiting;
+  }
+
+  /** Removes and returns the waiting messages that `isWanted` chooses, in their order. */
+  takeWaiting(isWanted: (item: Unsent) => boolean): Unsent[] {
+    const taken = this.#waiting.filter((item) => !item.done && isWanted(item));
+    this.#waiting = this.#waiting.filter((item) => !item.done && !isWanted(item));
+    this.#unconfirmed -= taken.length;
+    return taken;
+  }
+
   add(item: Unsent): void {
+    this.#unconfirmed += 1;
     this.#waiting.push(item);
     this.#wake();
   }
@@ -119,21 +149,6 @@ export class SendLane {
     const mustGoWithout = !item.sent && request?.producerId !== '';
     if (mustGoWithout || request?.items.every(({ done }) => done)) request?.aborter.abort(withdrawn);
   }
-
-  /** Lets other messages time out while a request goes on for this one, whose timeout is longer than the client's. */
-  watchDeadlines(item: Unsent): void {
-    this.#patient.add(item);
-    this.#cancelSweep ??= after(sweepMs, this.#sweep);
-  }
-
-  readonly #sweep = (): void => {
-    this.#cancelSweep = after(sweepMs, this.#sweep);
-    const now = performance.now();
-    for (const item of [...this.#open.flatMap(({ items }) => items), ...this.#returned, ...this.#waiting]) {
-      const isOverdue = !item.done && item.until <= now && !this.#patient.has(item);
-      if (isOverdue) this.giveUp(item, notConfirmed(item, this.#options.timeoutMs));
-    }
-  };
 
   /** Opens requests at the end of this turn of the event loop, so that the program can add more messages before. */
   #wake(): void {
@@ -153,7 +168,7 @@ export class SendLane {
 
   #mayOpen(): boolean {
     if (this.#open.length === 0) return this.#waiting.length > 0;
-    if (!this.#isPacked || this.#open.length >= openMax || this.#returned.length > 0) return false;
+    if (!this.#facts.isPacked || this.#open.length >= openMax || this.#returned.length > 0) return false;
     // The node keeps the order only among the requests of one producer.
     const mayBeFollowed = ({ isSmooth, bytes, producerId }: OpenRequest) =>
       isSmooth && bytes <= sharedBytesMax && producerId === this.#producerId;
@@ -168,7 +183,9 @@ export class SendLane {
 
   #openRequest(): void {
     // A program that waits for its sends has no further messages. So they are spread over the free requests.
-    const share = this.#isPacked ? this.#waiting.length / (openMax - this.#open.length) : Number.POSITIVE_INFINITY;
+    const share = this.#facts.isPacked
+      ? this.#waiting.length / (openMax - this.#open.length)
+      : Number.POSITIVE_INFINITY;
     const max = Math.min(this.#batchMax, this.#isWorthSharing(share) ? share : this.#waiting.length);
     const items = this.#stillWanted(this.#waiting.splice(0, batchSize(this.#waiting, max)));
     const bytes = items.reduce((sum, item) => sum + item.bytes, 0);
@@ -177,13 +194,14 @@ export class SendLane {
       items,
       bytes,
       aborter,
+      openedAt: performance.now(),
       returned: [],
       producerId: '',
       firsts: new Map(),
       isSmooth: false,
     };
     this.#open.push(request);
-    if (this.#partitionCount !== undefined && items.every(({ route }) => route.spread !== undefined)) {
+    if (this.#facts.partitionCount !== undefined && items.every(({ route }) => route.spread !== undefined)) {
       this.#begin(request, items);
     } else void this.#beginUnrouted(request, items);
   }
@@ -226,7 +244,8 @@ export class SendLane {
   }
 
   #pause({ aborter }: OpenRequest, failures: number, leastMs = 0): Promise<void> {
-    return sleep(Math.max(leastMs, backoffMs(this.#options.backoff, failures)), aborter.signal).catch(() => {});
+    const pauseMs = backoffMs(duringFailover(this.#options.backoff), failures);
+    return sleep(Math.max(leastMs, pauseMs), aborter.signal).catch(() => {});
   }
 
   /** Pauses if new sequence numbers did not help the last time. */
@@ -284,7 +303,7 @@ export class SendLane {
   /** Sends the request once, and keeps the messages that must be repeated in it. Returns the pause that the node wants. */
   #try(request: OpenRequest): Promise<number> {
     if (request.items.length === 0) return Promise.resolve(0);
-    const isPacked = this.#isPacked;
+    const isPacked = this.#facts.isPacked;
     return unlessAborted(this.#call(request), request.aborter.signal)
       .then((answer) => this.#answered(request, answer))
       .catch((error) => {
@@ -307,16 +326,17 @@ export class SendLane {
       const result = results[at]!;
       if ('error' in result) {
         item.isUncertain ||= answer.repeated;
-        delayMs = Math.max(delayMs, this.#refused(request, item, result, answer.requestId));
+        delayMs = Math.max(delayMs, this.#refused(request, item, result, answer));
       } else this.#resolve(request, item, result);
     }
     return delayMs;
   }
 
   /** Rejects a refused message, or keeps it in `items` or `returned`. Returns the pause that the node wants. */
-  #refused(request: OpenRequest, item: Unsent, result: Refused, requestId: string | undefined): number {
+  #refused(request: OpenRequest, item: Unsent, result: Refused, { node, requestId }: SendAnswer): number {
     const { name, isTopic } = item.route;
     const error = errorOfItem(result.error, `${isTopic ? 'topic' : 'queue'} ${name}`, requestId);
+    if (node !== undefined && pointsElsewhere(error)) this.#calls.refusedBy(node);
     item.isUncertain ||= mayHaveHappened(error);
     item.sent = item.isUncertain;
     if (isNumberLost(error)) this.#resetProducer(request);
@@ -346,14 +366,14 @@ export class SendLane {
     if (batch.length === 0 || this.#returned.length > 0) return;
     const signal = toAbortSignal(request.aborter.signal);
     try {
-      if (this.#partitionCount === undefined) {
+      if (this.#facts.partitionCount === undefined) {
         const asked = this.#options.cluster({
           signal,
           timeoutMs: Math.max(this.#options.timeoutMs, this.#msLeft(batch)),
         });
         const { partitionCount, featureLevel = 1 } = await unlessAborted(asked, signal);
-        this.#partitionCount = partitionCount;
-        this.#isPacked = featureLevel >= openRequestsFeatureLevel;
+        this.#facts.partitionCount = partitionCount;
+        this.#facts.isPacked = featureLevel >= openRequestsFeatureLevel;
       }
     } catch (error) {
       if (error !== withdrawn) this.#failed(request, error, false);
@@ -378,7 +398,7 @@ export class SendLane {
     request.producerId = this.#producerId;
     request.isSmooth = true;
     for (const item of request.items) {
-      item.partition = partitionOf(item, this.#partitionCount!);
+      item.partition = partitionOf(item, this.#facts.partitionCount!);
       item.sequence = this.#nextNumber.get(item.partition) ?? 0;
       this.#nextNumber.set(item.partition, item.sequence + 1);
     }
@@ -403,8 +423,10 @@ export class SendLane {
   #call(request: OpenRequest): Promise<MessageAnswer> {
     const { items, producerId, firsts } = request;
     return this.#calls.carry({
-      kind: this.#isPacked ? 'send' : 'sendJson',
-      body: this.#isPacked ? packedBody(producerId, items, this.#decidedBelow(request)) : jsonBody(producerId, items),
+      kind: this.#facts.isPacked ? 'send' : 'sendJson',
+      body: this.#facts.isPacked
+        ? packedBody(producerId, items, this.#decidedBelow(request))
+        : jsonBody(producerId, items),
       repeatable: true,
       timeoutMs: this.#msLeft(items),
       // A batch for one partition goes straight to its leader.
@@ -424,7 +446,7 @@ export class SendLane {
     request.items = [];
     request.isSmooth = false;
     const mayRetry = needsJson || (items.length > 1 && spoilsBatch(error));
-    if (needsJson) this.#isPacked = false;
+    if (needsJson) this.#facts.isPacked = false;
     else if (mayRetry) this.#batchMax = Math.ceil(items.length / 2);
     for (const item of items) {
       if (item.isUncertain && !isUnknown(error)) this.#reject(item, unknownOutcome(error));
@@ -460,20 +482,18 @@ export class SendLane {
     // The receipt of a duplicate may name another producer's message with the same dedup id.
     if (item.isAwaited && !receipt.duplicate) digests.set(receipt, digestOfNumbered(producerId, item.sequence));
     item.resolve(receipt);
-    this.#done(item);
+    this.#done(item, true);
   }
 
   #reject(item: Unsent, error: unknown): void {
     if (item.done) return;
     item.reject(error);
-    this.#done(item);
+    this.#done(item, false);
   }
 
-  #done(item: Unsent): void {
+  #done(item: Unsent, isConfirmed: boolean): void {
     item.done = true;
-    this.#options.onDone(item);
-    if (this.#cancelSweep === undefined || !this.#patient.delete(item) || this.#patient.size > 0) return;
-    this.#cancelSweep();
-    this.#cancelSweep = undefined;
+    this.#unconfirmed -= 1;
+    this.#options.onDone(item, isConfirmed);
   }
 }

@@ -8,10 +8,11 @@ import { after, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type EncodedMessage, encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';
 import { notConfirmed } from './send-errors.ts';
-import { type Carrier, SendLane, type SendLaneOptions } from './send-lane.ts';
+import type { Carrier } from './send-lane.ts';
+import { SendLanes, type SendLanesOptions } from './send-lanes.ts';
 import type { SendRoute, Unsent } from './unsent.ts';
 
-export interface SenderOptions extends Omit<SendLaneOptions, 'onDone'> {
+export interface SenderOptions extends Omit<SendLanesOptions, 'onDone'> {
   /** Limit for the bytes of unconfirmed messages. Sends beyond it are refused. */
   readonly unsentBytesMax: number;
 }
@@ -26,12 +27,12 @@ const overheadBytes = 256;
 const routesMax = 100_000;
 const namePattern = new RegExp(limits.namePattern);
 
-/** The send buffer of a client. It batches all sends into few requests of one producer. */
+/** The send buffer of a client. It batches all sends into few requests. */
 export class Sender {
   readonly #options: SenderOptions;
   readonly #calls: Carrier;
-  #lane: SendLane | undefined;
-  #isLaneUsable = () => false;
+  #lanes: SendLanes | undefined;
+  #areLanesUsable = () => false;
   readonly #queues = new Map<string, SendRoute>();
   readonly #topics = new Map<string, SendRoute>();
   #unsentBytes = 0;
@@ -80,15 +81,15 @@ export class Sender {
   /** Waits for pending sends. Refuses new ones, or a program that keeps sending would never finish closing. */
   close(): Promise<void> {
     this.#isClosed = true;
-    return this.#ownLane().idle();
+    return this.#ownLanes().idle();
   }
 
-  /** The client's one lane. In Cloudflare Workers each incoming request needs its own. */
-  #ownLane(): SendLane {
-    if (this.#isLaneUsable()) return this.#lane!;
-    this.#isLaneUsable = markRequest();
-    this.#lane = new SendLane(this.#calls, { ...this.#options, onDone: (item) => this.#release(item) });
-    return this.#lane;
+  /** The client's lanes. In Cloudflare Workers each incoming request needs its own. */
+  #ownLanes(): SendLanes {
+    if (this.#areLanesUsable()) return this.#lanes!;
+    this.#areLanesUsable = markRequest();
+    this.#lanes = new SendLanes(this.#calls, { ...this.#options, onDone: (item) => this.#release(item) });
+    return this.#lanes;
   }
 
   #newRoute(name: string, isTopic: boolean): SendRoute {
@@ -140,7 +141,7 @@ export class Sender {
       done: false,
     };
     this.#unsentBytes += bytes + overheadBytes;
-    this.#ownLane().add(item);
+    this.#ownLanes().add(item);
     if (options?.signal === undefined && options?.timeoutMs === undefined) return promise;
     return this.#watch(item, promise, options);
   }
@@ -150,10 +151,10 @@ export class Sender {
    * other messages.
    */
   async #watch(item: Unsent, promise: Promise<Receipt>, { signal, timeoutMs }: CallOptions): Promise<Receipt> {
-    const lane = this.#lane!;
-    const abort = () => lane.giveUp(item, signal!.reason);
-    const timeOut = () => lane.giveUp(item, notConfirmed(item, timeoutMs!));
-    if (timeoutMs! > this.#options.timeoutMs) lane.watchDeadlines(item);
+    const lanes = this.#lanes!;
+    const abort = () => lanes.giveUp(item, signal!.reason);
+    const timeOut = () => lanes.giveUp(item, notConfirmed(item, timeoutMs!));
+    if (timeoutMs! > this.#options.timeoutMs) lanes.watchDeadlines(item);
     const cancel = timeoutMs === undefined ? undefined : after(timeoutMs, timeOut);
     const stopListening = signal && onAbort(signal, abort);
     if (signal?.aborted) abort();

@@ -13,6 +13,8 @@ export interface SendRoute {
   spread: number | undefined;
   /** The partition of the destination queue or topic, if it has only one and the client knows it. */
   partition: number | undefined;
+  /** The first partition of the destination, once it was needed to choose a lane. */
+  home?: number;
 }
 
 /** An outgoing message that the broker has not confirmed yet. */

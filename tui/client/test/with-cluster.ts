@@ -7,6 +7,10 @@ export class MemberNode extends ScriptedNode {
   draining = false;
   /** The liveness that other nodes report for this one. Default: whether it is up. */
   live: boolean | undefined;
+  /** Whether the node and the others cannot reach each other. They report each other without an address. */
+  isCutOff = false;
+  /** Whether the node has left the cluster for good. */
+  isRemoved = false;
   /** Partitions that it leads. */
   leads: readonly number[] = [];
 }
@@ -20,6 +24,8 @@ export interface ClusterRig {
 /** Answers for the node of this index. */
 export type MemberScript = (asked: Asked, index: number) => Scripted | Promise<Scripted>;
 
+const unreached = { address: '', live: false };
+
 /** Runs scripted nodes that report each other's current address and state. */
 export async function withCluster(
   size: number,
@@ -27,14 +33,26 @@ export async function withCluster(
   action: (rig: ClusterRig) => Promise<void>,
 ): Promise<void> {
   const nodes: MemberNode[] = [];
-  const told = () => ({
-    nodes: nodes.map(({ url, isUp, live = isUp, draining }) => ({ name: url, address: url, live, draining })),
-    partitions: nodes.flatMap(({ url, leads }) => leads.map((partition) => ({ partition, leader: url }))),
-  });
+  const toldBy = (reporter: MemberNode) => {
+    const members = nodes.filter(({ isRemoved }) => !isRemoved);
+    const reached = members.filter(({ isCutOff }) => isCutOff === reporter.isCutOff);
+    return {
+      nodes: members.map((node) => {
+        const { url, isUp, live = isUp, draining } = node;
+        return { name: url, draining, ...(reached.includes(node) ? { address: url, live } : unreached) };
+      }),
+      partitions: reached.flatMap(({ url, leads }) => leads.map((partition) => ({ partition, leader: url }))),
+    };
+  };
   const clients: Chasqui[] = [];
   try {
     for (let index = 0; index < size; index++) {
-      nodes.push(new MemberNode((asked) => script(asked, index), told));
+      nodes.push(
+        new MemberNode(
+          (asked) => script(asked, index),
+          () => toldBy(nodes[index]!),
+        ),
+      );
       await nodes[index]!.start();
     }
     await action({

@@ -35,6 +35,11 @@ export class AuthorizedCalls {
     return token === undefined ? this.#overRest(call) : this.#transport.tryOnSocket(call, token, this.#overRest);
   }
 
+  /** Records that the node at `url` refused a message that another node may take. */
+  refusedBy(url: string): void {
+    this.#transport.refusedBy(url);
+  }
+
   readonly #overRest = async (call: MessageCall, first?: FirstTry): Promise<MessageAnswer> => {
     if (!isReceive(call)) return this.call(restCallOf(call), first);
     const isEmpty = ({ messages }: Deliveries) => messages.length === 0;

@@ -13,3 +13,12 @@ export function backoffMs(backoff: Backoff, failures: number, random: () => numb
   const whole = Math.min(backoff.maxMs, backoff.baseMs * 2 ** Math.min(failures - 1, 40));
   return Math.round(whole / 2 + (random() * whole) / 2);
 }
+
+/** The longest pause while nodes answer, but cannot serve a call yet. An election takes only seconds. */
+const failoverMsMax = 2_000;
+
+/** Shortens a backoff, so that a client finds a new leader soon after its election. */
+export const duringFailover = ({ baseMs, maxMs }: Backoff): Backoff => ({
+  baseMs,
+  maxMs: Math.min(maxMs, Math.max(baseMs, failoverMsMax)),
+});

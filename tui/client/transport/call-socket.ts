@@ -5,7 +5,7 @@ import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { patienceMs } from './exchange-poll.ts';
 import { ExchangeError } from './http-exchange.ts';
 import { isReceive, type MessageCall, type SocketTry } from './message-call.ts';
-import { after } from './timers.ts';
+import { after, onAbort } from './timers.ts';
 
 /** A call without an answer. */
 interface OpenCall {
@@ -13,7 +13,7 @@ interface OpenCall {
   attempt: SocketTry | undefined;
   /** Whether the answer may carry leased messages. */
   readonly leases: boolean;
-  readonly onAbort: () => void;
+  readonly stopListening: (() => void) | undefined;
   /** Stops the call's timers. Only a call that lasts until a sweep has any. */
   stopTimers: (() => void) | undefined;
 }
@@ -102,11 +102,10 @@ export class CallSocket {
     this.#usedAt = begun;
     if (call.kind === 'settle') this.#writeSoon(frame);
     else this.#write(frame);
-    const onAbort = () => this.#abort(id, open);
-    const open: OpenCall = { attempt, leases: isReceive(call), onAbort, stopTimers: undefined };
+    const stopListening = call.signal && onAbort(call.signal, () => this.#abort(id, open));
+    const open: OpenCall = { attempt, leases: isReceive(call), stopListening, stopTimers: undefined };
     this.#calls.set(id, open);
     if (++this.#waiting === 1) this.#socket.ref();
-    call.signal?.addEventListener('abort', onAbort);
     if (timeoutMs < sweepMs) this.#startTimers(id, open);
     if (!this.#isSweepDue) setTimeout(this.#sweep, sweepMs).unref();
     this.#isSweepDue = true;
@@ -214,7 +213,7 @@ export class CallSocket {
     if (attempt === undefined) return undefined;
     open.attempt = undefined;
     open.stopTimers?.();
-    attempt.call.signal?.removeEventListener('abort', open.onAbort);
+    open.stopListening?.();
     if (--this.#waiting === 0) this.#socket.unref();
     return attempt;
   }

@@ -3,7 +3,7 @@ import { pollHeader, pollPaths } from '../../../proto/http/paths.ts';
 import { Aborter, type Signal } from './aborter.ts';
 import { exchange, type HttpAnswer, type HttpRequest } from './http-exchange.ts';
 import type { Node } from './node.ts';
-import { sleep } from './timers.ts';
+import { onAbort, sleep } from './timers.ts';
 
 /** How long an aborted poll waits for its answer. The wait is shorter if the node cannot end polls. */
 export const patienceMs = { usual: 3_000, olderNode: 500 };
@@ -30,11 +30,11 @@ export async function exchangePoll(node: Node, request: HttpRequest): Promise<Ht
     askToEnd(node, id, request, over.signal).catch(() => giveUpAfter(patienceMs.olderNode));
   };
   const headers = { ...request.headers, [pollHeader]: id };
-  request.signal?.addEventListener('abort', end);
+  const stopListening = request.signal && onAbort(request.signal, end);
   try {
     return await exchange(node.pool, { ...request, headers, signal: over.signal, onSent: () => (isSent = true) });
   } finally {
-    request.signal?.removeEventListener('abort', end);
+    stopListening?.();
     giveUp();
   }
 }

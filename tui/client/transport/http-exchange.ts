@@ -2,7 +2,7 @@ import type { Dispatcher } from 'undici/index.js';
 import { joinBytes } from '../../../proto/bytes.ts';
 import type { Signal } from './aborter.ts';
 import type { Pool } from './pool.ts';
-import { after } from './timers.ts';
+import { after, onAbort } from './timers.ts';
 
 export interface HttpRequest {
   readonly method: string;
@@ -52,17 +52,16 @@ export const userAgent = `chasqui-client (${globalThis.process?.pid})`;
  * @throws (rejects with) ExchangeError
  */
 export function exchange(dispatcher: Pick<Pool, 'dispatch'>, request: HttpRequest): Promise<HttpAnswer> {
-  const { method, path, headers, body, isPoll, signal } = request;
+  const { method, path, headers, body, isPoll } = request;
   return new Promise((resolve, reject) => {
     const running = new Exchange(request, resolve, reject);
     if (!running.ended) dispatcher.dispatch({ method, path, headers, body, isPoll }, running);
-    signal?.addEventListener('abort', running.onAbort, { once: true });
   });
 }
 
 /** Collects the response to one HTTP request. Unlike undici's `request`, it can tell whether a failed one was sent. */
 class Exchange implements Dispatcher.DispatchHandler {
-  readonly #signal: Signal | undefined;
+  readonly #stopListening: (() => void) | undefined;
   readonly #onSent: HttpRequest['onSent'];
   readonly #resolve: (answer: HttpAnswer) => void;
   readonly #reject: (error: ExchangeError) => void;
@@ -80,7 +79,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     resolve: (answer: HttpAnswer) => void,
     reject: (error: ExchangeError) => void,
   ) {
-    this.#signal = signal;
+    this.#stopListening = signal && onAbort(signal, this.#onAbort);
     this.#onSent = onSent;
     this.#resolve = resolve;
     this.#reject = reject;
@@ -89,7 +88,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     if (signal?.aborted) this.#giveUp('aborted');
   }
 
-  readonly onAbort = (): void => {
+  readonly #onAbort = (): void => {
     if (this.#status === 0) this.#giveUp('aborted');
   };
 
@@ -138,7 +137,7 @@ class Exchange implements Dispatcher.DispatchHandler {
     this.#cancelTimeout?.();
     this.#stopWatching?.();
     this.onEnd?.();
-    this.#signal?.removeEventListener('abort', this.onAbort);
+    this.#stopListening?.();
     return true;
   }
 }

@@ -17,7 +17,7 @@ export interface MessageCall extends OwnCallOptions, Pick<RestCall, 'repeatable'
   readonly idempotencyKey?: string | undefined;
 }
 
-export type MessageAnswer = Pick<Answer, 'body' | 'repeated' | 'requestId'>;
+export type MessageAnswer = Pick<Answer, 'body' | 'repeated' | 'requestId'> & { readonly node?: string | undefined };
 
 /** A try of a call on a socket. It ends with one call of `onResult` or `onFailure`. */
 export interface SocketTry extends Pick<HttpRequest, 'onSilence'> {

@@ -1,6 +1,7 @@
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import { clusterPaths } from '../../../proto/http/paths.ts';
 import type { AuthorizedCalls } from './authorized-calls.ts';
+import { type Backoff, backoffMs } from './backoff.ts';
 import type { CallOptions, NodeWatcher, Transport } from './transport.ts';
 
 /** Called when the set of node addresses discovered from the cluster changes. */
@@ -17,13 +18,15 @@ export interface DiscoveryOptions {
 const refreshAfterMs = 60_000;
 /** Delay before the client fetches the cluster's node list again, after a node or the last fetch failed. */
 const againAfterMs = 1_000;
+/** Delays between the fetches while a node or a leader is missing, or the reports cannot be believed. */
+const whileUnsettled: Backoff = { baseMs: 2_000, maxMs: 15_000 };
 const learnTimeoutMs = 5_000;
 /** How long a closing client waits for a running fetch of the cluster's node list, to save it for the next client. */
 const lingerMs = 250;
 
 /**
- * Fetches the cluster's node list in the background: after the client's first response, about once a minute, and after
- * a node fails. It runs only while the client makes calls.
+ * Fetches the cluster's node list in the background: after the client's first response, about once a minute, and more
+ * often while nodes fail. It runs only while the client makes calls.
  */
 export class NodeDiscovery implements NodeWatcher {
   readonly #calls: AuthorizedCalls;
@@ -31,6 +34,8 @@ export class NodeDiscovery implements NodeWatcher {
   readonly #onLearned: OnLearned | undefined;
   readonly #closing = new AbortController();
   #dueAt = 0;
+  /** The number of reports in a row that showed no settled cluster. */
+  #unsettled = 0;
   #asking: Promise<void> | undefined;
   #known: string;
   #saving: Promise<void> = Promise.resolve();
@@ -53,8 +58,10 @@ export class NodeDiscovery implements NodeWatcher {
     try {
       const call = { ...options, method: 'GET', path: clusterPaths.cluster, repeatable: true } as const;
       const { body, node } = await this.#calls.call(call);
-      this.#learn(body as Cluster, node);
-      dueInMs = refreshAfterMs * (0.75 + Math.random() / 2);
+      this.#unsettled = this.#learn(body as Cluster, node) ? 0 : this.#unsettled + 1;
+      this.#saveLearned();
+      const usualMs = refreshAfterMs * (0.75 + Math.random() / 2);
+      dueInMs = this.#unsettled === 0 ? usualMs : backoffMs(whileUnsettled, this.#unsettled);
       return body as Cluster;
     } finally {
       this.#dueAt = performance.now() + dueInMs;
@@ -81,15 +88,19 @@ export class NodeDiscovery implements NodeWatcher {
     await this.#saving;
   }
 
-  #learn({ nodes = [], partitions = [], partitionCount }: Cluster, reporter: string): void {
-    if (!this.#mayLearn || this.#closing.signal.aborted) return;
-    const told = nodes.map(({ address, live, draining = false }) => ({ address, isPreferred: live && !draining }));
+  /** Takes in a node's report. Returns whether the cluster is settled: it has all its nodes and leaders. */
+  #learn({ nodes = [], partitions = [], partitionCount }: Cluster, reporter: string): boolean {
     // An empty node list means that the responding node does not know the cluster.
+    if (!this.#mayLearn || this.#closing.signal.aborted || nodes.length === 0) return true;
     const addressOf = new Map(nodes.map(({ name, address }) => [name, address]));
     const addresses = new Map(partitions.map(({ partition, leader }) => [partition, addressOf.get(leader) ?? '']));
-    if (told.length > 0) this.#transport.learn(told, { partitionCount, addresses }, reporter);
+    const isBelieved = this.#transport.learn(nodes, { partitionCount, addresses }, reporter);
+    return isBelieved && nodes.every(({ live }) => live) && partitions.every(({ leader }) => leader !== '');
+  }
+
+  #saveLearned(): void {
     const { learned } = this.#transport;
-    if (textOf(learned) === this.#known) return;
+    if (!this.#mayLearn || textOf(learned) === this.#known) return;
     this.#known = textOf(learned);
     // If saving fails, the next client learns the addresses again.
     this.#saving = this.#saving.then(() => this.#onLearned?.(learned)).catch(nothing);

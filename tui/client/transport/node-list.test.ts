@@ -7,10 +7,22 @@ test('a retry goes to a healthy node again, not to an untried node that has fail
   const list = new NodeList({ nodes: ['http://a.invalid', 'http://b.invalid'], openPool: undiciPools() });
   const frozen = list.next(new Set());
   const healthy = list.next(new Set());
-  frozen.failed('does not answer', 3_600_000);
+  frozen.health.failed('does not answer', 3_600_000);
   assert.is(list.next(new Set([healthy])).url, healthy.url);
-  healthy.failed('connection refused', 3_600_000);
+  healthy.health.failed('connection refused', 3_600_000);
   assert.is(list.next(new Set([healthy])).url, frozen.url);
+  await list.close();
+});
+
+test('the leaders that a refusing node reports are not believed, even if it reaches all nodes', async () => {
+  const urls = ['http://a.invalid', 'http://b.invalid'];
+  const list = new NodeList({ nodes: urls, openPool: undiciPools() });
+  const members = urls.map((address) => ({ name: address, address, live: true }));
+  list.at(urls[0]!)!.health.refused();
+  assert.equal(
+    urls.map((reporter) => list.learn(members, reporter)),
+    [false, true],
+  );
   await list.close();
 });
 

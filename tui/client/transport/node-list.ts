@@ -6,9 +6,12 @@ import type { OpenPool } from './pool.ts';
 
 /** A cluster member as reported by a node. */
 export interface ReportedNode {
+  readonly name: string;
+  /** Empty if the reporting node cannot reach the member, and does not remember its address. */
   readonly address: string;
-  /** Whether the node is up and not draining. */
-  readonly isPreferred: boolean;
+  /** Whether the reporting node reaches the member. */
+  readonly live: boolean;
+  readonly draining?: boolean | undefined;
 }
 
 export interface KnownNodes {
@@ -18,11 +21,6 @@ export interface KnownNodes {
   readonly learned?: readonly string[] | undefined;
   readonly openPool: OpenPool;
   readonly onOutage?: ((outage: Outage) => void) | undefined;
-}
-
-interface Learned {
-  readonly address: NodeAddress;
-  readonly isPreferred: boolean;
 }
 
 /** Most node addresses that a client keeps, because each may cost a connection. No cluster is this large. */
@@ -55,7 +53,7 @@ export class NodeList {
     const given = new Set(addresses.keys());
     const known = learned.map(parseNodeAddress).filter((one) => one !== undefined);
     const others = known.filter(({ url }) => !given.has(url)).slice(0, nodesMax - given.size);
-    this.#replaceLearned(others.map((address) => ({ address, isPreferred: true })));
+    this.#replaceLearned(others);
     this.#turn = Math.floor(Math.random() * this.#nodes.length);
   }
 
@@ -92,12 +90,10 @@ export class NodeList {
    */
   next(tried: ReadonlySet<Node>, best?: string): Node {
     if (this.#nodes.length === 1) return this.#nodes[0]!;
-    const wanted = this.#nodes.find(
-      (node) => node.url === best && !node.isDown && node.isPreferred && !tried.has(node),
-    );
+    const wanted = this.#nodes.find((node) => node.url === best && node.isFirstChoice && !tried.has(node));
     const chosen = wanted ?? this.#choose(tried);
     if (wanted === undefined) this.#turn = (this.#nodes.indexOf(chosen) + 1) % this.#nodes.length;
-    for (const node of this.#nodes) if (node !== chosen) node.probe();
+    for (const node of this.#nodes) if (node !== chosen) node.health.recheck();
     return chosen;
   }
 
@@ -112,29 +108,46 @@ export class NodeList {
     return healthy.length > 0 ? healthy : this.#nodes;
   }
 
+  /** The node at this address, if the client still uses it. */
+  at(url: string): Node | undefined {
+    return this.#nodes.find((node) => node.url === url);
+  }
+
   /**
-   * Replaces the client's discovered nodes with the members that a node reported. Skips addresses that are unsafe to
-   * send a token to.
+   * Takes in the members that a node reported. A node that reaches no majority may be the one that is cut off: its
+   * report only adds addresses. Returns whether the report's leaders can be believed.
    */
-  learn(told: readonly ReportedNode[], reporterUrl: string): void {
-    const reporter = toAddress(reporterUrl);
-    const given = this.#given.map(({ address }) => address);
-    const preferred = new Map<string, boolean>();
-    const learned: Learned[] = [];
-    for (const { address: text, isPreferred } of told) {
-      const address = parseNodeAddress(text);
-      if (address === undefined || preferred.has(address.url)) continue;
-      preferred.set(address.url, isPreferred);
-      const isGiven = given.some(({ url }) => url === address.url);
-      if (!isGiven && mayLearn(address, reporter, given)) learned.push({ address, isPreferred });
+  learn(members: readonly ReportedNode[], reporterUrl: string): boolean {
+    const hasMajority = members.filter(({ live }) => live).length > members.length / 2;
+    const reporter = this.at(reporterUrl);
+    const listed = new Map<string, ReportedNode>();
+    for (const member of members) listed.set(parseNodeAddress(member.address)?.url ?? '', member);
+    // A member without an address may be any of the known nodes.
+    const mayForget = hasMajority && members.every(({ address }) => address !== '');
+    this.#learnAddresses([...listed.keys(), ...(mayForget ? [] : this.learned)], toAddress(reporterUrl));
+    for (const node of this.#nodes) {
+      node.name = listed.get(node.url)?.name ?? node.name;
+      if (!hasMajority) continue;
+      const member = listed.get(node.url) ?? members.find(({ name }) => name === node.name);
+      // A configured address may be that of a proxy.
+      node.isPreferred = member === undefined ? this.#given.includes(node) : member.live && !member.draining;
     }
-    for (const node of this.#given) node.isPreferred = preferred.get(node.url) ?? true;
-    this.#replaceLearned(learned.slice(0, nodesMax - given.length));
+    if (!hasMajority && reporter !== undefined) reporter.isPreferred = false;
+    return hasMajority && reporter?.health.isRefusing !== true;
+  }
+
+  /** Replaces the learned addresses. Skips new ones that are unsafe to send a token to. */
+  #learnAddresses(urls: readonly string[], reporter: NodeAddress): void {
+    const given = this.#given.map(({ address }) => address);
+    const addresses = [...new Set(urls)].map(parseNodeAddress).filter((address) => address !== undefined);
+    const others = addresses.filter(({ url }) => !given.some((address) => address.url === url));
+    const safe = others.filter((address) => this.at(address.url) !== undefined || mayLearn(address, reporter, given));
+    this.#replaceLearned(safe.slice(0, nodesMax - given.length));
   }
 
   /** Lists each node with its last failure, for an error message. */
   troubles(): string {
-    return this.#nodes.map(({ url, trouble = 'not tried' }) => `${url}: ${trouble}`).join('; ');
+    return this.#nodes.map(({ url, health }) => `${url}: ${health.trouble ?? 'not tried'}`).join('; ');
   }
 
   /** Ends idle connections at once and running calls with an error. */
@@ -155,16 +168,16 @@ export class NodeList {
     const inTurn = [...this.#nodes.slice(this.#turn), ...this.#nodes.slice(0, this.#turn)];
     const choice = inTurn.filter((node) => candidates.includes(node));
     const healthy = choice.filter((node) => !node.isDown);
-    const best = healthy.find((node) => node.isPreferred) ?? healthy[0];
-    return best ?? choice.reduce((first, node) => (node.cooldownUntil < first.cooldownUntil ? node : first));
+    const best = healthy.find((node) => node.isFirstChoice) ?? healthy.find((node) => node.isPreferred) ?? healthy[0];
+    const isSooner = (node: Node, other: Node) => node.health.cooldownUntil < other.health.cooldownUntil;
+    return best ?? choice.reduce((first, node) => (isSooner(node, first) ? node : first));
   }
 
-  #replaceLearned(learned: readonly Learned[]): void {
+  #replaceLearned(learned: readonly NodeAddress[]): void {
     const before = new Map(this.#nodes.slice(this.#given.length).map((node) => [node.url, node]));
-    const nodes = learned.map(({ address, isPreferred }) => {
+    const nodes = learned.map((address) => {
       const node = before.get(address.url) ?? new Node(address, this.#openPool, this.#onChange);
       before.delete(address.url);
-      node.isPreferred = isPreferred;
       return node;
     });
     this.#nodes = [...this.#given, ...nodes];

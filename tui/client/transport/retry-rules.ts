@@ -10,7 +10,8 @@ export interface RetryRule {
   /**
    * When to retry.
    *
-   * `elsewhere`: at once at another node, and after a pause when all were tried.
+   * `elsewhere`: at once at another node, and after a pause when all were tried. The node may be cut off from the
+   * others, so other calls prefer those too.
    *
    * `others`: at once at another node, but the error is final when all nodes agree.
    *
@@ -38,8 +39,8 @@ export const retryRules: Readonly<Partial<Record<ErrorCode, RetryRule>>> = {
   // A lagging node that does not know a new session yet gives the same error as for an ended session.
   invalid_token: { done: 'no', again: 'others' },
   invalid_refresh_token: { done: 'no', again: 'others' },
-  partition_unavailable: { done: 'no', again: 'later' },
-  not_enough_replicas: { done: 'no', again: 'later' },
+  partition_unavailable: { done: 'no', again: 'elsewhere' },
+  not_enough_replicas: { done: 'no', again: 'elsewhere' },
   too_many_requests: { done: 'no', again: 'later' },
   sequence_early: { done: 'no', again: 'later' },
   request_timeout: { done: 'no', again: 'later' },
@@ -66,6 +67,9 @@ export function isTemporaryRefusal({ code, retryAfterMs }: ChasquiError): boolea
   if (rule?.done !== 'no') return false;
   return rule.again === 'elsewhere' || rule.again === 'later' || retryAfterMs !== undefined;
 }
+
+/** Whether another node may succeed where a node gave this error. */
+export const pointsElsewhere = ({ code }: ChasquiError): boolean => retryRules[code]?.again === 'elsewhere';
 
 /** Whether a call that failed with this error may still have taken effect. */
 export const mayHaveHappened = ({ code }: ChasquiError): boolean => retryRules[code]?.done === 'maybe';

@@ -1,4 +1,4 @@
-import type { Signal } from './aborter.ts';
+import { Aborter, type Signal } from './aborter.ts';
 
 /** The longest time that `setTimeout` takes, 24.8 days. It fires at once for a longer one. */
 const longestMs = 2 ** 31 - 1;
@@ -21,15 +21,16 @@ export function after(ms: number, action: () => void): () => void {
 export function sleep(ms: number, signal?: Signal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) return reject(signal.reason);
+    const stopListening =
+      signal &&
+      onAbort(signal, () => {
+        cancel();
+        reject(signal.reason);
+      });
     const cancel = after(ms, () => {
-      signal?.removeEventListener('abort', abort);
+      stopListening?.();
       resolve();
     });
-    const abort = (): void => {
-      cancel();
-      reject(signal!.reason);
-    };
-    signal?.addEventListener('abort', abort, { once: true });
   });
 }
 
@@ -53,17 +54,21 @@ export function unlessAborted<T>(promise: Promise<T>, signal: Signal): Promise<T
   });
 }
 
-const actionsOf = new WeakMap<AbortSignal, Set<() => void>>();
+const actionsOf = new WeakMap<Signal, Set<() => void>>();
 
-function runActions(this: AbortSignal): void {
+function runActions(this: Signal): void {
   for (const action of actionsOf.get(this)!) action();
 }
 
 /**
  * Calls `action` when the signal aborts. Returns a function that cancels it. All actions share one listener, because a
- * signal searches its listeners each time that one is added.
+ * signal searches its listeners each time that one is added, and Node warns of more than ten.
  */
-export function onAbort(signal: AbortSignal, action: () => void): () => void {
+export function onAbort(signal: Signal, action: () => void): () => void {
+  if (signal instanceof Aborter) {
+    signal.addEventListener('abort', action);
+    return () => signal.removeEventListener('abort', action);
+  }
   const actions = actionsOf.get(signal) ?? new Set();
   if (actions.size === 0) signal.addEventListener('abort', runActions);
   actionsOf.set(signal, actions.add(action));

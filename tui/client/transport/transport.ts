@@ -1,7 +1,7 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
-import { type Backoff, backoffMs } from './backoff.ts';
+import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
 import { type Answer, callFields, type RestCall } from './call.ts';
 import { checkCall } from './check-call.ts';
 import { exchangePoll } from './exchange-poll.ts';
@@ -34,7 +34,7 @@ export interface TransportOptions {
 /** Observes successes and failures of nodes. */
 export interface NodeWatcher {
   answered(): void;
-  /** Called when a node fails. The cluster's members or leaders may have changed. */
+  /** Called when a node fails or refuses. The cluster's members or leaders may have changed. */
   lost(): void;
 }
 
@@ -105,11 +105,17 @@ export class Transport {
     this.#watcher = watcher;
   }
 
-  /** Stores the nodes and leaders that the node at `reporter` reported. */
-  learn(told: readonly ReportedNode[], leaders: ReportedLeaders, reporter: string): void {
-    if (this.#closed) return;
-    this.#nodes.learn(told, reporter);
-    this.#leaders.learn(leaders);
+  /** Takes in the nodes and leaders that the node at `reporter` reported. Returns whether it believes the leaders. */
+  learn(members: readonly ReportedNode[], leaders: ReportedLeaders, reporter: string): boolean {
+    const isBelieved = !this.#closed && this.#nodes.learn(members, reporter);
+    if (isBelieved) this.#leaders.learn(leaders);
+    return isBelieved;
+  }
+
+  /** Records that the node at `url` refused what another node may serve. The next calls prefer other nodes. */
+  refusedBy(url: string): void {
+    this.#nodes.at(url)?.health.refused();
+    this.#watcher?.lost();
   }
 
   /** Makes the first try of a call on the socket. If that brings no result, `overRest` goes on with the call. */
@@ -131,7 +137,7 @@ export class Transport {
         onSilence: this.#onSilence(node, call),
         onFailure: goOn,
         onResult: (body, requestId) => {
-          resolve({ body, requestId, repeated: false });
+          resolve({ body, requestId, repeated: false, node: node.url });
           this.#answered(node);
         },
       };
@@ -220,7 +226,11 @@ export class Transport {
     if (needsRetryAfter && error.retryAfterMs === undefined) return undefined;
     retry.tried.clear();
     retry.tried.add(node);
-    const backoff = backoffMs(this.#options.backoff, ++retry.pauses);
+    const isFailover = rule.again === 'elsewhere' && !this.#nodes.areAllDown;
+    const backoff = backoffMs(
+      isFailover ? duringFailover(this.#options.backoff) : this.#options.backoff,
+      ++retry.pauses,
+    );
     // One node's Retry-After applies to that node only. Other nodes may be back sooner.
     return oneByOne && this.#nodes.count > 1 ? backoff : Math.max(backoff, error.retryAfterMs ?? 0);
   }
@@ -267,10 +277,10 @@ export class Transport {
    * Returns the hook that tells a waiting request that its node is frozen. Undefined if failover is impossible: there
    * is no other node, or the call cannot be retried.
    */
-  #onSilence({ silence }: Node, { repeatable, waitMs = 0 }: RestCall | MessageCall): HttpRequest['onSilence'] {
+  #onSilence({ health }: Node, { repeatable, waitMs = 0 }: RestCall | MessageCall): HttpRequest['onSilence'] {
     if (this.#nodes.count === 1 || repeatable === false) return undefined;
     const isPoll = waitMs > 0;
-    return (callback) => silence.watch(isPoll ? quietMs.poll : quietMs.call, callback);
+    return (callback) => health.watch(isPoll ? quietMs.poll : quietMs.call, callback);
   }
 
   #classify(node: Node, call: RestCall, answer: HttpAnswer, tookMs: number) {
@@ -289,6 +299,7 @@ export class Transport {
     const { error, rule } = isProblem(body)
       ? refusalOf(status, body, about)
       : foreignFailure(answer, about, this.#hasMetNode);
+    if (rule?.again === 'elsewhere' && isProblem(body)) this.refusedBy(node.url);
     if (rule?.avoidsNode) this.#failed(node, error);
     else this.#answered(node);
     return { error, rule };
@@ -311,12 +322,12 @@ export class Transport {
   }
 
   #answered(node: Node): void {
-    node.answered();
+    node.health.answered();
     this.#watcher?.answered();
   }
 
   #failed(node: Node, { retryAfterMs, message }: ChasquiError, why = message): void {
-    node.failed(why, retryAfterMs);
+    node.health.failed(why, retryAfterMs);
     this.#watcher?.lost();
   }
 

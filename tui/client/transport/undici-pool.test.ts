@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
+import { freePorts } from '../../../broker/test/rig/free-ports.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { withGateway } from '../test/with-gateway.ts';
 import { withNode } from '../test/with-node.ts';
@@ -56,6 +57,30 @@ test('a client with its own CA also trusts NODE_EXTRA_CA_CERTS, even if its Node
       server.close();
     }
   }));
+
+test('all connections of a client with its own CA share one secure context', async () => {
+  const before = `const tls = process.getBuiltinModule('tls'), contexts = [], { connect: open } = tls;
+    tls.connect = (options) => (contexts.push(options.secureContext), open(options))`;
+  const program = `const client = await connect({ ca: 'none' });
+    await Promise.allSettled([1, 2, 3].map(() => client.ready({ timeoutMs: 200 })));
+    console.log(contexts.length > 2, new Set(contexts).size, typeof contexts[0]);`;
+  const CHASQUI_URL = `https://127.0.0.1:${(await freePorts(1))[0]}`;
+  assert.is(await outputOf(before, program, { CHASQUI_URL, NO_COLOR: '1' }), 'true 1 object\n');
+});
+
+test('many workers and calls with one signal cause no warning of too many listeners in an outage', async () => {
+  const program = `process.on('warning', ({ name }) => console.log(name));
+    const client = await connect({ onOutage() {} });
+    const signal = AbortSignal.timeout(300);
+    const twelve = (start) => Array.from({ length: 12 }, start);
+    const workers = twelve(() => client.queue('q').work(() => {}));
+    await Promise.allSettled(twelve(() => client.users.me({ signal })));
+    await client.close();
+    console.log((await Promise.all(workers)).length + ' stopped');`;
+  const CHASQUI_URL = `http://127.0.0.1:${(await freePorts(1))[0]}`;
+  const limit = `process.getBuiltinModule('events').setMaxListeners(10)`;
+  assert.is(await outputOf(limit, program, { CHASQUI_URL }), '12 stopped\n');
+});
 
 test("HTTP_PROXY and NO_PROXY count if Node's fetch obeys them", () =>
   withNode(({ url }) =>

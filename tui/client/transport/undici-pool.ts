@@ -12,7 +12,7 @@ const connectTimeoutMs = 3_000;
 
 /** Opens connections with undici. `ca` is a PEM certificate to trust in addition to the CAs that Node trusts. */
 export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): OpenPool {
-  const connect = { timeout: connectTimeoutMs, ...(ca === undefined ? {} : { ca: [...defaultAuthorities(), ca] }) };
+  const connect = { timeout: connectTimeoutMs, ...(ca !== undefined && trusting([...defaultAuthorities(), ca])) };
   // undici's timeouts are off because long-polls are silent for up to a minute. The transport sets its own deadlines.
   const options = { connect, headersTimeout: 0, bodyTimeout: 0 };
   const proxied = { ...options, requestTls: connect, proxyTls: { timeout: connectTimeoutMs }, proxyTunnel: false };
@@ -26,6 +26,9 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
     return pool;
   };
 }
+
+/** The TLS options for these CAs. Without one secure context, each new connection would parse them all, for up to 60 ms. */
+const trusting = (ca: string[]) => ({ ca, secureContext: tls.createSecureContext({ ca }) });
 
 /** Whether Node was told to let `fetch` obey `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`. The last word counts. */
 function usesEnvProxy(): boolean {

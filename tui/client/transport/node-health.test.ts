@@ -1,4 +1,3 @@
-import { mock } from 'node:test';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
@@ -8,15 +7,14 @@ import { gate } from '../test/gate.ts';
 import type { Asked } from '../test/scripted-node.ts';
 import { type Pass, withClock } from '../test/with-clock.ts';
 import { withCluster } from '../test/with-cluster.ts';
-import { SilenceWatch } from './silence-watch.ts';
+import { NodeHealth } from './node-health.ts';
 
 /**
- * Runs two nodes. The first to get a request for `path` freezes, completely or for that path only. `meanwhile` runs
+ * Runs two nodes. The first to get a request for `path` freezes. `meanwhile` runs
  * when it has frozen. Returns the nodes that got the request.
  */
 async function askedAt(
   path: string,
-  stops: 'everything' | 'the call',
   ask: (client: Chasqui) => Promise<unknown>,
   meanwhile: (pass: Pass, answered: Promise<unknown>) => Promise<unknown>,
 ): Promise<number[]> {
@@ -24,7 +22,7 @@ async function askedAt(
   const nodes: number[] = [];
   const script = async (asked: Asked, index: number) => {
     if (asked.path === path) nodes.push(index);
-    if (index === nodes[0] && (stops === 'everything' || asked.path === path)) await end.opened;
+    if (index === nodes[0]) await end.opened;
     return { body: asked.path === clusterPaths.readyz ? { status: 'ok' } : { messages: [] } };
   };
   await withClock((pass) =>
@@ -40,35 +38,35 @@ async function askedAt(
   return nodes;
 }
 
+const nothing = () => {};
 const read = (client: Chasqui) => client.users.me();
 const receive = (client: Chasqui) => client.queue('q').receiveBatch({ waitMs: 20_000 });
 
 test('a call and a long-poll at a frozen node go on at another one within seconds', async () => {
   const within = (ms: number) => (pass: Pass, answered: Promise<unknown>) => pass(ms).then(() => answered);
-  assert.equal((await askedAt(userPaths.me, 'everything', read, within(2_000))).sort(), [0, 1]);
-  assert.equal((await askedAt(queuePaths.receive('q'), 'everything', receive, within(3_000))).sort(), [0, 1]);
+  assert.equal((await askedAt(userPaths.me, read, within(2_000))).sort(), [0, 1]);
+  assert.equal((await askedAt(queuePaths.receive('q'), receive, within(3_000))).sort(), [0, 1]);
 });
 
-test('a slow call is not sent again while its node still answers', async () => {
-  const heard = mock.method(SilenceWatch.prototype, 'heard').mock;
-  const nodes = await askedAt(userPaths.me, 'the call', read, async (pass) => {
-    for (let second = 0; second < 5; second++) {
-      heard.resetCalls();
-      await pass(1_000);
-      await waitUntil('the node has answered a probe', () => heard.callCount() > 0);
-    }
-  }).finally(() => heard.restore());
-  assert.is(nodes.length, 1);
-});
+test('a slow call is not given up while its node answers probes, ready or not, and calls share the probes', () =>
+  withClock(async (pass) => {
+    let probes = 0;
+    let givenUp = 0;
+    const health = new NodeHealth(async () => ({ status: ++probes % 2 === 0 ? 200 : 503 }), nothing);
+    const stops = [1, 2, 3].map(() => health.watch(1_000, () => givenUp++));
+    await pass(5_000);
+    for (const stop of stops) stop();
+    assert.equal([probes, givenUp, health.isDown], [5, 0, false]);
+  }));
 
 test('a node that left the cluster, and so cannot be asked any more, counts as silent', async () => {
-  const watch = new SilenceWatch(() => Promise.reject(new Error('The connections are closed.')));
-  await new Promise<void>((silent) => watch.watch(1, silent));
+  const health = new NodeHealth(() => Promise.reject(new Error('The connections are closed.')), nothing);
+  await new Promise<void>((silent) => health.watch(1, silent));
 });
 
 test('a node that was already silent before a call is probed without a second quiet period', async () => {
-  const watch = new SilenceWatch(() => Promise.reject(new Error('frozen')));
-  await new Promise<void>((silent) => watch.watch(3_600_000, silent));
+  const health = new NodeHealth(() => Promise.reject(new Error('frozen')), nothing);
+  await new Promise<void>((silent) => health.watch(3_600_000, silent));
 });
 
 test.run();

@@ -55,6 +55,9 @@ export const quotaRefusalFeatureLevel = 6;
 /** The feature level from which a token records that it was made as an SQS key. */
 export const sqsFormFeatureLevel = 6;
 
+/** The feature level from which every node accepts an SQS receipt handle that ends with the offset of a redrive. */
+export const longHandlesFeatureLevel = 7;
+
 /** The size of the largest payload that a cluster at this feature level takes. */
 export function payloadBytesMaxAt(level: number): number {
   return level >= 6 ? limits.payloadBytesMax : limits.earlierPayloadBytesMax;

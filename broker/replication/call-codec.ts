@@ -311,6 +311,7 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
     size: isNatural,
     by: isText,
     ackedAttempt: (value) => value === undefined || isNatural(value),
+    revivedAt: (value) => value === undefined || isNatural(value),
   },
 };
 
@@ -376,13 +377,14 @@ function unlessRefused<T extends object>(outcome: T | Refused): T | { refused: I
   return { refused: { code, ...(detail !== undefined && { detail }) } };
 }
 
-function toGrant({ lease, message, publishedAt, isAlone }: Grants[number]): IGrant {
+function toGrant({ lease, message, publishedAt, isAlone, revivedAt }: Grants[number]): IGrant {
   const { consumer, user, isReturned, deadline, settling } = lease;
   return {
     lease: { claim: lease, consumer, user, isReturned, deadline, ...(settling !== undefined && { settling }) },
     message,
     publishedAt,
     ...(isAlone && { isAlone }),
+    ...(revivedAt && { revivedAt }),
   };
 }
 
@@ -427,7 +429,7 @@ function fromRefused({ code, detail }: IRefused): Refused {
   return { refused: named, ...(detail !== null && detail !== undefined && { detail }) };
 }
 
-function fromGrant({ lease, message, publishedAt, isAlone }: IGrant): Grants[number] {
+function fromGrant({ lease, message, publishedAt, isAlone, revivedAt }: IGrant): Grants[number] {
   const { claim, consumer, user, isReturned, deadline, settling } = lease ?? {};
   return {
     lease: {
@@ -441,6 +443,7 @@ function fromGrant({ lease, message, publishedAt, isAlone }: IGrant): Grants[num
     message: message ?? new Uint8Array(),
     publishedAt: numberOf(publishedAt),
     ...(isAlone && { isAlone }),
+    ...(revivedAt && { revivedAt: numberOf(revivedAt) }),
   };
 }
 

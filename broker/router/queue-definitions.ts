@@ -34,9 +34,29 @@ export class QueueDefinitions {
     return { ...this.#view(record), isDeadToStopped: this.#isStopped(record), ignoresMaxAttempts };
   }
 
+  /** Finds out whether a name means a queue or a subscription, with the changes that were made through other nodes. */
+  async findKind(actor: Actor, name: string): Promise<GroupKind | undefined> {
+    this.#directory.mustServe();
+    await this.#directory.catchUp();
+    return this.#kindOf(actor, name);
+  }
+
   /**
-   * Lists the names of the queues that the actor may see, or of the subscriptions whose name no such queue has. With
-   * `deadTo`, only those that move dead letters there.
+   * Decides whether a name means a queue or a subscription for the actor. Undefined if the actor sees neither. The
+   * actor's own one wins, and otherwise the older one, so that no other user can redirect a worker.
+   */
+  #kindOf(actor: Actor, name: string): GroupKind | undefined {
+    const { catalog } = this.#directory;
+    const both = [catalog.queues.get(name), catalog.subscriptions.get(name)].filter((one) => one !== undefined);
+    const [first, second] = both.filter(isShownTo(catalog, actor));
+    if (first === undefined || second === undefined || [second.owner, actor.user].includes(first.owner))
+      return first?.kind;
+    return second.owner === actor.user || second.id < first.id ? second.kind : first.kind;
+  }
+
+  /**
+   * Lists the names of the queues or subscriptions that `findKind` finds for the actor. With `deadTo`, it lists all that
+   * the actor may see and that move dead letters there.
    */
   async list(
     actor: Actor,
@@ -47,10 +67,10 @@ export class QueueDefinitions {
     directory.mustServe();
     await directory.catchUp();
     const isShown = isShownTo(directory.catalog, actor);
-    const fits = (group?: GroupRecord) =>
-      group && (!query.deadTo || (group.options.deadTo === query.deadTo && !this.#isStopped(group))) && isShown(group);
     const isWanted = (group: GroupRecord) =>
-      !!fits(group) && (kind === 'queue' || !fits(directory.catalog.queues.get(group.name)));
+      query.deadTo
+        ? group.options.deadTo === query.deadTo && !this.#isStopped(group) && isShown(group)
+        : this.#kindOf(actor, group.name) === kind;
     const { items, cursor } = pageOfNames(directory.records(kind), query, isWanted);
     return { items: items.map(({ name }) => name), cursor };
   }

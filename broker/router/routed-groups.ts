@@ -1,5 +1,10 @@
 import { createHmac } from 'node:crypto';
-import { leasesFeatureLevel, progressFeatureLevel, retryFeatureLevel } from '../../proto/feature-level.ts';
+import {
+  leasesFeatureLevel,
+  longHandlesFeatureLevel,
+  progressFeatureLevel,
+  retryFeatureLevel,
+} from '../../proto/feature-level.ts';
 import { RedriveRequest, type RetryRequest } from '../../proto/http/messages.ts';
 import { PurgeRequest } from '../../proto/http/queues.ts';
 import type { IEntry } from '../../proto/log-messages.ts';
@@ -219,7 +224,7 @@ export class RoutedGroups implements GroupCalls {
   }
 
   #delivery(
-    { partition, grant: { lease, message, publishedAt, isAlone } }: Granted,
+    { partition, grant: { lease, message, publishedAt, isAlone, revivedAt } }: Granted,
     { options, routes }: GroupRecord,
   ): Delivery {
     // The fields are set one by one, because `Object.assign` took as long as the MAC of the lease.
@@ -233,6 +238,7 @@ export class RoutedGroups implements GroupCalls {
     delivery.isAlone = isAlone;
     delivery.isLastAttempt = lease.attempt >= (message.retry?.maxAttempts || options.maxAttempts!);
     delivery.retryPauseMs = retryPauseMs(options, message.retry, lease) || undefined;
+    if (revivedAt && this.#directory.catalog.featureLevel >= longHandlesFeatureLevel) delivery.revivedAt = revivedAt;
     if (routes && message.address !== delivery.address) delivery.privateTopic = message.stream!;
     return delivery;
   }

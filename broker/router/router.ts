@@ -24,7 +24,7 @@ import type { TopicCalls } from './topics/topic-types.ts';
  */
 export interface Router {
   readonly queues: GroupCalls;
-  readonly queueDefinitions: Pick<QueueDefinitions, 'get' | 'list'>;
+  readonly queueDefinitions: Pick<QueueDefinitions, 'get' | 'findKind' | 'list'>;
   readonly sqsDeliveries: Pick<SqsDeliveries, 'ackEnded' | 'returnLetters'>;
   readonly subscriptions: SubscriptionCalls;
   readonly topics: TopicCalls;

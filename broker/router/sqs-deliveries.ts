@@ -1,10 +1,10 @@
-// Two rules of SQS that a lease does not give: the newest handle deletes until the next delivery, and a message
-// without a working RedrivePolicy stays receivable.
+// Two rules of SQS that a lease does not give: a handle still deletes after its lease has ended, and a message without
+// a working RedrivePolicy stays receivable.
 import { sqsRulesFeatureLevel } from '../../proto/feature-level.ts';
 import { limits } from '../../proto/limits.ts';
 import { Entry } from '../../proto/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
-import type { GroupRecord } from '../core/catalog/catalog-record.ts';
+import type { GroupKind, GroupRecord } from '../core/catalog/catalog-record.ts';
 import { sqsIgnoresMaxAttempts } from '../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { isNonceOf } from '../core/dispatch/lease-nonce.ts';
@@ -25,19 +25,21 @@ const browsing = { type: 'browse', state: 'dead', until: { rows: 200, looks: 200
 /** The pause after a page of dead letters that had none to return. */
 const searchPauseMs = 1_000;
 
+type Search = Readonly<Record<'from' | 'resumeAt', number>>;
+
 export class SqsDeliveries {
   readonly #directory: Directory;
   readonly #leaseKey: SipKey;
-  /** For each queue: the offset and the monotonic time at which the search for letters to return continues. */
-  readonly #searches = new WeakMap<GroupRecord, { readonly from: number; readonly resumeAt: number }>();
+  /** For each queue or subscription, by partition: the offset and the monotonic time at which the search for letters to return continues. */
+  readonly #searches = new WeakMap<GroupRecord, Map<number, Search>>();
 
   constructor(directory: Directory) {
     this.#directory = directory;
     this.#leaseKey = leaseKeyOf(directory.runtime.cluster.leaseSecret);
   }
 
-  /** Acks the message of a lease that has ended, unless it was delivered again or copied to another queue. */
-  ackEnded(actor: Actor, kind: GroupRecord['kind'], name: string, lease: string): Promise<LateAck> {
+  /** Acks the message of a lease that has ended, if the leader allows that. `revivedAt` is from its delivery. */
+  ackEnded(actor: Actor, kind: GroupKind, name: string, lease: string, revivedAt = 0): Promise<LateAck> {
     return this.#directory.use(actor, 'settle', kind, name, async (target) => {
       const token = parseLease(this.#leaseKey, lease);
       const port = token && target.port(token.partition);
@@ -53,6 +55,7 @@ export class SqsDeliveries {
         offset,
         ...location,
         ackedAttempt,
+        revivedAt,
         by: actor.user,
       });
       if (reply.type === 'refused' && reply.refused === 'stale_lease') return 'stored';
@@ -64,28 +67,33 @@ export class SqsDeliveries {
     });
   }
 
-  /** Makes a page of a queue's dead letters ready again, if a limit of attempts ended them that is gone by now. */
-  async returnLetters(actor: Actor, name: string): Promise<void> {
-    const { catalog, runtime, ports } = this.#directory;
-    const queue = catalog.queues.get(name);
-    if (queue === undefined || !this.#hasRules) return;
-    const { from, resumeAt } = this.#searches.get(queue) ?? { from: 0, resumeAt: 0 };
-    if (runtime.steadyNow < resumeAt) return;
-    const { deadTo, maxAttempts } = queue.options;
-    if (deadTo ? !sqsIgnoresMaxAttempts(catalog, queue, runtime.now) : maxAttempts < limits.maxAttemptsMax) return;
-    await this.#directory.use(actor, 'receive', 'queue', name, async ({ record: { id: group } }) => {
-      const port = ports.ofQueue(queue);
-      this.#searches.set(queue, { from, resumeAt: runtime.steadyNow + searchPauseMs });
-      const page = await port.query({ ...browsing, group, from });
-      const offsets = page.rows.filter(hasAttemptsLeft).map(({ offset }) => offset);
-      const redrive = { type: 'redrive', group, offsets, keepsAttempts: true, by: actor.user } as const;
-      // A full queue refuses them. A later receive tries again.
-      const hasReturned = offsets.length > 0 && (await port.request(redrive)).type === 'done';
-      this.#searches.set(queue, {
-        from: page.next ?? 0,
-        resumeAt: hasReturned ? 0 : runtime.steadyNow + searchPauseMs,
-      });
-    });
+  /** Makes a page of dead letters ready again, if a limit of attempts ended them that is gone by now. */
+  async returnLetters(actor: Actor, name: string, kind: GroupKind = 'queue'): Promise<void> {
+    const { catalog, runtime } = this.#directory;
+    const record = this.#directory.records(kind).get(name);
+    if (record === undefined || !this.#hasRules) return;
+    const { deadTo, maxAttempts } = record.options;
+    if (deadTo ? !sqsIgnoresMaxAttempts(catalog, record, runtime.now) : maxAttempts < limits.maxAttemptsMax) return;
+    if (!this.#searches.has(record)) this.#searches.set(record, new Map());
+    const searches = this.#searches.get(record)!;
+    await this.#directory.use(actor, 'receive', kind, name, (target) =>
+      target.askAll((port) => this.#returnPage(port, target.record.id, actor.user, searches)),
+    );
+  }
+
+  async #returnPage(port: PartitionPort, group: number, by: string, searches: Map<number, Search>): Promise<boolean> {
+    const { runtime } = this.#directory;
+    const { from, resumeAt } = searches.get(port.partition) ?? { from: 0, resumeAt: 0 };
+    if (runtime.steadyNow < resumeAt) return false;
+    searches.set(port.partition, { from, resumeAt: runtime.steadyNow + searchPauseMs });
+    const page = await port.query({ ...browsing, group, from });
+    const offsets = page.rows.filter(hasAttemptsLeft).map(({ offset }) => offset);
+    const redrive = { type: 'redrive', group, offsets, keepsAttempts: true, by } as const;
+    // A full queue refuses them. A later receive tries again.
+    const hasReturned = offsets.length > 0 && (await port.request(redrive)).type === 'done';
+    const pauseMs = hasReturned ? 0 : searchPauseMs;
+    searches.set(port.partition, { from: page.next ?? 0, resumeAt: runtime.steadyNow + pauseMs });
+    return hasReturned;
   }
 
   get #hasRules(): boolean {

@@ -29,11 +29,12 @@ export function deadTargetOf(catalog: CatalogFold, record: GroupRecord, now: num
 export const isDeadToStopped = (catalog: CatalogFold, record: GroupRecord, now: number): boolean =>
   record.options.deadTo !== undefined && typeof deadTargetOf(catalog, record, now) === 'string';
 
-/** Whether SQS deliveries ignore a record's `maxAttempts`: nobody chose it, or it is part of a stopped RedrivePolicy. */
+/** Whether SQS deliveries ignore a record's `maxAttempts`: nobody chose it, a RedrivePolicy has stopped, or the target is gone. */
 export function sqsIgnoresMaxAttempts(catalog: CatalogFold, record: GroupRecord, now: number): boolean {
   const { deadTo, deadRoute, hasDefaultAttempts = false } = record.options;
   if (deadTo === undefined) return hasDefaultAttempts;
-  return deadRoute?.isSqsPolicy === true && isDeadToStopped(catalog, record, now);
+  const target = deadTargetOf(catalog, record, now);
+  return deadRoute?.isSqsPolicy ? typeof target === 'string' : target === 'queue_not_found';
 }
 
 /** The ids of the tokens that set a RedrivePolicy. They stay after their expiry, so that they can still be revoked. */

@@ -431,7 +431,9 @@ export class GroupDispatcher {
     this.leases.set(offset, lease);
     this.group.index?.order.delivered(candidate);
     const isAlone = returned !== undefined && this.#isAlone(lease, host.lastEnds.redelivered(lease));
-    return isAlone ? { lease, message, publishedAt, isAlone } : { lease, message, publishedAt };
+    const revivedAt = this.group.revivedAt(offset);
+    if (!isAlone && revivedAt === 0) return { lease, message, publishedAt };
+    return { lease, message, publishedAt, ...(isAlone && { isAlone }), ...(revivedAt > 0 && { revivedAt }) };
   }
 
   /** Whether a message may be crashing consumers and must be handled alone. Its lease ran out `times` in a row. */

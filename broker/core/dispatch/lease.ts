@@ -45,6 +45,8 @@ export interface Grant {
   readonly publishedAt: number;
   /** The message's leases ran out repeatedly. Handle it alone, or another crash costs other messages an attempt. */
   readonly isAlone?: true;
+  /** The result of `DeliveryGroup.revivedAt` for this message, unless that is 0. */
+  readonly revivedAt?: number;
 }
 
 /** A message's position and size, as needed to log that it was acked, expired, dropped or dead-lettered. */

@@ -181,6 +181,12 @@ export class DeliveryGroup {
     return offset >= Math.max(this.cursor, this.start) && offset < this.nextMatchFrom && !this.settled.has(offset);
   }
 
+  /** The log offset of the last redrive or seek that may have made this message ready again, or 0. */
+  revivedAt(offset: number): number {
+    const last = Math.max(this.redrivenAt, this.movedAt);
+    return offset < last ? last : 0;
+  }
+
   /** The number of failed deliveries of a message, or undefined if it is acked, dead or otherwise gone. */
   attemptsOfLive(offset: number): number | undefined {
     if (this.live === 0) return undefined;

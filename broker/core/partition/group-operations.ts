@@ -179,12 +179,21 @@ export class GroupOperations extends PartitionPart {
     return true;
   }
 
-  /** Whether a message was delivered again after this attempt, or may have a copy in another queue. */
-  #hasMovedOn({ group, leases }: GroupDispatcher, offset: number, attempt: number): boolean {
+  /** Whether a lease that has ended may still ack its message. */
+  #mayAckLate({ group, leases }: GroupDispatcher, input: InputOf<'deleteMessage'>): boolean {
+    const { offset, ackedAttempt = 0, revivedAt } = input;
+    if (revivedAt !== undefined && revivedAt !== group.revivedAt(offset)) return false;
     const letter = group.dead.get(offset);
-    if (letter === undefined) return leases.has(offset) || group.attemptsOfLive(offset)! > attempt;
-    if (letter.at < this.#firstOffset && group.definition.deadTo !== undefined) return true;
-    return letter.attempts > attempt || letter.at <= (this.#copiedUpTo.get(group) ?? 0);
+    if (letter !== undefined && this.#mayBeCopied(group, letter)) return false;
+    // With key order, the ack would free the key's next message while a later delivery still runs.
+    if (revivedAt !== undefined && group.definition.ordered !== 'key') return true;
+    return !leases.has(offset) && (letter?.attempts ?? group.attemptsOfLive(offset)!) <= ackedAttempt;
+  }
+
+  /** Whether a dead letter may have a copy in another queue. */
+  #mayBeCopied(group: DeliveryGroup, { at }: Exception): boolean {
+    if (at < this.#firstOffset && group.definition.deadTo !== undefined) return true;
+    return at <= (this.#copiedUpTo.get(group) ?? 0);
   }
 
   #deleteMessage(input: InputOf<'deleteMessage'>, dispatcher: GroupDispatcher): void {
@@ -193,9 +202,7 @@ export class GroupOperations extends PartitionPart {
     const isEnding = lease?.settling !== undefined || dispatcher.ending.has(offset);
     if (isEnding && ackedAttempt) return void this.leader.deferred.operations.push(input);
     if (isEnding || !dispatcher.group.isRetained(offset)) return void this.leader.refuse(id, 'message_not_found');
-    if (ackedAttempt && this.#hasMovedOn(dispatcher, offset, ackedAttempt)) {
-      return void this.leader.refuse(id, 'stale_lease');
-    }
+    if (ackedAttempt && !this.#mayAckLate(dispatcher, input)) return void this.leader.refuse(id, 'stale_lease');
     const isReturned = !dispatcher.group.isWaitingInOrder(offset);
     const ended = { offset, from, size, isReturned };
     const entry = settledEntry(group, ackedAttempt ? Outcome.ACKED : Outcome.DROPPED_DELETED, [ended], by);

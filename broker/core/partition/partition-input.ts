@@ -141,9 +141,13 @@ interface Requests {
   seek: { group: number; from: number; time: number; by: string };
   /**
    * Deletes one message. `from` is the offset after the group's previous one, read from the index. With `ackedAttempt`
-   * it acks the message instead, unless a later delivery has begun.
+   * it acks the message for a lease that has ended. `revivedAt` is from that lease's grant. Nodes of 0.3.0 omit it.
    */
-  deleteMessage: { group: number; offset: number; from: number; size: number; by: string; ackedAttempt?: number };
+  deleteMessage: Record<'group' | 'offset' | 'from' | 'size', number> & {
+    by: string;
+    ackedAttempt?: number;
+    revivedAt?: number;
+  };
   /** Deletes dead letters whose copies are in another queue. */
   dropMoved: { group: number; letters: readonly CopiedLetter[] };
   /** Records that the moved letters of the history were sent again, after a restore or a recovery. */

@@ -5,8 +5,9 @@ import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
 const nack = { kind: 'nack', delayMs: 0, error: '' } as const;
 
-function ackEnded(leader: OneQueueLeader, { lease: { group, offset, from, size, attempt } }: Grant): string {
-  const reply = leader.ask({ type: 'deleteMessage', group, offset, from, size, by: 'u', ackedAttempt: attempt });
+function ackEnded(leader: OneQueueLeader, { lease, revivedAt = 0 }: Grant): string {
+  const { group, offset, from, size, attempt: ackedAttempt } = lease;
+  const reply = leader.ask({ type: 'deleteMessage', group, offset, from, size, by: 'u', ackedAttempt, revivedAt });
   return reply?.type === 'refused' ? reply.refused : reply?.type;
 }
 
@@ -46,6 +47,47 @@ test('an ended lease acks its ready, retrying or dead message, also under the ne
     assert.equal([accepted, acked, live, dead.count, droppedTotal], [1, 1, 0, 0, 0]);
   }
 });
+
+for (const [when, between] of Object.entries({
+  'under one leader': () => {},
+  'across a failover'(leader: OneQueueLeader) {
+    leader.checkpoint();
+    leader.failOver();
+  },
+})) {
+  test(`an older lease acks a message that another consumer holds, but not with key order, ${when}`, () => {
+    for (const options of [{}, { ordered: 'key' }] as const) {
+      const leader = new OneQueueLeader(options);
+      const [oldest] = leader.lease(1);
+      leader.pass(1_300);
+      leader.settle(leader.receive(1), nack);
+      between(leader);
+      assert.is(leader.receive(1)[0]!.lease.attempt, 3);
+      const expected = 'ordered' in options ? ['stale_lease', 0] : ['done', 1];
+      assert.equal([ackEnded(leader, oldest!), leader.group.acked], expected);
+      leader.pass(1_300);
+      assert.is(leader.group.dead.count, 1 - leader.group.acked);
+    }
+  });
+
+  test(`after a redrive, only the leases of the new round ack the message, ${when}`, () => {
+    const leader = new OneQueueLeader();
+    leader.send({});
+    const earlier = [1, 2].flatMap(() => {
+      const grants = leader.receive(1);
+      leader.reject(grants);
+      leader.redrive();
+      return grants;
+    });
+    assert.is(ackEnded(leader, earlier[1]!), 'stale_lease');
+    const [later] = leader.receive(1);
+    leader.pass(1_300);
+    between(leader);
+    leader.receive(1);
+    const outcomes = [...earlier, later!].map((grant) => ackEnded(leader, grant));
+    assert.equal(outcomes, ['stale_lease', 'stale_lease', 'done']);
+  });
+}
 
 test('the ack of an ended lease waits for an uncommitted nack', () => {
   const leader = new OneQueueLeader();

@@ -177,10 +177,9 @@ export const readingOperations: Readonly<Record<string, Operation>> = {
   GetQueueAttributes: getQueueAttributes,
   async GetQueueUrl(call) {
     const name = call.fields.required('QueueName');
-    for (const kind of ['queue', 'subscription'] as const) {
-      if (await lookUp(call, name, true, kind)) return { QueueUrl: urlOf(call, name, kind) };
-    }
-    throw noSuchQueue();
+    const kind = await call.router.queueDefinitions.findKind(call.identity, name);
+    if (kind === undefined) throw noSuchQueue();
+    return { QueueUrl: urlOf(call, name, kind) };
   },
   async ListQueues(call) {
     const { urls, NextToken } = await listUrls(call, { prefix: call.fields.text('QueueNamePrefix') ?? '' });

@@ -42,7 +42,7 @@ const receiveMessage: Operation = async (call) => {
   const own = fields.texts('MessageAttributeNames');
   using waiting = call.beginWait(wait * 1000);
   const leaseMs = visibility ? visibility * 1000 : undefined;
-  if (call.kind === 'queue') await call.router.sqsDeliveries.returnLetters(identity, queue.name);
+  await call.router.sqsDeliveries.returnLetters(identity, queue.name, call.kind);
   const { ignoresMaxAttempts } = queue;
   const request = { max, waitMs: waiting.leftMs, leaseMs, consumer, outlivesNode: true, ignoresMaxAttempts };
   const deliveries = await groupsOf(call).receive(identity, queue.name, request, waiting.signal);
@@ -93,7 +93,7 @@ function toMessage(
   });
   return {
     MessageId: sqsIdOf(delivery),
-    ReceiptHandle: delivery.lease,
+    ReceiptHandle: delivery.revivedAt ? `${delivery.lease}.${delivery.revivedAt}` : delivery.lease,
     MD5OfBody: hash('md5', body),
     Body: body,
     Attributes: mapOf(Object.entries(facts).filter(([name, value]) => value && isAsked(name))),
@@ -105,21 +105,21 @@ function toMessage(
 /** The request of one entry. `seconds` is the new visibility, or undefined for a delete. */
 interface Settlement {
   readonly lease: string;
+  readonly revivedAt: number;
   readonly messageId: string;
   readonly seconds?: number;
 }
 
-/** A lease begins with its partition, the id of its queue, and the offset of its message. */
-const leaseForm = /^(\d{1,4})\.(\d{1,16})\.(\d{1,15})(?:\.\d{1,16}){5}\.[\da-f]{16}$/;
+/** A handle is a lease, which begins with its partition, queue id and offset. The delivery's `revivedAt` may follow. */
+const handleForm = /^((\d{1,4})\.(\d{1,16})\.(\d{1,15})(?:\.\d{1,16}){5}\.[\da-f]{16})(?:\.(\d{1,15}))?$/;
 
 const foreignHandle = () =>
   new SqsError('ReceiptHandleIsInvalid', 'The receipt handle is not from a receive of this queue.');
 
 function readHandle(queue: QueueDefinition, entry: Fields): Settlement {
-  const lease = entry.required('ReceiptHandle');
-  const [, partition, queueId, offset] = leaseForm.exec(lease) ?? [];
-  if (Number(queueId) === queue.id) return { lease, messageId: `${Number(partition)}-${Number(offset)}` };
-  throw foreignHandle();
+  const [, lease, partition, queueId, offset, revivedAt = 0] = handleForm.exec(entry.required('ReceiptHandle')) ?? [];
+  if (lease === undefined || Number(queueId) !== queue.id) throw foreignHandle();
+  return { lease, revivedAt: Number(revivedAt), messageId: `${Number(partition)}-${Number(offset)}` };
 }
 
 function readChange(queue: QueueDefinition, entry: Fields): Settlement {
@@ -164,8 +164,8 @@ async function outcomeOf(call: SqsCall, queue: QueueDefinition, item: Settlement
 }
 
 /** Deletes a message whose lease has ended. A repeated delete succeeds. */
-async function deleteLate({ router, identity, kind }: SqsCall, { name }: QueueDefinition, { lease }: Settlement) {
-  const found = await router.sqsDeliveries.ackEnded(identity, kind, name, lease);
+async function deleteLate({ router, identity, kind }: SqsCall, { name }: QueueDefinition, item: Settlement) {
+  const found = await router.sqsDeliveries.ackEnded(identity, kind, name, item.lease, item.revivedAt);
   if (found === 'gone') return undefined;
   if (found === 'unknown') return foreignHandle();
   const way =

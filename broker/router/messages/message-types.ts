@@ -96,6 +96,8 @@ export interface Delivery extends StoredMessage {
   readonly isLastAttempt?: boolean | undefined;
   /** The pause that retry options put after this delivery if it fails. Undefined if no retry delay is set. */
   readonly retryPauseMs?: number | undefined;
+  /** The log offset of the last redrive or seek that may have made the message ready again. SQS handles keep it. */
+  readonly revivedAt?: number;
   /** The id of the message's topic, if that is private. Set only for a `$share` group with routes. */
   readonly privateTopic?: number;
 }

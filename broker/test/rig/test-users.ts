@@ -6,9 +6,9 @@ import { askPatiently } from './ask-patiently.ts';
 const credentials = { username: 'ana', password: 'correct horse battery' };
 
 /** Registers the user `ana` and returns her access token. */
-export async function registerUser(address: string): Promise<string> {
-  await ask(address, userPaths.users, credentials);
-  return tokenOf(await ask(address, userPaths.sessions, credentials));
+export async function registerUser(address: string, username = credentials.username): Promise<string> {
+  await ask(address, userPaths.users, { ...credentials, username });
+  return tokenOf(await ask(address, userPaths.sessions, { ...credentials, username }));
 }
 
 /** Returns an admin's access token. Uses the refresh token that a node with `localAdmin` writes to its data folder. */

@@ -229,6 +229,18 @@ sqsTest('a change of visibility wakes a waiting receive, whether to 0 or to a sh
   }
 });
 
+sqsTest('the delete of a slow worker ends a message that another worker has received since', async (node) => {
+  const { name, at } = await node.queue();
+  await node.sqs.sendMessage({ ...at, MessageBody: 'x' });
+  const slow = await node.next({ ...at, VisibilityTimeout: 0 });
+  const other = await node.next(at);
+  for (const { ReceiptHandle } of [slow, other]) {
+    await node.sqs.deleteMessage({ ...at, ReceiptHandle });
+    const { acked, leased } = await node.counts(name);
+    assert.equal([acked, leased], [1, 0]);
+  }
+});
+
 sqsTest('each entry of a batch of handles gets its own outcome', async (node) => {
   const { name, at } = await node.queue();
   const other = await node.queue();

@@ -147,9 +147,9 @@ sqsTest('the newest handle deletes however its lease ended, also twice', async (
   await Promise.all(cases.map(check));
 });
 
-sqsTest('an older or forged handle is refused while its message exists', async (node) => {
-  const { at } = await node.queue();
-  await node.sqs.sendMessage({ ...at, MessageBody: 'x' });
+sqsTest('in a FIFO queue, an older or forged handle is refused while its message exists', async (node) => {
+  const { at } = await node.queue(fifo);
+  await node.sqs.sendMessage({ ...at, MessageBody: 'x', MessageGroupId: 'a' });
   const old = { ...at, ReceiptHandle: (await node.next({ ...at, VisibilityTimeout: 0 })).ReceiptHandle! };
   const newest = { ...at, ReceiptHandle: (await node.next(at)).ReceiptHandle! };
   const forged = { ...at, ReceiptHandle: `${newest.ReceiptHandle.slice(0, -16)}${'0'.repeat(16)}` };

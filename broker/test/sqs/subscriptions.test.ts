@@ -1,6 +1,7 @@
 import type { Message } from '@aws-sdk/client-sqs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { registerUser } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { createKey, errorOf, type SqsNode, sqsClient, testsOnOneNode } from './sqs-node.ts';
 
@@ -98,6 +99,56 @@ sqsTest(
     assert.is(await errorOf(node.receive({ QueueUrl })), 'QueueDoesNotExist');
   },
 );
+
+sqsTest("another user's newer queue or subscription does not take a name away from a worker", async (node) => {
+  const { address } = node.node;
+  const eve = await registerUser(address, 'eve');
+  const third = sqsClient(node.endpoint, await createKey(address, await registerUser(address, 'third')));
+  const urlsFor = async (QueueName: string, sqs = node.sqs) => [
+    (await sqs.getQueueUrl({ QueueName })).QueueUrl,
+    ...(await sqs.listQueues({ QueueNamePrefix: QueueName })).QueueUrls!,
+  ];
+  const { QueueUrl: subscription } = await subscribe(node, 'bills');
+  await node.rest('POST', '/queues', { name: 'bills' }, eve);
+  for (const sqs of [node.sqs, third]) assert.equal(await urlsFor('bills', sqs), [subscription, subscription]);
+  await node.rest('DELETE', '/subscriptions/bills');
+  await node.rest('PUT', '/subscriptions/bills', { filter: 'bills/#' });
+  assert.equal(await urlsFor('bills'), [subscription, subscription]);
+
+  const { QueueUrl: queue } = await node.sqs.createQueue({ QueueName: 'mails' });
+  await node.rest('PUT', '/subscriptions/mails', { filter: 'bills/#' }, eve);
+  assert.equal(await urlsFor('mails', third), [queue, queue]);
+  await node.sqs.deleteQueue({ QueueUrl: queue });
+  await node.sqs.createQueue({ QueueName: 'mails' });
+  assert.equal(await urlsFor('mails'), [queue, queue]);
+});
+
+sqsTest('a handle from before a seek deletes nothing, and an older one from after it does', async (node) => {
+  const at = await subscribe(node, 'replay');
+  await publish(node, 'replay', [{ payload: 1 }]);
+  const before = { ...at, ReceiptHandle: (await node.next(at)).ReceiptHandle };
+  await node.sqs.deleteMessage(before);
+  await node.rest('POST', '/subscriptions/replay/seek', { to: 'earliest' });
+  const after = { ...at, ReceiptHandle: (await node.next({ ...at, VisibilityTimeout: 0 })).ReceiptHandle };
+  assert.is(await errorOf(node.sqs.deleteMessage(before)), 'InvalidParameterValue');
+  const { ReceiptHandle } = await node.next(at);
+  await node.sqs.changeMessageVisibility({ ...at, ReceiptHandle, VisibilityTimeout: 600 });
+  await node.sqs.deleteMessage(after);
+  assert.equal(await countsOf(node, at), [0, 0]);
+});
+
+sqsTest('failed messages are delivered again once their dead-letter queue is deleted', async (node) => {
+  const target = await node.queue();
+  await node.rest('PATCH', `/queues/${target.name}`, { maxBytes: 1 });
+  const at = await subscribe(node, 'orphaned', { partitions: 2 }, { deadTo: target.name, maxAttempts: 1 });
+  await publish(node, 'orphaned', [{ payload: 1 }]);
+  await node.next({ ...at, VisibilityTimeout: 0 });
+  assert.equal(await node.receive(at), []);
+  await node.sqs.deleteQueue(target.at);
+  for (const count of ['2', '3']) {
+    assert.is((await node.next({ ...at, VisibilityTimeout: 0 })).Attributes!.ApproximateReceiveCount, count);
+  }
+});
 
 sqsTest('pages of any size list each queue and then each subscription once', async (node) => {
   const urls: unknown[] = [];

@@ -6,11 +6,23 @@ set -eu
 [ $# = 2 ] || { echo "usage: $0 NAME ADDRESS" >&2; exit 2; }
 name=$1 address=$2
 machine=root@$address
+# Both become part of a sed script and of ssh's arguments.
+case $name in '' | *[!A-Za-z0-9._-]*) echo "$0: NAME may contain only letters, digits and . _ -" >&2; exit 2 ;; esac
+case $address in '' | -* | *[!A-Za-z0-9._-]*) echo "$0: ADDRESS must be a host name or an IPv4 address" >&2; exit 2 ;; esac
+
+# The name, and the host of each address on which the node listens, are this machine's. Loopback and 0.0.0.0 stay:
+# an @ hides them from the replacement.
+settings=$(sed -E "
+  s/^(CHASQUI_NODE_NAME=).*/\\1$name/
+  /^CHASQUI_NODE_(LISTEN|PEER_LISTEN|PEER_ADVERTISE)=/ {
+    s#(=|://)(127\\.0\\.0\\.1|0\\.0\\.0\\.0|localhost)#\\1@\\2#g
+    s#(=|://)[A-Za-z0-9._-]+(:[0-9]|,|/|\$)#\\1$address\\2#g
+    s#@##g
+  }" "$(dirname "$0")/chasqui.env")
 
 ssh "$machine" mkdir -p -m 700 /etc/chasqui
 scp -q certs/ca.pem cluster.secret "$machine:/etc/chasqui/"
 scp -q "certs/node-$name.pem" "$machine:/etc/chasqui/node.pem"
 scp -q "certs/node-$name.key.pem" "$machine:/etc/chasqui/node.key.pem"
-sed "s/=n1\$/=$name/; s/10\.0\.0\.1:/$address:/" "$(dirname "$0")/chasqui.env" |
-  ssh "$machine" 'cat > /etc/chasqui/chasqui.env'
+printf '%s\n' "$settings" | ssh "$machine" 'cat > /etc/chasqui/chasqui.env'
 ssh "$machine" systemctl enable --now /opt/chasqui/deploy/chasqui.service

@@ -42,6 +42,10 @@ x-zookeeper: &zookeeper
 
 x-ensemble: &ensemble
   ZOO_SERVERS: server.1=zk1:2888:3888;2181 server.2=zk2:2888:3888;2181 server.3=zk3:2888:3888;2181
+  # zoo.cfg explains these times.
+  ZOO_TICK_TIME: 500
+  ZOO_INIT_LIMIT: 40
+  ZOO_SYNC_LIMIT: 5
   # Without this, old snapshots are never deleted.
   ZOO_AUTOPURGE_PURGEINTERVAL: 24
   ZOO_AUTOPURGE_SNAPRETAINCOUNT: 3

@@ -177,6 +177,10 @@ spec:
             # DNS may not have the address of a new pod yet, so a server must not need it to listen.
             - { name: ZOO_CFG_EXTRA, value: quorumListenOnAllIPs=true }
             - { name: ZOO_DATA_LOG_DIR, value: /data }
+            # deploy/zoo.cfg explains these times.
+            - { name: ZOO_TICK_TIME, value: '500' }
+            - { name: ZOO_INIT_LIMIT, value: '40' }
+            - { name: ZOO_SYNC_LIMIT, value: '5' }
             # Without this, old snapshots are never deleted.
             - { name: ZOO_AUTOPURGE_PURGEINTERVAL, value: '24' }
             - { name: ZOO_ADMINSERVER_ENABLED, value: 'false' }

@@ -36,7 +36,7 @@ export interface ZooKeeperOptions extends ZooKeeperPlace {
 }
 
 /** Default ZooKeeper session timeout, far above the longest pause of the event loop. */
-const sessionTimeoutMs = 10_000;
+export const sessionTimeoutMs = 10_000;
 /** Interval at which all watched znodes are read again. This only guards against bugs in ZooKeeper or its client. */
 const reconcileMs = 30_000;
 

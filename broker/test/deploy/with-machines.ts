@@ -4,6 +4,7 @@ import { installProgram } from '../readme/install-program.ts';
 import { type Shell, withShell } from '../readme/with-shell.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
+import { guideSettings } from '../rig/zoo-cfg.ts';
 import { ZooKeeperServer } from '../rig/zookeeper-server.ts';
 import { endMachines, installStandIns } from './machine-stand-ins.ts';
 import { withSubnet } from './with-subnet.ts';
@@ -32,7 +33,7 @@ export function withMachines<T>(body: (machines: Machines) => Promise<T>): Promi
         const places = makeMachines(folder, subnet);
         return withShell(desk(folder, program), (shell) => {
           // There is no need to wait for ZooKeeper here: the nodes do.
-          const servers = startServers(places.slice(0, 3), join(program, 'deploy/zoo.cfg'), subnet);
+          const servers = startServers(places.slice(0, 3), subnet);
           return body({ shell, here }).catch((error: unknown) => {
             showLogs(folder, servers);
             throw error;
@@ -68,13 +69,11 @@ function desk(folder: string, program: string): Parameters<typeof withShell>[0] 
   return { folder: program, env, atEnd: endMachines, terminal: true };
 }
 
-function startServers(places: readonly string[], config: string, subnet: string): ZooKeeperServer[] {
-  const lines = readFileSync(config, 'utf8').split('\n');
-  // Each test server sets its own data folder and client address.
-  const settings = lines.filter((line) => !/^(?:#|dataDir=|clientPort=|$)/.test(line));
-  const clientPort = Number(/^clientPort=(\d+)$/m.exec(lines.join('\n'))![1]);
+function startServers(places: readonly string[], subnet: string): ZooKeeperServer[] {
+  const hosts = places.map((_, index) => `${subnet}${index + 1}`);
+  const { clientPort, settings } = guideSettings(hosts);
   return places.map((place, index) => {
-    const host = `${subnet}${index + 1}`;
+    const host = hosts[index]!;
     const server = new ZooKeeperServer({ folder: join(place, 'run'), id: index + 1, clientPort, settings, host });
     server.start();
     writeFileSync(join(place, 'run/zookeeper.pid'), `${server.pid}\n`);

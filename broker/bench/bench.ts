@@ -29,7 +29,7 @@ const usage = [
   'With --cluster, which needs ZooKeeper and Java from Debian:',
   ...clusterQuestions.map(lineOf),
   '  --seconds N       duration of each measurement (default 4)',
-  '  --only PATTERN    the rows of peers whose title matches, such as "one send, (Chasqui|Redis)"',
+  '  --only PATTERN    the rows of peers or failover whose title matches, such as "one send, (Chasqui|Redis)"',
   '  --profile FOLDER  CPU profiles of nodes and client',
 ].join('\n');
 

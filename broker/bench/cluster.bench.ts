@@ -6,7 +6,8 @@ import type { ZooKeeperEnsemble } from '../test/rig/with-zookeeper.ts';
 import { type BenchBroker, inSync, queue, startCluster, withBenchZooKeeper } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
 import { median, readThreadTimes, sumTimes } from './measure.ts';
-import type { Finding, Question, Scale } from './question.ts';
+import { measureCuts } from './measure-cuts.ts';
+import type { Answer, Finding, Question, Scale } from './question.ts';
 import { compareTraffic } from './traffic.ts';
 
 export const copies: Question = {
@@ -62,24 +63,32 @@ const failures = [
 
 export const failover: Question = {
   name: 'failover',
-  asks: 'How long a partition refuses sends after its leader is killed or frozen',
-  answer: (scale) =>
-    withBenchZooKeeper(async (ensemble) => {
-      const findings: Finding[] = [];
-      let durability = {};
-      for (const [index, failure] of failures.entries()) {
-        const { isController, how } = failure;
-        const title = `${isController ? 'the controller' : 'a node'} ${how}`;
-        scale.note(title);
-        // A new cluster each time, so that every node leads its share.
-        await using cluster = await startCluster(scale, ensemble, `failure${index}-`, failoverPartitions);
-        durability = cluster.durability;
-        const value = median(await measureOutages(cluster, failure));
-        findings.push({ what: `${title}: median outage`, value, unit: 's', atMost: targets[how] });
-      }
-      return { rows: [], findings, durability };
-    }),
+  asks: 'How long clients wait after a leader is killed or frozen, a link is cut, or a machine is lost',
+  async answer(scale) {
+    const processes = await failProcesses(scale);
+    const { table, remarks, durability } = await measureCuts(scale);
+    return { ...processes, table, remarks, durability: { ...processes.durability, ...durability } };
+  },
 };
+
+function failProcesses(scale: Scale): Promise<Answer> {
+  return withBenchZooKeeper(async (ensemble) => {
+    const findings: Finding[] = [];
+    let durability = {};
+    for (const [index, failure] of failures.entries()) {
+      const { isController, how } = failure;
+      const title = `${isController ? 'the controller' : 'a node'} ${how}`;
+      if (scale.only?.test(title) === false) continue;
+      scale.note(title);
+      // A new cluster each time, so that every node leads its share.
+      await using cluster = await startCluster(scale, ensemble, `failure${index}-`, failoverPartitions);
+      durability = cluster.durability;
+      const value = median(await measureOutages(cluster, failure));
+      findings.push({ what: `${title}: median outage`, value, unit: 's', atMost: targets[how] });
+    }
+    return { rows: [], findings, durability };
+  });
+}
 
 /**
  * Makes one node fail and sends single messages to the partitions that it led, through the other nodes. Returns the

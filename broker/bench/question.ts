@@ -14,7 +14,7 @@ export interface Scale {
   readonly backlog: number;
   /** The number of messages sent before measuring, so that client and node run compiled code. */
   readonly warmUp: number;
-  /** Chooses the rows of `peers` by their titles. */
+  /** Chooses the rows of `peers` and `failover` by their titles. */
   readonly only?: RegExp | undefined;
   /** The folder for CPU profiles of nodes and client. */
   readonly profileFolder?: string | undefined;
@@ -46,6 +46,8 @@ export interface Finding {
 export interface Answer {
   readonly rows: readonly Row[];
   readonly findings: readonly Finding[];
+  /** A table of other figures than rates. Its first line has the headings. */
+  readonly table?: readonly (readonly string[])[];
   /** Sentences that a reader of the figures must know. */
   readonly remarks?: readonly string[];
   /** The durability settings that the node reports. */

@@ -15,10 +15,11 @@ const columns: readonly Column[] = [
 ];
 
 /** Formats an answer. The four columns on the right are µs of CPU per message. */
-export function reportAnswer(title: string, { rows, findings, remarks = [] }: Answer): string {
+export function reportAnswer(title: string, { rows, findings, table = [], remarks = [] }: Answer): string {
   const lines = [title];
-  if (rows.length > 0) lines.push('', ...table(rows));
+  if (rows.length > 0) lines.push('', ...aligned(cellsOf(rows)));
   if (findings.length > 0) lines.push('', ...findings.map(findingLine));
+  if (table.length > 0) lines.push('', ...aligned(table));
   if (remarks.length > 0) lines.push('', ...remarks.map((remark) => `  ${remark}`));
   return `${lines.join('\n')}\n`;
 }
@@ -38,9 +39,12 @@ export function reportConditions(
   ].join('\n');
 }
 
-function table(rows: readonly Row[]): string[] {
-  const cells = [columns.map(([title]) => title), ...rows.map((row) => columns.map(([, cell]) => cell(row)))];
-  const widths = columns.map((_, at) => Math.max(...cells.map((line) => line[at]!.length)));
+function cellsOf(rows: readonly Row[]): string[][] {
+  return [columns.map(([title]) => title), ...rows.map((row) => columns.map(([, cell]) => cell(row)))];
+}
+
+function aligned(cells: readonly (readonly string[])[]): string[] {
+  const widths = cells[0]!.map((_, at) => Math.max(...cells.map((line) => line[at]!.length)));
   return cells.map((line) =>
     `  ${line.map((cell, at) => (at === 0 ? cell.padEnd(widths[at]!) : cell.padStart(widths[at]!))).join('  ')}`.trimEnd(),
   );

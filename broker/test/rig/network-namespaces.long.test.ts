@@ -59,4 +59,13 @@ test('a link that was cut twice is mended twice', () =>
     await waitUntil('the echo answers', async () => (await ask('a', 'b')) === 'answer');
   }));
 
+test('a closed port takes no connection, while its owner still reaches the others', () =>
+  withEchoes(async (ask, network) => {
+    const reopen = network.closePort('b', 7000);
+    assert.is(await ask('a', 'b'), 'silence');
+    await waitUntil('the echo answers', async () => (await ask('b', 'a')) === 'answer');
+    reopen();
+    await waitUntil('the echo answers', async () => (await ask('a', 'b')) === 'answer');
+  }));
+
 test.run();

@@ -11,6 +11,12 @@ interface Place {
 /** An unused MAC address. Frames sent to it are dropped silently. */
 const nowhere = '02:00:00:00:ff:ff';
 
+/** The routing table that sends all packets to `nowhere`. */
+const dropTable = '100';
+
+/** The name of the test process as the target of a cut. It is outside all namespaces. */
+export const outside = 'outside';
+
 /**
  * Network namespaces on one bridge. A link can be cut silently, in one direction or both: the sender gets a wrong MAC
  * address for its peer.
@@ -24,8 +30,8 @@ export class NetworkNamespaces {
 
   constructor(names: readonly string[]) {
     // Names depend on the process id, so parallel runs do not collide.
-    const run = process.pid % 65_536;
-    this.#subnet = `10.${200 + ((run >> 8) % 50)}.${run & 255}`;
+    const number = process.pid % 65_536;
+    this.#subnet = `10.${200 + ((number >> 8) % 50)}.${number & 255}`;
     this.#bridge = `cqb${process.pid}`;
     this.#places = new Map(
       names.map((name, index) => {
@@ -37,7 +43,7 @@ export class NetworkNamespaces {
 
   open(): void {
     ip('link', 'add', this.#bridge, 'type', 'bridge');
-    ip('addr', 'add', `${this.#subnet}.1/24`, 'dev', this.#bridge);
+    ip('addr', 'add', `${this.addressOf(outside)}/24`, 'dev', this.#bridge);
     ip('link', 'set', this.#bridge, 'up');
     for (const { namespace, cable, address } of this.#places.values()) {
       ip('netns', 'add', namespace);
@@ -46,6 +52,9 @@ export class NetworkNamespaces {
       ip('-n', namespace, 'link', 'set', 'lo', 'up');
       ip('-n', namespace, 'addr', 'add', `${address}/24`, 'dev', 'eth0');
       ip('-n', namespace, 'link', 'set', 'eth0', 'up');
+      const gateway = `${this.#subnet}.254`;
+      ip('-n', namespace, 'neigh', 'add', gateway, 'dev', 'eth0', 'lladdr', nowhere, 'nud', 'permanent');
+      ip('-n', namespace, 'route', 'add', 'default', 'via', gateway, 'table', dropTable);
     }
   }
 
@@ -59,7 +68,7 @@ export class NetworkNamespaces {
   }
 
   addressOf(name: string): string {
-    return this.#place(name).address;
+    return name === outside ? `${this.#subnet}.1` : this.#place(name).address;
   }
 
   /** Returns the prefix that runs a command in the namespace. The command keeps the spawned process id. */
@@ -76,11 +85,33 @@ export class NetworkNamespaces {
     this.#change(from, to, -1);
   }
 
+  /** Drops all packets from the other namespaces to one TCP port, as a firewall does. Returns a function that undoes it. */
+  closePort(name: string, port: number): () => void {
+    const others = [...this.#places.values()].filter((place) => place.name !== name);
+    const rule = ['to', this.addressOf(name), 'ipproto', 'tcp', 'dport', `${port}`, 'table', dropTable];
+    const change = (verb: 'add' | 'del') => {
+      for (const { namespace } of others) ip('-n', namespace, 'rule', verb, ...rule);
+    };
+    change('add');
+    return () => change('del');
+  }
+
+  /** Limits the rate of a namespace's link in each direction. Returns a function that undoes it. */
+  slowDown(name: string, megabitsPerSecond: number): () => void {
+    const { namespace, cable } = this.#place(name);
+    const change = (verb: 'add' | 'del', ...limit: readonly string[]) => {
+      run('tc', ['qdisc', verb, 'dev', cable, 'root', ...limit]);
+      run('tc', ['-n', namespace, 'qdisc', verb, 'dev', 'eth0', 'root', ...limit]);
+    };
+    change('add', 'tbf', 'rate', `${megabitsPerSecond}mbit`, 'burst', '16kb', 'latency', '100ms');
+    return () => change('del');
+  }
+
   #change(from: string, to: string, by: number): void {
     const link = `${from}>${to}`;
     const before = this.#cuts.get(link) ?? 0;
     this.#cuts.set(link, before + by);
-    const neighbour = [this.#place(to).address, 'dev', 'eth0'];
+    const neighbour = [this.addressOf(to), 'dev', 'eth0'];
     const there = ['-n', this.#place(from).namespace, 'neigh'];
     if (before === 0) ip(...there, 'replace', ...neighbour, 'lladdr', nowhere, 'nud', 'permanent');
     else if (before + by === 0) ip(...there, 'del', ...neighbour);
@@ -94,7 +125,11 @@ export class NetworkNamespaces {
 }
 
 function ip(...args: readonly string[]): void {
-  execFileSync('ip', args, { stdio: ['ignore', 'ignore', 'pipe'] });
+  run('ip', args);
+}
+
+function run(program: string, args: readonly string[]): void {
+  execFileSync(program, args, { stdio: ['ignore', 'ignore', 'pipe'] });
 }
 
 /** Creates the namespaces, runs `body` and removes them. */

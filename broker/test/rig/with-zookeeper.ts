@@ -4,6 +4,7 @@ import { freePorts } from './free-ports.ts';
 import type { NetworkNamespaces } from './network-namespaces.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
 import { waitUntil } from './wait-until.ts';
+import { guideSettings } from './zoo-cfg.ts';
 import { ZooKeeperServer } from './zookeeper-server.ts';
 
 interface EnsembleOptions {
@@ -139,19 +140,17 @@ async function placeEnsemble(folder: string, count: number, tickMs: number): Pro
   );
 }
 
-/** Places one server in each of these network namespaces. */
+/** Places one server with the settings of `deploy/zoo.cfg` in each of three network namespaces. */
 export function ensembleInNamespaces(
   folder: string,
   network: NetworkNamespaces,
   names: readonly string[],
-  tickMs = 100,
 ): ZooKeeperEnsemble {
-  const members = names.map((name, index) => `server.${index + 1}=${network.addressOf(name)}:2888:3888`);
-  const settings = ensembleSettings(tickMs, members);
+  const shared = guideSettings(names.map((name) => network.addressOf(name)));
   return new ZooKeeperEnsemble(
     names.map((name, index) => {
-      const place = { host: network.addressOf(name), command: network.commandIn(name), clientPort: 2181 };
-      return new ZooKeeperServer({ folder: join(folder, name), id: index + 1, settings, ...place });
+      const place = { host: network.addressOf(name), command: network.commandIn(name) };
+      return new ZooKeeperServer({ folder: join(folder, name), id: index + 1, ...shared, ...place });
     }),
   );
 }

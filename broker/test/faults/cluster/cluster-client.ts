@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { request as httpRequest } from 'undici';
-import { clusterPaths, queuePaths, subscriptionPaths, userPaths } from '../../../../proto/http/paths.ts';
+import type { NewServiceToken } from '../../../../proto/http/access.ts';
+import { accessPaths, clusterPaths, queuePaths, subscriptionPaths, userPaths } from '../../../../proto/http/paths.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { ServedNode } from './served-node.ts';
 
@@ -37,7 +38,7 @@ export function now(): number {
   return performance.timeOrigin + performance.now();
 }
 
-/** A plain HTTP client for fault tests. The SDK's automatic retries and failover would hide the bugs they look for. */
+/** A plain HTTP client for fault tests. It never retries by itself, so the checks of the data see every answer. */
 export class ClusterClient {
   readonly #nodes: () => readonly ServedNode[];
   readonly #avoidUntil = new Map<string, number>();
@@ -102,6 +103,12 @@ export class ClusterClient {
       if (answer.status < 300 || (answer.status === 409 && tries > 1)) return answer;
       throw new Error(`${node.name}: ${answer.status} ${JSON.stringify(answer.body)}`);
     });
+  }
+
+  /** Creates a service token with which a program may send and receive. */
+  async createToken(): Promise<NewServiceToken> {
+    const body = { name: 'program', rights: ['publish', 'consume'] };
+    return (await this.insist({ method: 'POST', path: accessPaths.tokens, body, timeoutMs: patienceMs })).body;
   }
 
   /** Fetches one node's view of the cluster: nodes, partitions and leaders. */
@@ -178,7 +185,8 @@ export class ClusterClient {
   }
 }
 
-async function request(
+/** Sends one request without retry. Rejects on a timeout or connection error. */
+export async function request(
   address: string,
   { method, path, body, timeoutMs }: Ask,
   token?: string,

@@ -73,14 +73,15 @@ const squallMs: [min: number, max: number] = [20_000, 45_000];
  */
 export async function runClusterFaults(settings: FaultSettings): Promise<FaultReport> {
   const begunAt = performance.now();
-  const { nodes, more, isRoot, databases = false } = settings;
+  const { nodes, more, isRoot, databases = false, release, plan } = settings;
   let log = '';
   const tell = (text: string) => {
     const line = `${((performance.now() - begunAt) / 1000).toFixed(1).padStart(7)} s  ${text}`;
     if (log !== '') appendFileSync(log, `${new Date().toISOString()} ${line}\n`);
     settings.tell?.(line);
   };
-  const cluster = new FaultCluster({ nodes, more, isRoot, partitions, databases, release: settings.release }, tell);
+  const rooted = { hasNetwork: isRoot, hasSmallDisk: isRoot && 'stormMs' in plan };
+  const cluster = new FaultCluster({ nodes, more, partitions, databases, release, ...rooted }, tell);
   log = join(cluster.folder, 'storm.log');
   let keeps = true;
   try {

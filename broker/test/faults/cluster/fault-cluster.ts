@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Release } from '../../compat/releases.ts';
+import { freePorts } from '../../rig/free-ports.ts';
 import { missingNetworkNamespaces, NetworkNamespaces } from '../../rig/network-namespaces.ts';
 import { missingSmallDisk, mountDisk, unmountDisk } from '../../rig/small-disk.ts';
 import { longPatienceMs, slowly, waitUntil } from '../../rig/wait-until.ts';
@@ -15,8 +16,10 @@ export interface ClusterShape {
   readonly nodes: number;
   /** How many extra nodes may join the cluster later. */
   readonly more: number;
-  /** Enables faults that need root: a network namespace per node and ZooKeeper server, and one small disk to fill. */
-  readonly isRoot: boolean;
+  /** Gives each node and ZooKeeper server a network namespace, so that links can be cut. It needs root. */
+  readonly hasNetwork: boolean;
+  /** Gives the last node a small disk to fill. It needs root. */
+  readonly hasSmallDisk: boolean;
   readonly partitions: number;
   /** The first two nodes keep their stores in PostgreSQL and MariaDB. */
   readonly databases: boolean;
@@ -25,6 +28,10 @@ export interface ClusterShape {
 }
 
 const servers = 3;
+const portsInNamespace = { http: 7470, peer: 7471, mqtt: 1883 };
+export const clusterSecret = 'a secret of the storm';
+/** The cluster's path in ZooKeeper. */
+export const clusterPath = '/storm';
 /** The size of the disk that the disk-full fault fills. A node keeps 64 MiB of it free. */
 export const diskSize = '256m';
 
@@ -42,14 +49,16 @@ export class FaultCluster {
   readonly #tell: (text: string) => void;
   /** The number of nodes created so far, including removed ones, so that no name is reused. */
   #named = 0;
+  /** Unused ports for nodes on loopback. */
+  #ports: number[] = [];
 
   constructor(shape: ClusterShape, tell: (text: string) => void) {
     this.#shape = shape;
     this.#tell = tell;
     this.folder = mkdtempSync(join(tmpdir(), 'chasqui-faults-'));
-    const { nodes, more, isRoot } = shape;
+    const { nodes, more, hasNetwork } = shape;
     const names = Array.from({ length: nodes + more }, (_, index) => `n${index + 1}`);
-    if (isRoot) this.network = new NetworkNamespaces([...names, ...this.serverNames]);
+    if (hasNetwork) this.network = new NetworkNamespaces([...names, ...this.serverNames]);
   }
 
   get serverNames(): readonly string[] {
@@ -80,6 +89,7 @@ export class FaultCluster {
       await this.#zookeeper.ready();
     }
     if (this.#shape.databases) await this.#databases.open();
+    this.#ports = await freePorts(2 * this.more);
     for (let index = 0; index < this.#shape.nodes; index++) this.addNode();
     await waitUntil('every node serves', () => this.nodes.every(({ address }) => address !== undefined), slowly);
     await this.client.register();
@@ -87,7 +97,7 @@ export class FaultCluster {
   }
 
   addNode(): ServedNode {
-    const { isRoot, nodes, partitions } = this.#shape;
+    const { hasSmallDisk, nodes, partitions } = this.#shape;
     this.#named += 1;
     const name = `n${this.#named}`;
     const data = join(this.folder, name);
@@ -96,13 +106,14 @@ export class FaultCluster {
       name,
       data,
       log: join(this.folder, `${name}.log`),
-      secret: 'a secret of the storm',
+      secret: clusterSecret,
       host: this.network?.addressOf(name) ?? '127.0.0.1',
+      ports: this.network ? portsInNamespace : { http: this.#ports.pop()!, mqtt: this.#ports.pop()!, peer: 0 },
       command: this.network?.commandIn(name) ?? [],
       database: this.#databases.opened[this.#named - 1],
       options: [
         '--coordinator',
-        this.zookeeper.url('/storm'),
+        this.zookeeper.url(clusterPath),
         '--partitions',
         `${partitions}`,
         '--local-admin',
@@ -118,7 +129,7 @@ export class FaultCluster {
       ],
       ended: (ended, how) => this.#tell(`${ended} ended by itself: ${how}`),
     });
-    if (isRoot && this.#named === nodes) {
+    if (hasSmallDisk && this.#named === nodes) {
       mountDisk(data, diskSize);
       this.smallDisk = { node, folder: data };
     }

@@ -10,6 +10,9 @@ const ownProgram = fileURLToPath(new URL('../../../../tui/main.js', import.meta.
 /** The delay before a crashed node is restarted, as a service supervisor would do. */
 const againMs = 1_000;
 
+/** The ports of a node. Those for clients stay the same through restarts. With 0, the system chooses one. */
+export type NodePorts = Readonly<Record<'http' | 'mqtt' | 'peer', number>>;
+
 export interface NodePlace {
   readonly name: string;
   /** The node's data folder, kept across restarts. */
@@ -17,6 +20,7 @@ export interface NodePlace {
   /** The file that collects the node's output across restarts. */
   readonly log: string;
   readonly host: string;
+  readonly ports: NodePorts;
   /** A prefix for the node's command line, to run it in a network namespace. */
   readonly command: readonly string[];
   /** Options of `serve` that all nodes share. */
@@ -32,6 +36,8 @@ export interface NodePlace {
 export class ServedNode {
   readonly name: string;
   readonly data: string;
+  readonly host: string;
+  readonly ports: NodePorts;
   readonly database: NodeDatabase | undefined;
   /** An older release to run at the node's next start. */
   release: Release | undefined;
@@ -47,6 +53,8 @@ export class ServedNode {
     this.#place = place;
     this.name = place.name;
     this.data = place.data;
+    this.host = place.host;
+    this.ports = place.ports;
     this.database = place.database;
     mkdirSync(place.data, { recursive: true });
   }
@@ -57,6 +65,11 @@ export class ServedNode {
 
   get isPaused(): boolean {
     return this.#isPaused;
+  }
+
+  /** The node's URL for clients, also while it is down. */
+  get url(): string {
+    return `http://${this.host}:${this.ports.http}`;
   }
 
   /** The node's URL for clients. Undefined while it is not listening. */
@@ -83,11 +96,11 @@ export class ServedNode {
     this.#isWanted = true;
     if (this.runs) return;
     clearTimeout(this.#again);
-    const { name, host, command, options, data, log, secret } = this.#place;
+    const { name, host, ports, command, options, data, log, secret } = this.#place;
     const store = this.database === undefined ? [] : ['--store', this.database.url];
-    const places = ['--data', data, ...store, '--listen', `http://${host}:0`, '--peer-listen', `${host}:0`];
+    const places = ['--data', data, ...store, '--listen', this.url, '--peer-listen', `${host}:${ports.peer}`];
     // The first release has no MQTT.
-    if (this.release?.featureLevel !== 1) places.push('--listen', `mqtt://${host}:0`);
+    if (this.release?.featureLevel !== 1) places.push('--listen', `mqtt://${host}:${ports.mqtt}`);
     const program = this.release?.program ?? ownProgram;
     const [first, ...args] = [...command, process.execPath, program, 'serve', '--node', name];
     const output = openSync(log, 'a');

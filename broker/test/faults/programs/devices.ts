@@ -1,0 +1,28 @@
+import { connect } from 'mqtt';
+import { mqttLogin } from '../cluster/cluster-client.ts';
+import type { ProgramContext } from './program.ts';
+
+/** mqtt.js would wait 90 s for a silent node, and 30 s for a new connection. Only a device can shorten that. */
+export const deviceTimes = { keepalive: 5, connectTimeout: 5_000 };
+
+/** Starts one mqtt.js device at each node. A device knows all nodes, and receives its own messages from each topic. */
+export function startDevices({ nodes, topics, track, repeat, cleanup }: ProgramContext): void {
+  const all = nodes.map(({ host, ports }) => ({ host, port: ports.mqtt }));
+  for (const [index, { name }] of nodes.entries()) {
+    const servers = [...all.slice(index), ...all.slice(0, index)];
+    // By default, mqtt.js gives up for good when one node refuses its connection.
+    const device = connect({ servers, ...mqttLogin, ...deviceTimes, reconnectOnConnackError: true });
+    cleanup.defer(() => void device.end(true));
+    for (const topic of topics) {
+      const address = `${topic}/${name}`;
+      const progress = track('devices', `the device that began at ${name}, with ${topic}`);
+      device.on('error', (error) => progress.failed(error));
+      device.on('message', (arrived) => arrived === address && progress.succeeded());
+      const noteFailure = (error?: Error | null) => error && progress.failed(error);
+      // mqtt.js renews a subscription after a reconnect. One that fails at first must be asked for again.
+      const subscribe = () => progress.hasSucceededSince(0) || device.subscribe(address, { qos: 1 }, noteFailure);
+      device.on('connect', subscribe);
+      repeat(async () => device.connected && device.publishAsync(address, 'reading', { qos: 1 }).catch(noteFailure));
+    }
+  }
+}

@@ -1,0 +1,40 @@
+import { clusterPaths, queuePaths } from '../../../../proto/http/paths.ts';
+import { type Ask, request } from '../cluster/cluster-client.ts';
+import type { ProgramContext } from './program.ts';
+
+const timeoutMs = 10_000;
+/** A load balancer takes a node out when its health check gets no answer in this time. */
+const healthCheckMs = 1_000;
+
+export const sendTo = (queue: string): Ask => ({
+  method: 'POST',
+  path: queuePaths.messages(queue),
+  body: { messages: [{ payload: {} }] },
+  timeoutMs,
+});
+
+/**
+ * Sends to each queue, and lists the queues, through every node. Like the callers behind a load balancer, they need
+ * nothing of a node that fails `/readyz`.
+ */
+export function startRestCalls({ nodes, queues, token, track, repeat }: ProgramContext): void {
+  const asks: Ask[] = [...queues.map(sendTo), { method: 'GET', path: queuePaths.all, timeoutMs }];
+  for (const { name, url } of nodes) {
+    const calls = asks.map((ask) => ({ ask, progress: track('REST', `${ask.method} ${ask.path} through ${name}`) }));
+    const call = async ({ ask, progress }: (typeof calls)[number]) => {
+      const answer = await request(url, ask, token).catch((error: unknown) => progress.failed(error));
+      if (answer === undefined) return;
+      if (answer.status < 300) progress.succeeded();
+      else progress.failed(`${answer.status} ${answer.body.code}`);
+    };
+    repeat(async () => {
+      if (await isReady(url)) await Promise.all(calls.map(call));
+      else for (const { progress } of calls) progress.succeeded();
+    });
+  }
+}
+
+async function isReady(url: string): Promise<boolean> {
+  const check = { method: 'GET', path: clusterPaths.readyz, timeoutMs: healthCheckMs } as const;
+  return (await request(url, check).catch(() => undefined))?.status === 200;
+}

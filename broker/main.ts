@@ -158,6 +158,7 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     clusterId: () => runtime.membership.clusterIdentity?.id,
     historyId: () => runtime.membership.admission?.history.id ?? '',
     freeBytes: () => runtime.freeBytes,
+    reach: () => runtime.reach.told,
   };
   const waitingPages = new WaitingPages(settings, log);
   const max = settings.queueMetrics ?? limits.queueMetricsDefault;
@@ -220,7 +221,7 @@ interface Tools {
   readonly log: Logger;
   readonly clock: NodeClock;
   readonly onFailure: (error: Error) => void;
-  readonly about: Pick<GrpcPeerOptions, 'clusterId' | 'historyId' | 'freeBytes'>;
+  readonly about: Pick<GrpcPeerOptions, 'clusterId' | 'historyId' | 'freeBytes' | 'reach'>;
   readonly guard: StoreGuard | undefined;
   readonly waitingPages: WaitingPages;
   readonly certificates: CertificateRenewal;

@@ -8,6 +8,12 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} is down or not ready. Its log says why.'
           runbook: docs/troubleshooting.md#node-down
+      - alert: ChasquiLinkIsBroken
+        expr: chasqui_broken_links > 0
+        for: 1m
+        annotations:
+          summary: '{{ $labels.instance }} cannot reach a node that runs. chasqui cluster status names the link.'
+          runbook: docs/troubleshooting.md#a-link-is-broken
       - alert: ChasquiRefusesSends
         expr: sum by (lack) (chasqui_partitions_refusing_sends) > 0
         for: 30s

@@ -62,6 +62,16 @@ export const eventTable = {
     text: 'This node did not run for {seconds} s: it was frozen, or its machine is overloaded.',
   },
   node_back: { level: 'info', text: 'Node {peer} answers again.' },
+  cut_off: {
+    level: 'error',
+    text: 'This node is cut off: {reason}. It sends its clients away, and serves again by itself when the link is back.',
+  },
+  cut_off_ended: { level: 'info', text: 'This node is no longer cut off, after {seconds} s.' },
+  link_broken: {
+    level: 'warn',
+    text: 'This node cannot reach {peer}, although {peer} runs. Check the network and the peer port of {peer}. Leaders move to the nodes that all can reach.',
+  },
+  link_works: { level: 'info', text: 'This node reaches {peer} again.' },
   node_catching_up: {
     level: 'info',
     text: 'Node {peer} is catching up. Partitions of which its copy is behind: {partitions}.',
@@ -162,6 +172,8 @@ export type EventCode = keyof typeof eventTable;
 /** Section of docs/troubleshooting.md → the events that it explains. */
 const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'node-down': ['node_joined', 'node_left', 'node_unregistered', 'node_down', 'node_paused', 'node_back'],
+  'a-node-is-cut-off': ['cut_off', 'cut_off_ended'],
+  'a-link-is-broken': ['link_broken', 'link_works'],
   'zookeeper-is-unreachable': ['coordinator_away', 'coordinator_back'],
   'zookeeper-has-lost-its-data': ['cluster_recovered', 'cluster_founded'],
   'a-node-waits': ['node_waits'],

@@ -18,6 +18,8 @@ export interface ControllerDriverOptions {
   readonly settings?: ControllerSettings | undefined;
   /** Asks a partition's outgoing leader to log its consumers' leases. Calls `goOn` when done, or after a timeout. */
   readonly handOver?: (decision: Decision, goOn: () => void) => void;
+  /** Whether this node may take the role from a controller that it cannot reach. Default: always. */
+  readonly mayReplace?: (controller: string) => boolean;
   readonly decided?: (decision: Decision) => void;
 }
 
@@ -142,6 +144,7 @@ export class ControllerDriver {
   #replaceLost(now: number): void {
     const controller = this.#occupied;
     if (controller === undefined || !this.#nodes.has(controller.node)) return;
+    if (this.#options.mayReplace?.(controller.node) === false) return;
     const others = [...this.#nodes].filter(([, { incarnation }]) => incarnation !== this.#incarnation);
     const names = others.map(([node]) => node);
     if (this.#watch.shouldReplace(controller.node, names, now))
@@ -195,6 +198,6 @@ export class ControllerDriver {
   }
 }
 
-function reportsTrouble({ unreachable, cannotCommit, isClockOff, isFull }: NodeReport): boolean {
-  return unreachable.size > 0 || cannotCommit.size > 0 || isClockOff === true || isFull === true;
+function reportsTrouble({ unreachable, cannotCommit, mustNotLead, isClockOff, isFull }: NodeReport): boolean {
+  return [unreachable, cannotCommit, mustNotLead].some((set) => set?.size) || isClockOff === true || isFull === true;
 }

@@ -2,6 +2,7 @@ import type { IEntry } from '../../proto/log-messages.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { NodeReport } from '../core/controller/controller-view.ts';
 import type { PartitionInput } from '../core/partition/partition-input.ts';
+import type { HeardPeer } from '../core/reach/surroundings.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { EventPosition } from '../runtime/events/event-log.ts';
 import type { PeerReply } from '../runtime/membership/peer-reply.ts';
@@ -57,6 +58,8 @@ export type PeerCall =
   | { readonly type: 'takeOver'; readonly connections: readonly NewConnection[] }
   /** Asks the leader of the catalog for its commit position, confirmed after the call arrived. */
   | { readonly type: 'catalogEnd' }
+  /** Tests whether calls to a node work. */
+  | { readonly type: 'ping' }
   /** Waits until a partition's leader has applied the catalog up to this offset. */
   | { readonly type: 'obey'; readonly partition: number; readonly catalogOffset: number }
   /** Sends a node's periodic health report to the cluster controller. */
@@ -81,6 +84,8 @@ export interface PeerEnd {
   connected(node: string): void;
   /** Called when the replication stream to `node` has ended. Messages in flight may be lost in both directions. */
   disconnected(node: string): void;
+  /** Called repeatedly while a long message occupies the replication stream to `node`. */
+  busy?(node: string): void;
   /** Answers a call. A `BrokerError` is passed on to the caller. `signal` aborts when the caller stops waiting. */
   answer(from: string, call: PeerCall, signal: AbortSignal): Promise<PeerAnswer>;
   /** Streams a snapshot for a follower that is too far behind to catch up from the log. */
@@ -99,8 +104,8 @@ export class PeerUnreachable extends Error {
   }
 }
 
-/** A peer's clock offsets and free disk space, from its last heartbeat. Network delay makes its clocks seem behind. */
-export interface PeerVitals extends PeerClock {
+/** A peer's clock offsets, free disk space and reach, from its last heartbeat. Delay makes its clocks seem behind. */
+export interface PeerVitals extends PeerClock, HeardPeer {
   /** Free space in the node's store, if known. */
   readonly freeBytes: number | undefined;
 }

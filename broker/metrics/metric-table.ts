@@ -22,6 +22,10 @@ export const nodeMetricTable = {
     help: 'The ZooKeeper servers in --coordinator, by state: up, or down as this node sees it. Both are 0 unless there are several servers.',
     labels: ['state'],
   },
+  chasqui_broken_links: {
+    type: 'gauge',
+    help: 'Nodes that are known to run, and that this node cannot reach.',
+  },
   chasqui_partitions: {
     type: 'gauge',
     help: 'Partitions with a copy on this node, including the catalog.',

@@ -114,6 +114,7 @@ export class NodeMetrics {
     metrics.chasqui_coordinator_reachable.set(Number(figures.isCoordinatorReachable));
     const up = figures.coordinatorServers.filter(({ isUp }) => isUp).length;
     setByLabel(metrics.chasqui_coordinator_servers, 'state', { up, down: figures.coordinatorServers.length - up });
+    metrics.chasqui_broken_links.set(figures.brokenLinks);
     setByLabel(metrics.chasqui_partitions, 'role', { leader: figures.led, follower: figures.followed });
     metrics.chasqui_partitions_lacking_copies.set(figures.lackingCopies);
     setByLabel(metrics.chasqui_partitions_refusing_sends, 'lack', figures.refusingSends);

@@ -107,14 +107,16 @@ export class Session {
     throw new BrokerError(code, { ...(detail && { detail }), ...(retryAfterMs && { retryAfterMs }) });
   }
 
-  /** Leases messages. A wait ends early, without messages, when the session ends or the listener closes. */
+  /** Leases messages. A wait ends early, without messages, when the session ends, the listener closes or the node is cut off. */
   async receive(from: Source, { signal, ...options }: ReceiveOptions = {}): Promise<readonly api.Delivery[]> {
     const [calls, name] = this.#groupOf(from);
     const identity = this.#connection.identify();
     if (this.#closing.aborted) throw new BrokerError('shutting_down');
-    const cancelled = AbortSignal.any([this.signal, this.#closing, signal ?? this.signal]);
+    const cutOff = new AbortController();
+    const unsubscribe = this.#router.contact.onCutOff(() => cutOff.abort());
+    const cancelled = AbortSignal.any([this.signal, this.#closing, cutOff.signal, signal ?? this.signal]);
     const request = { max: 1, waitMs: 0, leaseMs: undefined, consumer: this.user, ...options };
-    const deliveries = await calls.receive(identity, name, request, cancelled);
+    const deliveries = await calls.receive(identity, name, request, cancelled).finally(unsubscribe);
     if (deliveries.length === 0 || (this.#connection.isValid() && !cancelled.aborted)) return deliveries;
     // The client never gets these messages, so they must not lose an attempt. If the release fails, the leases expire.
     const release = deliveries.map(({ lease }) => lease);

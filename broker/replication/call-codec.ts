@@ -60,6 +60,8 @@ function toCallRequest(call: PeerCall): ICallRequest {
       return { takeOver: encodePlain(call.connections) };
     case 'catalogEnd':
       return { catalogEnd: {} };
+    case 'ping':
+      return { ping: {} };
     case 'obey':
       return { obey: call };
     case 'report':
@@ -130,6 +132,7 @@ function toCall(call: ICallRequest): PeerCall {
   if (report) return { type: 'report', report: checked<NodeReport>(decodePlain(report), reportFields) };
   if (appendToCatalog) return { type: 'appendToCatalog', entry: Entry.decode(appendToCatalog) };
   if (catalogEnd) return { type: 'catalogEnd' };
+  if (call.ping) return { type: 'ping' };
   if (obey) return { type: 'obey', ...scalarsOf(obey) };
   if (handOver) return { type: 'handOver', partition: numberOf(handOver.partition) };
   if (describe?.callerStops) return { type: 'stopping' };
@@ -322,6 +325,7 @@ const reportFields: { readonly [K in keyof NodeReport]-?: Check } = {
   unreachable: (value) => value instanceof Set,
   logs: (value) => value instanceof Map,
   cannotCommit: (value) => value instanceof Set,
+  mustNotLead: (value) => value === undefined || value instanceof Set,
 };
 
 /** Validates a request that another node forwarded, such as a purge or seek. Throws `Malformed` if it is invalid. */

@@ -2,10 +2,11 @@ import protobuf from 'protobufjs/minimal.js';
 import { encodeReusing } from '../../proto/encode-entries.ts';
 import { Frame, type IHeartbeat, type IPartitionMessage, type IRowBatch } from '../../proto/peer-messages.ts';
 import type { RowBatch } from '../core/log/row-batch.ts';
+import type { PeerReach } from '../core/reach/surroundings.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
 
-/** The content of a heartbeat between nodes: the sender's clocks and free disk space. */
+/** The content of a heartbeat between nodes: the sender's clocks, free disk space and reach. */
 export interface Vitals {
   /** The clock by which the heartbeat's sender timestamps messages, in ms since 1970. */
   readonly clock: number;
@@ -13,6 +14,9 @@ export interface Vitals {
   readonly machineClock: number;
   /** Free space in the store of the node that sent the heartbeat. */
   readonly freeBytes: number | undefined;
+  readonly reach?: PeerReach | undefined;
+  /** Whether the heartbeat's sender is in the middle of receiving a long frame. */
+  readonly isReceiving?: boolean | undefined;
 }
 
 /** Encodes a replication message as a frame. Concatenated frames decode as one frame with all their messages. */
@@ -21,9 +25,9 @@ export function encodeMessage(partition: number, message: PeerMessage): Uint8Arr
   return encodeReusing((writer) => Frame.encode(frame, writer));
 }
 
-export function encodeHeartbeat({ clock, machineClock, freeBytes }: Vitals): Uint8Array {
-  const heartbeat = { clock, machineClock, ...(freeBytes !== undefined && { freeBytes }) };
-  return Frame.encode({ heartbeat }).finish();
+export function encodeHeartbeat(vitals: Vitals): Uint8Array {
+  // The cast is safe: the encoder only reads the arrays, and skips undefined fields.
+  return Frame.encode({ heartbeat: vitals as IHeartbeat }).finish();
 }
 
 /** Splits a long frame into frames that carry at most `bytesMax` of it each. */
@@ -56,8 +60,19 @@ export function decodeFrame(bytes: Uint8Array) {
 }
 
 function toVitals(heartbeat: IHeartbeat): Vitals {
+  const { reach, isReceiving } = heartbeat;
   const { clock = 0, machineClock = clock, freeBytes }: Partial<Vitals> = scalarsOf(heartbeat);
-  return { clock, machineClock, freeBytes };
+  return {
+    clock,
+    machineClock,
+    freeBytes,
+    ...(reach && { reach: toReach(reach) }),
+    ...(isReceiving && { isReceiving }),
+  };
+}
+
+function toReach({ catalogEnd, heard, uncallable }: NonNullable<IHeartbeat['reach']>): PeerReach {
+  return { catalogEnd: numberOf(catalogEnd), heard: heard ?? [], uncallable: uncallable ?? [] };
 }
 
 /** Reassembles a message that was sent in parts. */
@@ -68,6 +83,11 @@ export class PartJoiner {
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
+  }
+
+  /** Whether some parts of a message have arrived, but not the last. */
+  get isJoining(): boolean {
+    return this.#parts.length > 0;
   }
 
   /**

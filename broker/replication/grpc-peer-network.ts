@@ -7,6 +7,7 @@ import {
   PeerUnreachable,
   type PeerVitals,
 } from '../cluster/peer-network.ts';
+import type { PeerReach } from '../core/reach/surroundings.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { type After, withinTime } from '../runtime/time/clock.ts';
@@ -35,6 +36,8 @@ export interface GrpcPeerOptions {
   readonly historyId?: () => string;
   /** Free space in this node's store, sent with each heartbeat. */
   readonly freeBytes?: () => number | undefined;
+  /** This node's reach, sent with each heartbeat. */
+  readonly reach?: () => PeerReach;
   readonly clock: NodeClock;
   readonly after: After;
   readonly log: Pick<Logger, 'info' | 'warn' | 'error'>;
@@ -47,7 +50,7 @@ const twinMs = 5_000;
 /**
  * The network between cluster nodes, over gRPC. Two nodes share one two-way replication stream, opened by the node
  * whose name sorts first, so both directions are up or down together. Remote calls use one more connection in each
- * direction, opened on demand. Each snapshot transfer has its own connection.
+ * direction, and so do the pings that test them. Each snapshot transfer has its own connection.
  */
 export class GrpcPeerNetwork implements PeerNetwork {
   /** The address at which other nodes reach this node. */
@@ -65,7 +68,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
 
   /** Starts the gRPC server for other nodes, and resolves when they can connect. Rejects with `PeerNetworkError`. */
   static async listen(options: GrpcPeerOptions): Promise<GrpcPeerNetwork> {
-    const { node, listen, advertise, tls, insecure = false, clock, freeBytes } = options;
+    const { node, listen, advertise, tls, insecure = false, clock, freeBytes, reach } = options;
     const settings = { ...peerSettings, ...options.settings };
     const wanted = parsePeerAddress(listen);
     const credentials = new PeerCredentials(node, tls, insecure);
@@ -76,7 +79,12 @@ export class GrpcPeerNetwork implements PeerNetwork {
       const text = `Other nodes cannot connect to ${wanted.host}: give this node's address with --peer-advertise.`;
       throw new PeerNetworkError('bad_address', text);
     }
-    const vitals = () => ({ clock: clock.now(), machineClock: clock.machineNow(), freeBytes: freeBytes?.() });
+    const vitals = () => ({
+      clock: clock.now(),
+      machineClock: clock.machineNow(),
+      freeBytes: freeBytes?.(),
+      reach: reach?.(),
+    });
     const tools = { settings, clock, vitals, after: options.after };
     const server = new PeerServer(tools, credentials);
     const port = await server.listen(wanted);
@@ -181,6 +189,7 @@ export class GrpcPeerNetwork implements PeerNetwork {
         this.#server.abandon(node);
         this.#end?.disconnected(node);
       },
+      busy: () => this.#end?.busy?.(node),
       refused: (refusal) => this.#refused(refusal),
       unreachable: (why) => this.#logOnce('unreachable', node, `Node ${node} cannot be reached at ${address}: ${why}`),
     });

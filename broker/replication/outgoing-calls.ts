@@ -125,7 +125,7 @@ export class OutgoingCalls {
   readonly #underWay = new Set<ClientUnaryCall>();
   #count = 0;
   /**
-   * Whether the peer's heartbeats have stopped, so calls must fail fast. A frozen node still accepts connections, so
+   * Whether the peer's heartbeats or answers have stopped, so calls must fail fast. A frozen node still accepts connections, so
    * each call would wait for its timeout.
    */
   #isSilent = false;
@@ -147,6 +147,11 @@ export class OutgoingCalls {
     } finally {
       this.#count -= 1;
     }
+  }
+
+  /** Opens the connection for calls, unless it is open. Rejects with `PeerUnreachable`. */
+  async connect(): Promise<Client> {
+    return this.#channel.connected ?? this.#channel.connect();
   }
 
   /**

@@ -3,6 +3,8 @@ import type { PeerVitals } from '../cluster/peer-network.ts';
 import { backoffMs } from '../core/backoff.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
+import { CallProbe } from './call-probe.ts';
+import type { Vitals } from './frame-codec.ts';
 import { fetchSnapshot, type LinkTools, OutgoingCalls, type PeerTarget } from './outgoing-calls.ts';
 import { PeerNetworkError, parsePeerAddress } from './peer-address.ts';
 import { checkWelcome, introduce, PeerRefusal, refusalIn } from './peer-identity.ts';
@@ -12,6 +14,7 @@ import { type BeginStream, PeerStream, type StreamEnd } from './peer-stream.ts';
 export interface LinkOwner {
   receive(partition: number, message: PeerMessage): void;
   connected(): void;
+  busy(): void;
   disconnected(why: string): void;
   refused(refusal: PeerRefusal): void;
   unreachable(why: string): void;
@@ -23,7 +26,9 @@ export class PeerLink {
   readonly calls: OutgoingCalls;
   /** Whether this node, rather than the peer, opens the replication stream between them. */
   readonly isOpener: boolean;
-  vitals: PeerVitals | undefined;
+  /** The peer's last heartbeat on the current stream. */
+  #heard: Omit<PeerVitals, 'isCallable'> | undefined;
+  #probe: CallProbe | undefined;
   readonly #target: PeerTarget;
   readonly #tools: LinkTools;
   readonly #owner: LinkOwner;
@@ -43,6 +48,10 @@ export class PeerLink {
     this.address = target.address;
     this.isOpener = tools.identity.node < target.node;
     this.calls = new OutgoingCalls(target, tools, owner.refused);
+  }
+
+  get vitals(): PeerVitals | undefined {
+    return this.#heard && { ...this.#heard, isCallable: this.#probe?.isCallable ?? true };
   }
 
   /** Fetches a partition's snapshot from the peer. The transfer fails if the replication stream to that peer ends. */
@@ -68,10 +77,8 @@ export class PeerLink {
     this.#stream?.end('replaced');
     this.#stream = begin({
       receive: (partition, message) => this.#owner.receive(partition, message),
-      heard: ({ clock, machineClock, freeBytes }) => {
-        const now = this.#tools.clock.now();
-        this.vitals = { clockLeadMs: clock - now, machineLeadMs: machineClock - now, freeBytes };
-      },
+      heard: (vitals) => this.#takeHeartbeat(vitals),
+      busy: () => this.#owner.busy(),
       over: (end, detail) => this.#over(end, detail),
     });
     this.#openedAt = this.#tools.clock.steady();
@@ -90,6 +97,14 @@ export class PeerLink {
     this.#cancel();
     this.#abandoned.abort();
     this.calls.close();
+  }
+
+  #takeHeartbeat({ clock, machineClock, freeBytes, reach }: Vitals): void {
+    const now = this.#tools.clock.now();
+    const heardAt = this.#tools.clock.steady();
+    this.#heard = { clockLeadMs: clock - now, machineLeadMs: machineClock - now, freeBytes, reach, heardAt };
+    // An older release would log each ping as an error.
+    if (reach !== undefined) this.#probe ??= new CallProbe(this.#target, this.#tools, this.calls);
   }
 
   readonly #attemptEnded = (why: AttemptEnd): void => {
@@ -111,7 +126,9 @@ export class PeerLink {
 
   #over(end: StreamEnd, detail: string | undefined): void {
     this.#stream = undefined;
-    this.vitals = undefined;
+    this.#heard = undefined;
+    this.#probe?.close();
+    this.#probe = undefined;
     this.#abandoned.abort();
     this.#abandoned = new AbortController();
     this.calls.abandon(end === 'silent');

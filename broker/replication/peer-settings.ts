@@ -7,6 +7,10 @@ export const peerSettings = {
   heartbeatMs: 300,
   /** A peer counts as down after this many missed heartbeats. */
   missedHeartbeatsMax: 5,
+  /** The time between two pings that test whether calls to a peer work. */
+  probeMs: 1_000,
+  /** Calls to a peer count as failing after this many of those intervals without an answer. */
+  missedProbesMax: 4,
   /** A connection is closed if gRPC's keepalive ping gets no answer within this time. */
   keepaliveAnswerMs: 5_000,
   /** Timeout for connecting to another node, and for the handshake of a replication stream. */
@@ -48,7 +52,7 @@ export const peerSettings = {
   /** Size limit of one piece of a snapshot. The state of a single queue can be large. */
   snapshotPieceBytesMax: 256 * 1024 * 1024,
   peersMax: 64,
-  /** Limit of incoming connections. Each peer needs one for the stream, one for calls and one for each snapshot. */
+  /** Limit of incoming connections. Each peer needs one each for the stream, calls and pings, and one per snapshot. */
   connectionsMax: 1_000,
   /** A new connection from another node is closed unless its first gRPC call arrives within this time. */
   introductionMs: 5_000,

@@ -13,7 +13,12 @@ const settings = {
   pieceBytesMax: 1_000,
   messageBytesMax: 100_000,
 };
-const vitals: Vitals = { clock: 1, machineClock: 3, freeBytes: 2 };
+const vitals: Vitals = {
+  clock: 1,
+  machineClock: 3,
+  freeBytes: 2,
+  reach: { catalogEnd: 4, heard: ['n2', 'n3'], uncallable: ['n3'] },
+};
 
 interface Side {
   readonly stream: PeerStream;
@@ -23,13 +28,22 @@ interface Side {
   /** Bytes that were written and not delivered yet. */
   readonly onTheWay: { readonly bytes: Uint8Array; readonly taken: () => void }[];
   isClosed: boolean;
+  /** How often the stream has said that a long frame is on its way. */
+  busy: number;
   /** Lets one heartbeat interval pass. */
   beat(): void;
 }
 
 function side(): Side {
   let beat = () => {};
-  const state: Omit<Side, 'stream' | 'beat'> = { heard: [], vitals: [], ends: [], onTheWay: [], isClosed: false };
+  const state: Omit<Side, 'stream' | 'beat'> = {
+    heard: [],
+    vitals: [],
+    ends: [],
+    onTheWay: [],
+    isClosed: false,
+    busy: 0,
+  };
   const stream = new PeerStream(
     {
       write: (bytes, taken) => state.onTheWay.push({ bytes, taken }),
@@ -40,6 +54,7 @@ function side(): Side {
     {
       receive: (partition, message) => state.heard.push([partition, message]),
       heard: (said) => state.vitals.push(said),
+      busy: () => state.busy++,
       over: (end) => state.ends.push(end),
     },
     {
@@ -108,6 +123,24 @@ test('a long message is sent in parts and arrives whole, between others', async 
     sent.map((message) => [1, message]),
   );
   assert.is(a.stream.bufferedBytes, 0);
+});
+
+test('both sides know while a long message is on its way, and only then', async () => {
+  const a = side();
+  const b = side();
+  a.stream.send(1, append(8_000));
+  await turn();
+  for (const { bytes, taken } of a.onTheWay.splice(0, 2)) {
+    b.stream.take(bytes);
+    taken();
+  }
+  b.beat();
+  await deliver(b, a);
+  assert.equal([a.busy, b.busy], [1, 1]);
+  await deliver(a, b);
+  b.beat();
+  await deliver(b, a);
+  assert.equal([a.busy, b.busy], [1, 1]);
 });
 
 test('a heartbeat overtakes queued messages', async () => {

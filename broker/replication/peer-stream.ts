@@ -30,6 +30,8 @@ export interface StreamWire {
 export interface StreamOwner {
   receive(partition: number, message: PeerMessage): void;
   heard(vitals: Vitals): void;
+  /** Called at each heartbeat while a long frame travels in either direction. Other messages wait behind it. */
+  busy(): void;
   /** Called once when the replication stream ends, with the reason. No callback follows. `detail` is for the log. */
   over(end: StreamEnd, detail: string | undefined): void;
 }
@@ -133,10 +135,11 @@ export class PeerStream {
     if (this.#missed > missedHeartbeatsMax)
       this.end('silent', `Nothing came for ${missedHeartbeatsMax * heartbeatMs} ms.`);
     else this.#sayAlive();
+    if (!this.#isOver && this.#joiner.isJoining) this.#owner.busy();
   }
 
   #sayAlive(): void {
-    this.#heartbeat = encodeHeartbeat(this.#tools.vitals());
+    this.#heartbeat = encodeHeartbeat({ ...this.#tools.vitals(), isReceiving: this.#joiner.isJoining });
     this.#flush();
   }
 
@@ -144,6 +147,7 @@ export class PeerStream {
     if (this.#isOver) return;
     const { messages, heartbeat, part } = decodeFrame(bytes);
     if (heartbeat !== undefined) this.#owner.heard(heartbeat);
+    if (heartbeat?.isReceiving) this.#owner.busy();
     for (const { partition, message } of messages) {
       if (this.#isOver) return;
       this.#owner.receive(partition, message);

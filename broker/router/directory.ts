@@ -83,8 +83,9 @@ export class Directory {
     return this.runtime.sharedCatalog.catchUp();
   }
 
-  /** Throws if the node is starting, stopping or has failed. */
+  /** Throws if the node is starting, stopping or cut off, or has failed. */
   mustServe(): void {
+    this.runtime.reach.mustBeInContact();
     const reason = this.runtime.notServing;
     if (reason === undefined) return;
     if (this.runtime.hasFailed) throw new BrokerError('storage_failed');

@@ -70,12 +70,14 @@ export class NodeRouter implements Router {
   readonly schedules: Router['schedules'];
   readonly overview: OverviewCalls;
   readonly memory: Router['memory'];
+  readonly contact: Router['contact'];
   readonly quotas: UserQuotas;
 
   /** Creates the node's request router. `storageKind` is the store's URL scheme, shown in the cluster status. */
   constructor(runtime: NodeRuntime, storageKind: string, webhookGuard?: AddressGuard) {
     this.#runtime = runtime;
     this.memory = runtime.memory;
+    this.contact = runtime.reach;
     this.#directory = new Directory(runtime);
     if (webhookGuard) this.#directory.webhookGuard = webhookGuard;
     this.#storageKind = storageKind;
@@ -229,8 +231,8 @@ export class NodeRouter implements Router {
   }
 
   notReadyReason(): string | undefined {
-    const { notServing, isStoreAway } = this.#runtime;
-    return notServing ?? (isStoreAway ? 'the store does not answer' : undefined);
+    const { notServing, isStoreAway, reach } = this.#runtime;
+    return notServing ?? reach.reason ?? (isStoreAway ? 'the store does not answer' : undefined);
   }
 
   warning(): string | undefined {

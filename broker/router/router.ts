@@ -2,6 +2,7 @@ import type { ClusterSettings, ClusterSettingsPatch } from '../../proto/http/clu
 import type { ExplainQuery, RouteExplanation } from '../../proto/http/explain.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
+import type { Contact } from '../runtime/membership/reach.ts';
 import type { NodeMemory } from '../runtime/node-memory.ts';
 import type { ClientCalls } from './client-types.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -32,6 +33,7 @@ export interface Router {
   readonly clients: ClientCalls;
   readonly overview: OverviewCalls;
   readonly memory: NodeMemory;
+  readonly contact: Contact;
   readonly quotas: QuotaCalls;
 
   /** Creates a queue. With `isSqs`, here and in `updateQueue`, a `deadTo` is a RedrivePolicy. */

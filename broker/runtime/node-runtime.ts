@@ -22,6 +22,7 @@ import { answerPeer } from './membership/answer-peer.ts';
 import type { NodeBasics } from './membership/enter-cluster.ts';
 import { Membership } from './membership/membership.ts';
 import { describeNode, type NodeAbout, type NodeDescription } from './membership/node-description.ts';
+import type { Reach } from './membership/reach.ts';
 import type { NodeHooks } from './node-hooks.ts';
 import { NodeMemory } from './node-memory.ts';
 import { HostedPartitions } from './partition/hosted-partitions.ts';
@@ -172,6 +173,10 @@ export class NodeRuntime {
     return this.#options.name;
   }
 
+  get reach(): Reach {
+    return this.membership.reach;
+  }
+
   get description(): NodeDescription {
     const featureLevel = this.featureLevel.offered;
     return describeNode(this.#hosted, { ...this.#options.about(), freeBytes: this.freeBytes, featureLevel });
@@ -180,7 +185,8 @@ export class NodeRuntime {
   get figures() {
     return {
       ...partitionFigures(this.#hosted, this.membership.wantedCopies),
-      isReady: this.#state === 'serving',
+      isReady: this.#state === 'serving' && !this.reach.isCutOff,
+      brokenLinks: this.reach.brokenLinks.length,
       isCoordinatorReachable: this.membership.isReachable,
       coordinatorServers: this.membership.coordinatorServers ?? [],
       refusingSends: refusingSends(this.#hosted, this.membership, this.freeBytes),
@@ -339,11 +345,13 @@ export class NodeRuntime {
       receive: (from, partition, message) => this.#hosted.runnerOf(partition)?.receive(from, message),
       connected: (node) => this.membership.connected(node),
       disconnected: (node) => this.membership.disconnected(node),
+      busy: (node) => this.#hosted.tell({ type: 'busy', node }),
       answer: (from, call, signal) => answerPeer(this, from, call, signal),
       snapshot: (partition) => this.snapshot(partition),
     });
     await this.membership.join(identity);
     await Promise.all([this.membership.compareClocks(), this.#startup.openPartitions()]);
+    await this.reach.start(() => this.#state === 'starting');
     await this.#checkDiskSpace();
     this.#startup.mustBeStarting();
     this.#state = 'serving';
@@ -352,6 +360,7 @@ export class NodeRuntime {
 
   #tick(): void {
     const { steadyNow } = this;
+    this.reach.look();
     for (const runner of this.#hosted.all) runner.tick(steadyNow);
     this.membership.tick(steadyNow, this.#spaceWatch.isFull);
     this.#eventWatch.tick(

@@ -128,10 +128,11 @@ export class Webhooks {
     if (changes?.length !== 0) this.#leaders = undefined;
   }
 
-  /** The state of a partition's leader, if this node is that leader. */
+  /** The state of a partition's leader, if this node is that leader and is not cut off. */
   #leaderOf(partition: number): object | undefined {
-    const runner = this.#node.runtime.runner(partition);
-    return runner?.isServing ? runner.machine : undefined;
+    const { runtime } = this.#node;
+    const runner = runtime.runner(partition);
+    return runner?.isServing && !runtime.reach.isCutOff ? runner.machine : undefined;
   }
 
   /** Starts, updates or stops the pusher of a queue or subscription, depending on its partition's leader. */

@@ -1,5 +1,5 @@
 import { backoffMs } from '../backoff.ts';
-import { isCutOff } from './suspicion.ts';
+import { isInMinority } from './suspicion.ts';
 
 /** A controller that is unreachable for this long may be replaced. Each attempt in a row doubles the wait. */
 const patienceMs = 500;
@@ -28,7 +28,7 @@ export class ControllerWatch {
    */
   shouldReplace(controller: string, others: readonly string[], now: number): boolean {
     const lostAt = this.#lost.get(controller);
-    if (lostAt === undefined || isCutOff(others, this.#lost)) return false;
+    if (lostAt === undefined || isInMinority(others, this.#lost)) return false;
     // Without backoff, the halves of a split network would take turns.
     if (now - this.#triedAt > 2 * patienceMsMax) this.#triesInARow = 0;
     const pauseMs = backoffMs(patienceMs, this.#triesInARow, patienceMsMax);

@@ -38,7 +38,7 @@ export function decide(view: ControllerView, now: number): Decision[] {
     if (decision.proposal.record.target !== undefined && versioned.record.target === undefined) moves += 1;
     decisions.push(decision);
   }
-  if (decisions.length === 0) decisions.push(...preferredElections(view, now));
+  if (decisions.length === 0 && !awaitsFirstReports(view, now)) decisions.push(...preferredElections(view, now));
   return decisions;
 }
 
@@ -138,6 +138,11 @@ function raiseMinInSync(view: ControllerView, { partition, versioned, nonce }: P
   if (record.minInSyncWanted >= minInSync) return undefined;
   const raised = { ...record, minInSyncWanted: minInSync, nonce };
   return decisionOf(partition, 'minInSync', { ...versioned, record: raised, alive: [] });
+}
+
+/** Whether a new node or controller has not had its first reports. They may say that a node must not lead. */
+function awaitsFirstReports({ nodes, reports, liveSince, settings }: ControllerView, now: number): boolean {
+  return [...nodes.keys()].some((node) => !reports.has(node) && now - liveSince.get(node)! < settings.logsWithinMs);
 }
 
 /** Proposes moving the leadership of a few partitions back to their preferred replica. */

@@ -1,3 +1,4 @@
+import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { backoffMs } from '../backoff.ts';
 import { isMember, type PartitionRecord } from '../replica/partition-record.ts';
 import type { ControllerView, NodeReport } from './controller-view.ts';
@@ -8,13 +9,14 @@ const longestBackoffMs = 60_000;
 /**
  * Returns the live nodes, marking the ones that a partition's in-sync replicas (members) suspect of failure. A node is
  * suspected when no reporting member reaches it, or when it leads and reports that it cannot commit. Reports of an
- * isolated member are ignored. A wrong suspicion is safe (docs/replication.md, rule 7). A node with a wrong clock or a
- * full disk counts as draining.
+ * isolated member are ignored. A wrong suspicion is safe (docs/replication.md, rule 7). A node with a wrong clock, a
+ * full disk or a broken link counts as draining.
  */
 export function nodesAsSeen(view: ControllerView, partition: number, record: PartitionRecord, now: number): LiveNodes {
-  const reports = isCalm(view, partition, now) ? reportsOfMembers(view, record, now) : [];
+  const maySuspect = isCalm(view, partition, now) && !isDeadlockedPair(view, partition, record, now);
+  const reports = maySuspect ? reportsOfMembers(view, record, now) : [];
   const peersOf = (node: string) => [...view.nodes.keys()].filter((other) => other !== node);
-  const witnesses = reports.filter(([node, { unreachable }]) => !isCutOff(peersOf(node), unreachable));
+  const witnesses = reports.filter(([node, { unreachable }]) => !isInMinority(peersOf(node), unreachable));
   const asSeen = ([node, live]: [string, Omit<LiveNode, 'isSuspected'>]): [string, LiveNode] => {
     const others = witnesses.filter(([from]) => from !== node);
     const isUnreachable = others.length > 0 && others.every(([, { unreachable }]) => unreachable.has(node));
@@ -26,9 +28,22 @@ export function nodesAsSeen(view: ControllerView, partition: number, record: Par
   return new Map([...view.nodes].map(asSeen));
 }
 
-function mustNotLead({ reports, settings }: ControllerView, node: string, now: number): boolean {
-  const report = reports.get(node);
-  return (report?.isClockOff || report?.isFull) === true && now - report!.at <= settings.reportMaxAgeMs;
+function mustNotLead(view: ControllerView, node: string, now: number): boolean {
+  return freshReports(view, now).some(
+    ([from, report]) => report.mustNotLead?.has(node) || (from === node && (report.isClockOff || report.isFull)),
+  );
+}
+
+/**
+ * Whether the only two nodes cannot reach each other, and an election would not help the partition. It helps only a node
+ * that can commit alone, and that has won the catalog: the other node is about to be cut off (rule 42).
+ */
+function isDeadlockedPair(view: ControllerView, partition: number, record: PartitionRecord, now: number): boolean {
+  if (view.nodes.size !== 2) return false;
+  const [lonely] = freshReports(view, now).find(([, { unreachable }]) => unreachable.size > 0) ?? [];
+  if (lonely === undefined) return false;
+  const catalog = view.records.get(catalogPartition)?.record;
+  return record.minInSync > 1 || (partition !== catalogPartition && catalog?.leader !== lonely);
 }
 
 /** Whether a partition's election backoff is over. Without it, the halves of a split network would lead in turns. */
@@ -39,14 +54,16 @@ function isCalm({ leadership, settings }: ControllerView, partition: number, now
 }
 
 function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now: number): [string, NodeReport][] {
-  return [...view.reports].filter(([node, { at }]) => {
-    const live = view.nodes.get(node);
-    if (live === undefined || !isMember(inSync, { node, storageId: live.storageId })) return false;
-    return now - at <= view.settings.reportMaxAgeMs;
-  });
+  const isOfMember = ([node]: [string, NodeReport]) =>
+    isMember(inSync, { node, storageId: view.nodes.get(node)!.storageId });
+  return freshReports(view, now).filter(isOfMember);
+}
+
+function freshReports({ reports, nodes, settings }: ControllerView, now: number): [string, NodeReport][] {
+  return [...reports].filter(([node, { at }]) => nodes.has(node) && now - at <= settings.reportMaxAgeMs);
 }
 
 /** Whether a node reaches less than half of its `peers`, the other nodes. Always false in a cluster of two. */
-export function isCutOff(peers: readonly string[], unreachable: { has(node: string): boolean }): boolean {
+export function isInMinority(peers: readonly string[], unreachable: { has(node: string): boolean }): boolean {
   return peers.length > 1 && peers.filter((peer) => unreachable.has(peer)).length * 2 > peers.length;
 }

@@ -60,6 +60,13 @@ export class Following {
     if (node === this.#leader) this.stop();
   }
 
+  /** Restarts the timeouts while the leader's link is busy. A new handshake would make the leader send everything again. */
+  busy(node: string): void {
+    if (node !== this.#leader || this.#stage === 'detached') return;
+    this.#heardAt = this.#context.now;
+    this.#helloAt = this.#context.now;
+  }
+
   tick(): void {
     const { now, settings } = this.#context;
     if (this.#leader === undefined || this.#stage === 'installing') return;

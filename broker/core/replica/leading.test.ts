@@ -18,6 +18,33 @@ test('a leader reports stalled commits until it can commit again', () => {
   assert.is(rig.machine.leading!.isStuck, false);
 });
 
+test('a stall during an outage of the coordinator is no reason to replace the leader when it is back', () => {
+  const rig = leadingRig();
+  rig.tell({ type: 'coordinator', isReachable: false });
+  rig.tell({ type: 'append', batch: batch(1) });
+  rig.disk();
+  rig.pass(20_000);
+  assert.is(rig.machine.leading!.asksToBeReplaced, false);
+  rig.tell({ type: 'coordinator', isReachable: true });
+  rig.pass(5_000);
+  assert.is(rig.machine.leading!.asksToBeReplaced, false);
+  rig.pass(2_000);
+  assert.is(rig.machine.leading!.asksToBeReplaced, true);
+});
+
+test('a long message on the way to a member is no stall, but one to another node does not hide a stall', () => {
+  for (const [node, isStuck] of Object.entries({ b: false, c: true })) {
+    const rig = leadingRig();
+    rig.tell({ type: 'append', batch: batch(1) });
+    rig.disk();
+    for (let second = 0; second < 20; second++) {
+      rig.pass(1_000);
+      rig.tell({ type: 'busy', node });
+    }
+    assert.is(rig.machine.leading!.isStuck, isStuck);
+  }
+});
+
 test('a follower that has caught up is proposed with its incarnation, and commits wait for it from then on', () => {
   const rig = leadingRig();
   rig.hear('c', helloFrom('c'));

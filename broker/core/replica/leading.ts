@@ -21,6 +21,7 @@ export class Leading {
   /** The last time at which the commit position rose or nothing waited for a commit. */
   #progressAt: number;
   #isCoordinatorReachable = true;
+  #coordinatorBackAt = Number.NEGATIVE_INFINITY;
   #refusedAt = Number.NEGATIVE_INFINITY;
   #proposals = 0;
 
@@ -55,9 +56,18 @@ export class Leading {
     return new Map(told.map(({ node, acked }) => [node, this.#context.log.writeEnd - acked!]));
   }
 
-  /** Whether commits have stalled, so that another member should lead (docs/replication.md, rule 7). */
+  /** Whether commits have stalled. */
   get isStuck(): boolean {
     return this.#context.now - this.#progressAt > this.#context.settings.stuckMs;
+  }
+
+  /**
+   * Whether another member should lead (docs/replication.md, rule 7). A stall during an outage of the coordinator does
+   * not count, because no leader can remove a failed member then.
+   */
+  get asksToBeReplaced(): boolean {
+    const { now, settings } = this.#context;
+    return this.isStuck && this.#isCoordinatorReachable && now - this.#coordinatorBackAt > settings.stuckMs;
   }
 
   /**
@@ -88,6 +98,11 @@ export class Leading {
     if (this.followers.disconnected(node)) this.#changeInSync();
   }
 
+  /** Counts a slow transfer to or from a member as progress. Another leader would have to use the same link. */
+  busy(node: string): void {
+    if (this.#others().some((member) => member.node === node)) this.#progressAt = this.#context.now;
+  }
+
   versionChecked(check: number, isCurrent: boolean): void {
     this.confirms.versionChecked(check, isCurrent);
     if (!isCurrent) this.#context.emit({ type: 'readRecord' });
@@ -110,7 +125,9 @@ export class Leading {
   coordinator(isReachable: boolean): void {
     const isBack = isReachable && !this.#isCoordinatorReachable;
     this.#isCoordinatorReachable = isReachable;
-    if (isBack) this.#context.emit({ type: 'readRecord' });
+    if (!isBack) return;
+    this.#coordinatorBackAt = this.#context.now;
+    this.#context.emit({ type: 'readRecord' });
   }
 
   tick(): void {
@@ -163,12 +180,12 @@ export class Leading {
 
   #changeInSync(): void {
     if (this.view.isProposing || !this.#isCoordinatorReachable) return;
-    const { self, now, settings } = this.#context;
+    const { self, now, settings, mayShrink } = this.#context;
     // A refusal can mean that a node has a new incarnation. Until that is known here, a retry would fail again.
     if (now - this.#refusedAt < settings.heartbeatMs) return;
     const { record } = this.view;
     const joining = this.followers.all.filter((peer) => this.#isInSync(peer));
-    const inSync = nextInSync(record, self, joining, (member) => this.followers.isFailing(member));
+    const inSync = nextInSync(record, self, joining, (member) => mayShrink && this.followers.isFailing(member));
     if (inSync === undefined) return;
     const added = joining.filter((peer) => isMember(inSync, peer) && !isMember(record.inSync, peer));
     const incarnation = record.leaderIncarnation!;

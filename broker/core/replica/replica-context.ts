@@ -24,6 +24,8 @@ export class ReplicaContext {
   log: PartitionLog;
   readonly settings: ReplicaSettings;
   now = 0;
+  /** Whether a leader may remove failed replicas from the in-sync set. */
+  mayShrink = true;
   #effects: ReplicaEffect[] = [];
 
   constructor(self: LocalMember, incarnation: string, log: PartitionLog, settings: ReplicaSettings) {

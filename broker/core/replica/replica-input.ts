@@ -31,6 +31,10 @@ export type ReplicaInput =
   | { readonly type: 'connected'; readonly node: string }
   /** The connection broke. Messages to and from this node may be lost. */
   | { readonly type: 'disconnected'; readonly node: string }
+  /** A long message is slowly passing over the connection to this node. Other messages wait behind it. */
+  | { readonly type: 'busy'; readonly node: string }
+  /** Whether a leader may remove failed replicas from the in-sync set (docs/replication.md, rule 42). */
+  | { readonly type: 'mayShrink'; readonly mayShrink: boolean }
   /** New log entries to store and replicate. Ignored if this replica no longer leads. */
   | { readonly type: 'append'; readonly batch: RowBatch }
   /** The oldest pending write is synced. */

@@ -90,6 +90,13 @@ export class ReplicaMachine {
         this.leading?.disconnected(input.node);
         this.#following.disconnected(input.node);
         return;
+      case 'busy':
+        this.leading?.busy(input.node);
+        this.#following.busy(input.node);
+        return;
+      case 'mayShrink':
+        this.#context.mayShrink = input.mayShrink;
+        return;
       case 'append':
         if (this.leading === undefined || input.batch.leaderEpoch !== this.#context.log.leaderEpoch) return;
         this.#context.emit({ type: 'write', write: this.#context.log.write([input.batch]) });

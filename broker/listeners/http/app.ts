@@ -110,7 +110,7 @@ export function buildApp(options: AppOptions, tls?: SecureContextOptions): Fasti
   const { router, auth, log, version, metrics, now = Date.now, steady = now } = options;
   const app = createFastify(tls, options);
   app.server.maxConnections = limits.connectionsMax;
-  const waiting = new WaitingCalls({ auth, now, budget: router.memory.connections });
+  const waiting = new WaitingCalls({ auth, now, budget: router.memory.connections, contact: router.contact });
   const clock = { now, steady };
   const streams = new EventStreams(clock);
   const edge: HttpEdge = { router, auth, log, metrics, clock, waiting, streams, programs: new RecentPrograms() };

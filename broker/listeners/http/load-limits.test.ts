@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { Budget } from '../../core/memory/budget.ts';
 import type { Router } from '../../router/router.ts';
-import { accessToken, alice, withHttpEdge } from '../../test/rig/with-http-edge.ts';
+import { accessToken, alice, scriptedRouter, withHttpEdge } from '../../test/rig/with-http-edge.ts';
 import { limitUploads } from './request-body.ts';
 import { WaitingCalls } from './waiting-calls.ts';
 
@@ -47,7 +47,8 @@ test('a large body is refused while other uploads fill the limit, and accepted a
 
 test('the number of waiting calls is limited per user', () => {
   const budget = new Budget('connections', 1e9);
-  const waiting = new WaitingCalls({ budget, auth: { onSessionEnd: () => () => {} } as never, now: () => 0 });
+  const { contact } = scriptedRouter();
+  const waiting = new WaitingCalls({ budget, contact, auth: { onSessionEnd: () => () => {} } as never, now: () => 0 });
   const reply = { raw: { once: () => {}, off: () => {} } } as never;
   const begin = (user: string) => waiting.begin(reply, { ...alice, user }, 1_000);
   const calls = Array.from({ length: limits.waitingPerUserMax }, () => begin('alice'));

@@ -24,6 +24,9 @@ export function requestIdOf(given: unknown): string {
  */
 const lingerMs = 250;
 
+/** The routes that a cut-off node still answers: the operator logs in there, and reads its status. */
+const statusRoutes = new Set(['/v1/cluster', '/v1/cluster/events', '/v1/sessions', '/v1/sessions/refresh', '/v1/me']);
+
 /** Adds the common response headers, and ends calls and connections when the listener closes. */
 export function addLifecycle(app: FastifyInstance, waiting: WaitingCalls, afterLinger = () => {}): void {
   app.addHook('onRequest', (request, reply, done) => {
@@ -31,9 +34,9 @@ export function addLifecycle(app: FastifyInstance, waiting: WaitingCalls, afterL
     // Refuse before the body is read.
     if (request.raw.rawHeaders.length > limits.requestHeadersMax * 2) throw new BrokerError('headers_too_large');
     if (request.is404) throw new BrokerError('route_not_found');
-    if (waiting.ended && request.routeOptions.url?.startsWith('/v1/')) {
-      throw new BrokerError('shutting_down', { retryAfterMs: 1000 });
-    }
+    const { url = '' } = request.routeOptions;
+    const isExempt = !waiting.ended && statusRoutes.has(url) && request.method !== 'DELETE';
+    if (url.startsWith('/v1/') && !isExempt) waiting.mustTakeWork();
     done();
   });
   // A keep-alive connection would delay the shutdown until its idle timeout.

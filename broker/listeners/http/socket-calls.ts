@@ -123,7 +123,7 @@ export class SocketCalls {
   #begin(call: OpenCall, frame: Frame): void {
     try {
       if (call.route === '') throw new BrokerError('route_not_found');
-      if (this.#edge.waiting.ended) throw new BrokerError('shutting_down', { retryAfterMs: 1000 });
+      this.#edge.waiting.mustTakeWork();
       const identity = identify(this.#edge.auth, this.#token);
       if (identity instanceof Promise)
         identity.then((known) => this.#run(call, frame, known)).catch((error) => this.#refuse(call, error));

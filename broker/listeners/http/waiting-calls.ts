@@ -4,6 +4,7 @@ import { limits } from '../../../proto/limits.ts';
 import type { Auth, Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Budget } from '../../core/memory/budget.ts';
+import type { Router } from '../../router/router.ts';
 
 /** The reason why a long-poll ended early: an error code, or that the client disconnected. */
 export type PollEndReason = ErrorCode | typeof clientGone;
@@ -24,6 +25,7 @@ interface WaitingCall extends Disposable {
 interface WaitingCallsOptions {
   readonly auth: Auth;
   readonly budget: Budget;
+  readonly contact: Router['contact'];
   /** The current date in ms since 1970, by which tokens expire. */
   readonly now: () => number;
 }
@@ -31,8 +33,8 @@ interface WaitingCallsOptions {
 const keyOf = ({ user, sessionId }: Identity, id: string): string => `${user} ${sessionId} ${id}`;
 
 /**
- * The long-polls of a listener. Each ends early when its client disconnects, its session ends, its access token expires or
- * the listener closes.
+ * The long-polls of a listener. Each ends early when its client disconnects, its session ends, its access token expires,
+ * the node is cut off or the listener closes.
  */
 export class WaitingCalls {
   readonly #options: WaitingCallsOptions;
@@ -47,11 +49,19 @@ export class WaitingCalls {
 
   constructor(options: WaitingCallsOptions) {
     this.#options = options;
+    const unsubscribe = options.contact.onCutOff(() => this.#endOpen());
+    this.closing.addEventListener('abort', unsubscribe);
   }
 
   /** Whether the listener is closing, so that long-polls end at once. */
   get ended(): boolean {
     return this.closing.aborted;
+  }
+
+  /** Throws `shutting_down` if the listener is closing or the node is cut off. */
+  mustTakeWork(): void {
+    if (this.ended) throw new BrokerError('shutting_down', { retryAfterMs: 1000 });
+    this.#options.contact.mustBeInContact();
   }
 
   /** Registers the long-poll of a REST request. It ends when the connection closes. */
@@ -81,7 +91,7 @@ export class WaitingCalls {
     this.#open.add(controller);
     const key = id && keyOf(identity, id);
     if (key) this.#named.set(key, controller);
-    if (this.ended) end('shutting_down');
+    if (this.ended || this.#options.contact.isCutOff) end('shutting_down');
     return {
       signal: controller.signal,
       leave: () => controller.abort(clientGone),
@@ -122,6 +132,10 @@ export class WaitingCalls {
   /** Ends all long-polls at shutdown, and makes later ones end at once. */
   endAll(): void {
     this.#closing.abort();
+    this.#endOpen();
+  }
+
+  #endOpen(): void {
     for (const controller of this.#open) controller.abort('shutting_down' satisfies ErrorCode);
   }
 }

@@ -52,6 +52,8 @@ export class MqttService implements ClientHost, LocalConnections {
     this.live = new LiveDelivery(context);
     this.#problemLines = new Throttle({ now: context.steady }, problemLines);
     context.router.clients.local = this;
+    const unsubscribe = context.router.contact.onCutOff(() => this.#sendClientsAway());
+    this.stopping.addEventListener('abort', unsubscribe);
     this.#timers = [
       // After a pause of the process, timers run before input is read. The check waits for the pings that have arrived.
       setInterval(() => setImmediate((now) => this.#checkTimeouts(now), context.steady()), timeoutCheckMs),
@@ -134,12 +136,19 @@ export class MqttService implements ClientHost, LocalConnections {
     this.live.reader.close();
   }
 
+  /** Disconnects all clients of a cut-off node. They would get nothing here, and have no other reason to try another node. */
+  #sendClientsAway(): void {
+    const cutOff = new MqttError('serverUnavailable', 'The node is cut off from its cluster. Use another node.');
+    for (const connection of this.#connections) connection.close(cutOff);
+  }
+
   async #admit(connection: MqttConnection, connect: Connect): Promise<void> {
     connection.version = connect.version;
     connection.packetBytesMax = connect.properties.maximumPacketSize ?? connection.packetBytesMax;
     // The user name is not logged before the log-in, because people sometimes type their password there.
     connection.label = { client: connect.clientId.slice(0, mqttLimits.clientIdBytesMax) };
     this.#checkConnect(connect);
+    this.context.router.contact.mustBeInContact();
     const login = await logIn(this.context, connection, connect);
     try {
       await login.waitForTurn('connect', () => connection.isAbandoned);

@@ -45,7 +45,7 @@ export function openSqsListener(url: URL, context: NodeContext): Promise<OpenLis
 
 function addRoutes(app: FastifyInstance, context: NodeContext): FastifyInstance {
   const { auth, router, now = Date.now } = context;
-  const waiting = new WaitingCalls({ auth, now, budget: router.memory.connections });
+  const waiting = new WaitingCalls({ auth, now, budget: router.memory.connections, contact: router.contact });
   const exchanges = new WeakMap<FastifyRequest, Exchange>();
   app.server.maxConnections = limits.connectionsMax;
   addLifecycle(app, waiting);
@@ -91,7 +91,7 @@ class Exchange {
   async admit(): Promise<void> {
     const { auth, sqsAnonymousUser, now = Date.now } = this.#context;
     const { raw } = this.#request;
-    if (this.#waiting.ended) throw new BrokerError('shutting_down');
+    this.#waiting.mustTakeWork();
     const signature = readSignature(raw, now());
     if (raw.method !== 'POST') throw new SqsError('InvalidAction', 'Send the request by POST.');
     const key = await this.#holding(() => auth.accessKeys.find(signature.accessKeyId), true);

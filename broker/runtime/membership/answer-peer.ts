@@ -51,6 +51,8 @@ export async function answerPeer(
       return runtime.hooks.takeOver?.(call.connections);
     case 'catalogEnd':
       return runtime.sharedCatalog.confirmedEnd();
+    case 'ping':
+      return undefined;
     case 'obey':
       await runtime.definitions.applyCatalog(ledHere(runtime, call.partition), call.catalogOffset);
       return undefined;

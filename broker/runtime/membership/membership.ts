@@ -31,6 +31,7 @@ import { moveLeader } from './move-leader.ts';
 import { type ClusterDescription, type NodeDescription, nodeReport } from './node-description.ts';
 import { PeerCalls } from './peer-calls.ts';
 import { PeerNotes } from './peer-notes.ts';
+import { Reach } from './reach.ts';
 import { ReplicaOpener } from './replica-opener.ts';
 import { prepareToRunAlone } from './start-alone.ts';
 
@@ -68,10 +69,13 @@ export class Membership {
   readonly calls: PeerCalls;
   readonly peerNotes: PeerNotes;
   readonly replicas: ReplicaOpener;
+  readonly reach: Reach;
   /** The random id of this run of the node. */
   process = '';
   /** Whether the coordinator answers. */
   isReachable = true;
+  /** Whether the session with the coordinator has expired, and no new one has begun. */
+  isSessionOver = false;
   /** This node's date differs from that of most nodes, so it must not lead. */
   isClockOff = false;
   /** Undefined on a single node. */
@@ -104,6 +108,7 @@ export class Membership {
     const isServing = (partition: number) => hosted.runnerOf(partition)?.isServing === true;
     this.calls = new PeerCalls({ name, leaders: this.leaders, network: cluster?.network, after, isServing, answer });
     this.peerNotes = new PeerNotes(this.calls);
+    this.reach = new Reach({ ...options, membership: this });
     this.replicas = new ReplicaOpener({
       ...options,
       leaders: this.leaders,
@@ -246,6 +251,7 @@ export class Membership {
     this.peerNotes.disconnected(node);
     const now = this.#options.clock.steady();
     this.#controller?.disconnected(node, now);
+    this.reach.look();
     this.#options.hosted.tell({ type: 'disconnected', node });
     // Elections wait for reports, so report soon. The short delay lets a peer reconnect first.
     this.#reportedAt = Math.min(this.#reportedAt, now - reportMs + reconnectMs);
@@ -344,7 +350,8 @@ export class Membership {
     if (seat === undefined) return;
     const others = [...this.#nodes.keys()].filter((node) => node !== this.#options.name);
     const unreachable = new Set(others.filter((node) => !this.#connected.has(node)));
-    const health = { at: now, unreachable, isClockOff: this.isClockOff, isFull };
+    const { mustNotLead } = this.reach;
+    const health = { at: now, unreachable, isClockOff: this.isClockOff, isFull, mustNotLead };
     const report = nodeReport(this.#options.hosted, health);
     // A lost report is replaced by the next one.
     this.calls.ask(seat.node, { type: 'report', report }).catch(() => undefined);
@@ -385,7 +392,9 @@ export class Membership {
       this.calls.handOver(handsOver!, partition).then(goOn);
     };
     const settings = options?.controller;
-    this.#controller = new ControllerDriver({ coordinator: this.coordinator, cluster, handOver, settings });
+    // Across one broken link, the two nodes would take the role from each other for ever.
+    const mayReplace = (controller: string) => !this.reach.isCutOff && !this.reach.isHeardByPeer(controller);
+    this.#controller = new ControllerDriver({ coordinator: this.coordinator, cluster, handOver, mayReplace, settings });
     const now = clock.steady();
     this.#controller.registered(this.#incarnation, now);
     this.#controller.hear({ type: 'nodes', nodes: this.#nodes }, now);
@@ -411,6 +420,7 @@ export class Membership {
       }
       case 'session':
         this.isReachable = event.state === 'reachable';
+        this.isSessionOver = event.state === 'expired';
         hosted.tell({ type: 'coordinator', isReachable: event.state === 'reachable' });
         break;
       case 'registered':

@@ -12,6 +12,7 @@ import type { Fold } from '../../core/log/fold.ts';
 import { PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
 import type { PartitionInput } from '../../core/partition/partition-input.ts';
 import { QueuePartition } from '../../core/partition/queue-partition.ts';
+import type { MayShrink } from '../../core/reach/link-watch.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import { RecordingFold } from '../history/partition-history.ts';
@@ -51,6 +52,7 @@ export class HostedPartitions {
   readonly #runners = new Map<number, CatalogRunner | QueueRunner>();
   readonly #tools: RunnerTools;
   readonly #maintenance: Maintenance;
+  #mayShrink: MayShrink = 'all';
 
   constructor({ maintenance, network, rowCacheBytes = rowCacheBytesDefault, ...tools }: HostOptions) {
     this.#tools = {
@@ -91,6 +93,7 @@ export class HostedPartitions {
     const runner = partition === catalogPartition ? this.catalog : this.#newDataRunner(partition);
     this.#runners.set(partition, runner);
     await runner.recover(state, identity);
+    this.#tellMayShrink(runner);
     if (partition === catalogPartition) return;
     this.data.push(runner as QueueRunner);
     this.data.sort((a, b) => a.partition - b.partition);
@@ -98,6 +101,18 @@ export class HostedPartitions {
 
   tell(input: ReplicaInput): void {
     for (const runner of this.all) runner.tellReplica(input);
+  }
+
+  /** Sets the partitions whose leaders may remove failed replicas from the in-sync set. */
+  limitShrinking(mayShrink: MayShrink): void {
+    if (mayShrink === this.#mayShrink) return;
+    this.#mayShrink = mayShrink;
+    for (const runner of this.all) this.#tellMayShrink(runner);
+  }
+
+  #tellMayShrink(runner: CatalogRunner | QueueRunner): void {
+    const mayShrink = this.#mayShrink === 'all' || (this.#mayShrink === 'catalog' && runner === this.catalog);
+    runner.tellReplica({ type: 'mayShrink', mayShrink });
   }
 
   /** Runs `work` while no log is checkpointed or pruned. */

@@ -190,6 +190,13 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     if (leading.isStuck) this.#requests.timeOut(now - replicaSettings.stuckMs);
   }
 
+  /** Ends the requests that wait for other nodes, because this node is cut off. Their entries may still be committed. */
+  giveUpRequests(): void {
+    this.#gathered.passOn();
+    this.#refuseConfirms();
+    this.#requests.timeOut(Number.POSITIVE_INFINITY);
+  }
+
   /** Begins a shutdown: new requests must go to the next leader. */
   refuseMore(): void {
     this.#gathered.passOn();
@@ -221,6 +228,10 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     this.#isClosed = true;
     this.#gathered.forget();
     this.#requests.refuseAll(code);
+    this.#refuseConfirms();
+  }
+
+  #refuseConfirms(): void {
     for (const callback of this.#confirms.values()) callback(false);
     this.#confirms.clear();
   }

@@ -47,7 +47,8 @@ function scripted<T extends object>(methods: Partial<T>): T {
 
 /** Returns a router that throws on any method that the script lacks. */
 export function scriptedRouter(script: RouterScript = {}): Router {
-  const sound = { notReadyReason: () => undefined, warning: () => undefined, memory: new NodeMemory() };
+  const contact = { isCutOff: false, mustBeInContact: () => {}, onCutOff: () => () => {} };
+  const sound = { notReadyReason: () => undefined, warning: () => undefined, contact, memory: new NodeMemory() };
   return scripted<Router>({ ...sound, queues: scripted<GroupCalls>(script), ...script });
 }
 

@@ -34,13 +34,15 @@ export function drawClusterProfile(random: Random): Profile {
       sessionTimeoutMs: random.pick([2_000, 6_000]),
     },
     faultEveryMs: random.pick([400, 1_500, 4_000]),
-    faultLastsMs: 6_000,
+    // The longer faults cut nodes off.
+    faultLastsMs: random.pick([6_000, 6_000, 20_000]),
     faultWeights: {
       crash: swarm(),
       stop: swarm(),
       pause: swarm(),
       'cut one way': swarm(),
       isolate: swarm(),
+      'closed port': rarely(),
       mend: 1,
       'session lost': swarm(),
       'session cut': swarm(),

@@ -1,7 +1,7 @@
 import type { Member } from '../../core/replica/partition-record.ts';
 import type { ModelCoordinator } from '../replication/model-coordinator.ts';
 import type { ModelNetwork } from '../replication/model-network.ts';
-import type { StreamMessage } from './model-peer-network.ts';
+import type { ModelPeerNetwork, StreamMessage } from './model-peer-network.ts';
 import type { Fault, Profile, StoreLoss } from './profile.ts';
 import type { Random } from './random.ts';
 import type { SimulatedNode } from './simulated-node.ts';
@@ -11,6 +11,7 @@ export interface FaultTargets {
   readonly profile: Profile;
   readonly time: VirtualTime;
   readonly streams: ModelNetwork<StreamMessage>;
+  readonly peers: Pick<ModelPeerNetwork, 'closedPorts'>;
   readonly coordinator: ModelCoordinator;
   readonly nodes: ReadonlyMap<string, SimulatedNode>;
   /** Whether every partition has been assigned its replicas. */
@@ -46,6 +47,10 @@ export class FaultInjector {
       case 'isolate':
       case 'mend':
         this.#injectIntoNetwork(kind, node);
+        return true;
+      case 'closed port':
+        this.#world.peers.closedPorts.add(node.name);
+        this.#soon(() => this.#world.peers.closedPorts.delete(node.name));
         return true;
       case 'session lost':
         node.loseSession();

@@ -9,6 +9,7 @@ import {
 import { BrokerError } from '../../core/broker-error.ts';
 import type { PeerMessage } from '../../core/replica/peer-message.ts';
 import type { Vitals } from '../../replication/frame-codec.ts';
+import { peerSettings } from '../../replication/peer-settings.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';
 import type { ModelNetwork } from '../replication/model-network.ts';
 import { copyOf } from '../rig/copy-of.ts';
@@ -54,6 +55,8 @@ export class ModelPeerNetwork {
   readonly #faults: CallFaults;
   readonly #count: (fault: string) => void;
   readonly #sockets = new Map<string, Socket>();
+  /** The nodes that refuse calls, while their replication streams go on. */
+  readonly closedPorts = new Set<string>();
   isHealed = false;
 
   constructor(
@@ -122,17 +125,40 @@ export class ModelPeerNetwork {
       connected: (other) => process.when(() => socket.known.has(other) && end.connected(other)),
       disconnected: (other) => process.when(() => socket.known.has(other) && end.disconnected(other)),
     });
+    this.#missHeartbeats(socket, new Map());
+  }
+
+  /** Ends the stream to each peer that has been silent for a while, and opens it again when the peer is back. */
+  #missHeartbeats(socket: Socket, missed: Map<string, number>): void {
+    const { heartbeatMs, missedHeartbeatsMax } = peerSettings;
+    if (this.#sockets.get(socket.node) !== socket) return;
+    for (const other of new Set([...socket.known, ...missed.keys()])) {
+      if (other === socket.node) continue;
+      const before = missed.get(other) ?? 0;
+      const isHeard = this.#hears(socket, other);
+      missed.set(other, isHeard ? 0 : before + 1);
+      if (isHeard && before > missedHeartbeatsMax) socket.end.connected(other);
+      if (!isHeard && before === missedHeartbeatsMax) socket.end.disconnected(other);
+    }
+    socket.process.plan(heartbeatMs, () => this.#missHeartbeats(socket, missed));
+  }
+
+  /** Whether the heartbeats of `other` arrive. A stream needs both directions, and two nodes that know each other. */
+  #hears({ node, known }: Socket, other: string): boolean {
+    const peer = this.#sockets.get(other);
+    if (peer === undefined || other === node || peer.process.isPaused) return false;
+    return known.has(other) && peer.known.has(node) && this.streams.isReachable(other, node);
   }
 
   /** Returns the peers' current vitals directly. Simulating each heartbeat would cost too many events. */
   #vitalsFor(socket: Socket | undefined): ReadonlyMap<string, PeerVitals> {
     const vitals = new Map<string, PeerVitals>();
     for (const other of socket?.known ?? []) {
-      const peer = this.#sockets.get(other);
-      if (peer === undefined || peer === socket || !this.streams.isReachable(other, socket!.node)) continue;
-      const { clock, machineClock, freeBytes } = peer.say();
+      if (!this.#hears(socket!, other)) continue;
+      const { clock, machineClock, freeBytes, reach } = this.#sockets.get(other)!.say();
       const now = socket!.say().clock;
-      vitals.set(other, { clockLeadMs: clock - now, machineLeadMs: machineClock - now, freeBytes });
+      const heard = { heardAt: socket!.process.now, isCallable: !this.closedPorts.has(other), reach };
+      vitals.set(other, { clockLeadMs: clock - now, machineLeadMs: machineClock - now, freeBytes, ...heard });
     }
     return vitals;
   }
@@ -207,6 +233,7 @@ export class ModelPeerNetwork {
       };
       const gone = () => fail(true);
       const socket = this.#sockets.get(to);
+      if (this.closedPorts.has(to)) return fail(false);
       if (socket === undefined || socket.history() !== history() || !this.streams.isReachable(node, to))
         return fail(false);
       const answer = (settlement: () => void) => {

@@ -17,6 +17,7 @@ export type Fault =
   | 'pause'
   | 'cut one way'
   | 'isolate'
+  | 'closed port'
   | 'mend'
   | 'session lost'
   | 'session cut'

@@ -252,6 +252,7 @@ export class SimulatedNode {
             clock: clock.now(),
             machineClock: clock.machineNow(),
             freeBytes: this.#boot?.runtime.freeBytes,
+            reach: this.#boot?.runtime.reach.told,
           }),
           () => this.#boot?.runtime.membership.admission?.history.id ?? '',
         ),

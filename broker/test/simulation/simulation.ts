@@ -64,7 +64,7 @@ export class Simulation {
   readonly coordinators: ReadonlyMap<string, ModelCoordinator>;
   readonly disaster: Disaster | undefined;
   readonly streams: ModelNetwork<StreamMessage>;
-  readonly #peers: ModelPeerNetwork;
+  readonly peers: ModelPeerNetwork;
   readonly #checker: ClusterChecker;
   readonly #injector: FaultInjector;
   /** Set by scenarios that restore more old disks than the protocol tolerates. */
@@ -105,7 +105,7 @@ export class Simulation {
     ]);
     this.streams = new ModelNetwork(this.time, this.#random.fork(), this.profile.network);
     const count = (fault: string) => this.count(fault);
-    this.#peers = new ModelPeerNetwork(this.streams, this.#random.fork(), this.profile.calls, count);
+    this.peers = new ModelPeerNetwork(this.streams, this.#random.fork(), this.profile.calls, count);
     this.#checker = new ClusterChecker(this.nodes, this.history, report);
     this.#makeNodes(count);
     this.clientCalls = new ClientCalls(this.time, this.profile, { count, trace: (line) => this.note(line) });
@@ -261,9 +261,10 @@ export class Simulation {
     this.note('everything heals');
     this.streams.isHealed = true;
     this.clientCalls.isHealed = true;
-    this.#peers.isHealed = true;
+    this.peers.isHealed = true;
     this.coordinator.isHealed = true;
     this.streams.mendAll();
+    this.peers.closedPorts.clear();
     for (const node of this.nodes.values()) {
       node.disk.freeBytes = Number.POSITIVE_INFINITY;
       node.faults = { ...this.profile.storage, writeMs: 1, readMs: 1, slowRead: 0, failedAppend: 0 };
@@ -329,7 +330,7 @@ export class Simulation {
       time: this.time,
       profile: this.profile,
       coordinators: this.coordinators,
-      network: this.#peers,
+      network: this.peers,
       failed: (node, error) => this.#failed(node, error),
       ends: () => this.#look(),
       started: ({ boots }) => {

@@ -4,6 +4,7 @@ import { type DiskCopy, emptyDisk } from '../simulated-disk.ts';
 import type { SimulatedNode } from '../simulated-node.ts';
 import { Simulation } from '../simulation.ts';
 import { calmCluster } from './calm-cluster.ts';
+import { linkCommands } from './link-commands.ts';
 import { ScenarioClient } from './scenario-client.ts';
 import { scheduleCommands } from './schedule-commands.ts';
 
@@ -35,6 +36,7 @@ export class ClusterScenario implements ScenarioWorld {
     );
     this.rules = [
       ...ofSchedules,
+      ...linkCommands(() => this.#built),
       ...this.#ofCluster(),
       ...this.#ofNodes(),
       ...this.#ofClients(),

@@ -1,0 +1,58 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { CutOffWatch } from './cut-off-watch.ts';
+import type { Surroundings } from './surroundings.ts';
+
+/** The surroundings of n1. With `peerEnd`, it has just heard n2, whose catalog ends there. */
+function around(now: number, peerEnd?: number, more: Partial<Surroundings> = {}): Surroundings {
+  const peer = { heardAt: now, isCallable: true, reach: { catalogEnd: peerEnd ?? 0, heard: ['n1'], uncallable: [] } };
+  const peers = new Map(peerEnd === undefined ? [] : [['n2', peer]]);
+  return { self: 'n1', others: ['n2', 'n3'], peers, catalog: undefined, catalogEnd: 10, isSessionOver: false, ...more };
+}
+
+/** Looks every 100 ms from time 0, when the node was in contact. Returns when it is first cut off. */
+function cutOffAt(at: (now: number) => Surroundings): number | undefined {
+  const watch = new CutOffWatch();
+  watch.look(around(0, 10), 0);
+  for (let now = 100; now < 60_000; now += 100) {
+    watch.look(at(now), now);
+    if (watch.isCutOff(now)) return now;
+  }
+  return undefined;
+}
+
+test('a starting node is cut off until it has as much of the catalog as its peers', () => {
+  const watch = new CutOffWatch();
+  watch.look(around(0, 11), 0);
+  assert.is(watch.isCutOff(0), true);
+  watch.look(around(50, 11, { catalogEnd: 11 }), 50);
+  assert.is(watch.isCutOff(50), false);
+});
+
+test('a node that stays a little behind a busy catalog is never cut off, and one that stands still is', () => {
+  const following = (now: number) => around(now, 20 + now, { catalogEnd: now - 500 });
+  const standing = (now: number) => around(now, 11);
+  assert.is(cutOffAt(following), undefined);
+  assert.is(cutOffAt(standing), 8_100);
+});
+
+test('a node without peers is cut off sooner if its session has ended too', () => {
+  const removed = (now: number) => around(now, undefined, { isSessionOver: true });
+  const withPeer = (now: number) => around(now, 10, { isSessionOver: true });
+  assert.is(cutOffAt(around), 8_100);
+  assert.is(cutOffAt(removed), 2_600);
+  assert.is(cutOffAt(withPeer), undefined);
+});
+
+test('a node that was frozen is cut off at once, and does not believe the heartbeats that waited for it', () => {
+  const watch = new CutOffWatch();
+  watch.look(around(0, 10), 0);
+  assert.is(watch.isCutOff(20_000), true);
+  watch.look(around(20_000, 10), 20_000);
+  watch.look(around(20_100, 10), 20_100);
+  assert.is(watch.isCutOff(20_100), true);
+  watch.look(around(21_000, 10), 21_000);
+  assert.is(watch.isCutOff(21_000), false);
+});
+
+test.run();

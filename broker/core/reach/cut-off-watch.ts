@@ -1,0 +1,97 @@
+import { isHeardByPeer, ownsCatalog, type Surroundings } from './surroundings.ts';
+
+/** A node is cut off when its last proof of contact is older than this. It bounds the age of a permission. */
+export const cutOffMs = 8_000;
+/** The shorter wait of a node that has lost its peers after its session. The cluster has already removed it. */
+const removedMs = 2_500;
+/** A cut-off node ignores proofs for this long. After a freeze, old heartbeats still wait in its sockets. */
+const settleMs = 1_000;
+/** The coordinator is asked for a proof when the last proof is older than this. */
+const askAfterMs = 2_000;
+
+/**
+ * The reason why a node has no proof of contact.
+ * - `noPeer`: it cannot both hear and call any peer.
+ * - `noCatalog`: the catalog's leader is out of reach, and may be committing entries.
+ * - `behind`: a peer has more of the catalog.
+ */
+export type Obstacle = 'noPeer' | 'noCatalog' | 'behind';
+
+/**
+ * Decides whether this node is cut off (docs/replication.md, rule 40). A proof of contact shows that the node's catalog
+ * was current at some time. It comes from the peers' heartbeats, or from the coordinator.
+ */
+export class CutOffWatch {
+  obstacle: Obstacle = 'noPeer';
+  /** The time of the newest proof that came from the peers, or from their absence. */
+  #inContactAt = Number.NEGATIVE_INFINITY;
+  /** The last time at which the coordinator named this node as the catalog's leader. It counts while the node leads. */
+  #ledAt = Number.NEGATIVE_INFINITY;
+  /** The catalog position that peers had at some time. It becomes a proof when this node reaches it. */
+  #target: { readonly at: number; readonly catalogEnd: number } | undefined;
+  /** The time at which the node noticed that it is cut off. A node begins cut off, because its catalog may be old. */
+  #cutAt: number | undefined = Number.NEGATIVE_INFINITY;
+
+  /** Whether the node is cut off. The answer is also right directly after a freeze, before the next `look`. */
+  isCutOff(now: number): boolean {
+    return this.#cutAt !== undefined || now - this.#provenAt > cutOffMs;
+  }
+
+  /** Whether the peers give no proof, so that the coordinator should be asked for one. */
+  needsCoordinator(now: number): boolean {
+    return this.#cutAt !== undefined || now - this.#provenAt > askAfterMs;
+  }
+
+  /** Takes the answer of the coordinator to a question that was asked at `askedAt`. `around` includes that answer. */
+  coordinatorAnswered(around: Surroundings, askedAt: number): void {
+    if (around.others.length === 0) this.#prove(askedAt);
+    if (around.catalog?.leader === around.self) this.#ledAt = askedAt;
+  }
+
+  look(around: Surroundings, now: number): void {
+    if (around.catalog?.leader !== around.self) this.#ledAt = Number.NEGATIVE_INFINITY;
+    const patienceMs = around.isSessionOver && around.peers.size === 0 ? removedMs : cutOffMs;
+    if (now - this.#provenAt > patienceMs) this.#cutAt ??= now;
+    const obstacle = obstacleIn(around);
+    this.obstacle = obstacle ?? 'behind';
+    if (obstacle === undefined) this.#catchUp(around, now);
+    else if (around.others.length === 0 && ownsCatalog(around)) this.#prove(now);
+    if (this.#cutAt === undefined || now - this.#provenAt > removedMs) return;
+    if (this.#provenAt >= this.#cutAt + settleMs) this.#cutAt = undefined;
+  }
+
+  #catchUp({ peers, catalogEnd }: Surroundings, now: number): void {
+    const heard = [...peers.values()];
+    const newest = {
+      at: Math.max(...heard.filter(({ isCallable }) => isCallable).map(({ heardAt }) => heardAt)),
+      catalogEnd: Math.max(...heard.map(({ reach }) => reach?.catalogEnd ?? 0)),
+    };
+    // A busy catalog is always a little ahead at some peer. So a target stays until it is reached, or too old to help.
+    if (this.#target === undefined || now - this.#target.at > cutOffMs) this.#target = newest;
+    if (catalogEnd < this.#target.catalogEnd) return;
+    this.#prove(this.#target.at);
+    this.#target = undefined;
+  }
+
+  #prove(at: number): void {
+    this.#inContactAt = Math.max(this.#inContactAt, at);
+  }
+
+  get #provenAt(): number {
+    return Math.max(this.#inContactAt, this.#ledAt);
+  }
+}
+
+function obstacleIn(around: Surroundings): Obstacle | undefined {
+  if (![...around.peers.values()].some(({ isCallable }) => isCallable)) return 'noPeer';
+  return mayCommitUnheard(around) ? 'noCatalog' : undefined;
+}
+
+/** Whether the catalog's leader has enough replicas to commit entries of which neither this node nor its peers hear. */
+function mayCommitUnheard(around: Surroundings): boolean {
+  const { catalog, others, peers } = around;
+  // An older peer does not say which nodes it hears.
+  if (catalog?.leader === undefined || [...peers.values()].some(({ reach }) => reach === undefined)) return false;
+  const isUnheard = (node: string) => others.includes(node) && !peers.has(node) && !isHeardByPeer(around, node);
+  return isUnheard(catalog.leader) && catalog.replicas.filter(isUnheard).length >= catalog.minInSync;
+}

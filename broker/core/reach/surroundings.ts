@@ -1,0 +1,45 @@
+import type { PartitionRecord } from '../replica/partition-record.ts';
+
+/** The facts about its own reach that a node sends with each heartbeat. */
+export interface PeerReach {
+  /** The offset up to which the node has applied the catalog. */
+  readonly catalogEnd: number;
+  /** The peers whose heartbeats the node gets. */
+  readonly heard: readonly string[];
+  /** The peers that the node hears, but cannot call. */
+  readonly uncallable: readonly string[];
+}
+
+/** A peer whose heartbeats arrive. */
+export interface HeardPeer {
+  /** The time of its last heartbeat, by the monotonic clock. */
+  readonly heardAt: number;
+  /** Whether calls to the peer are answered. They use another connection than the heartbeats. */
+  readonly isCallable: boolean;
+  /** Undefined if the peer runs a release before 0.4.0. */
+  readonly reach: PeerReach | undefined;
+}
+
+/** A node's knowledge of its cluster at one moment. */
+export interface Surroundings {
+  readonly self: string;
+  /** The other registered nodes, as the coordinator last listed them. */
+  readonly others: readonly string[];
+  readonly peers: ReadonlyMap<string, HeardPeer>;
+  /** The last known leader and replicas of the catalog. */
+  readonly catalog: PartitionRecord | undefined;
+  /** The offset up to which this node has applied the catalog. */
+  readonly catalogEnd: number;
+  /** Whether the session with the coordinator has expired, and no new one has begun. */
+  readonly isSessionOver: boolean;
+}
+
+/** Whether one of this node's peers says that it hears `node`. */
+export function isHeardByPeer({ peers }: Surroundings, node: string): boolean {
+  return [...peers.values()].some(({ reach }) => reach?.heard.includes(node));
+}
+
+/** Whether this node is the catalog's only in-sync replica, so that no other node can become its leader. */
+export function ownsCatalog({ self, catalog }: Surroundings): boolean {
+  return catalog?.leader === self && catalog.inSync.length === 1;
+}

@@ -1,0 +1,187 @@
+import { catalogPartition } from '../../../proto/partition-hash.ts';
+import type { Coordinator } from '../../cluster/coordinator.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import { CutOffWatch, cutOffMs } from '../../core/reach/cut-off-watch.ts';
+import { LinkWatch } from '../../core/reach/link-watch.ts';
+import { isHeardByPeer, type PeerReach, type Surroundings } from '../../core/reach/surroundings.ts';
+import type { EventLog } from '../events/event-log.ts';
+import type { HostedPartitions } from '../partition/hosted-partitions.ts';
+import { type After, pause } from '../time/clock.ts';
+import type { NodeBasics } from './enter-cluster.ts';
+import type { Leaders } from './leaders.ts';
+
+/** The shortest time between two requests to the coordinator for a proof of contact. */
+const askMs = 1_000;
+const startLookMs = 10;
+
+interface ReachTools extends Pick<NodeBasics, 'name' | 'clock' | 'cluster'> {
+  readonly membership: {
+    readonly nodes: ReadonlyMap<string, unknown>;
+    readonly leaders: Leaders;
+    readonly coordinator: Coordinator;
+    readonly isReachable: boolean;
+    readonly isSessionOver: boolean;
+  };
+  readonly hosted: HostedPartitions;
+  readonly events: EventLog;
+  readonly after: After;
+}
+
+/** The state "cut off", as listeners see it. */
+export type Contact = Pick<Reach, 'isCutOff' | 'mustBeInContact' | 'onCutOff'>;
+
+/**
+ * This node's contact with its cluster: whether it is cut off, and which of its links are broken (docs/replication.md,
+ * rules 40 to 42). A single node is never cut off.
+ */
+export class Reach {
+  readonly #tools: ReachTools;
+  readonly #links = new LinkWatch();
+  readonly #watch = new CutOffWatch();
+  readonly #listeners = new Set<() => void>();
+  #stage: 'idle' | 'starting' | 'watching' = 'idle';
+  /** The peers that were heard at the last `look`. */
+  #peers: Surroundings['peers'] = new Map();
+  #askedAt = Number.NEGATIVE_INFINITY;
+  /** When the current cut was reported. */
+  #cutAt: number | undefined;
+  #reportedLinks: readonly string[] = [];
+
+  constructor(tools: ReachTools) {
+    this.#tools = tools;
+  }
+
+  get isCutOff(): boolean {
+    return this.#stage === 'watching' && this.#watch.isCutOff(this.#tools.clock.steady());
+  }
+
+  /** The reason why the node refuses work, or undefined unless it is cut off. */
+  get reason(): string | undefined {
+    return this.isCutOff ? `the node is cut off: ${this.#cause}` : undefined;
+  }
+
+  /** The facts for this node's next heartbeat. */
+  get told(): PeerReach {
+    const heard = [...this.#peers.keys()];
+    const uncallable = heard.filter((node) => !this.#peers.get(node)!.isCallable);
+    return { catalogEnd: this.#tools.hosted.catalog.log.highWatermark, heard, uncallable };
+  }
+
+  /** The nodes that the controller should not let lead, as far as this node knows. */
+  get mustNotLead(): ReadonlySet<string> {
+    const { mustNotLead } = this.#links;
+    return this.isCutOff ? new Set([...mustNotLead, this.#tools.name]) : mustNotLead;
+  }
+
+  /** The peers that are known to run, and that this node cannot reach. */
+  get brokenLinks(): readonly string[] {
+    return this.#links.broken;
+  }
+
+  /** The registered peers that this node cannot hear or cannot call. They may also be down. */
+  unreachable(): string[] {
+    const { others, peers } = this.#around;
+    return others.filter((node) => !peers.get(node)?.isCallable).sort();
+  }
+
+  /** Whether one of this node's peers hears `node`, which is therefore running. */
+  isHeardByPeer(node: string): boolean {
+    return isHeardByPeer(this.#around, node);
+  }
+
+  /** Throws if the node is cut off. The code is `shutting_down`, because all released SDKs then try another node. */
+  mustBeInContact(): void {
+    if (!this.isCutOff) return;
+    const detail = `Node ${this.#tools.name} is cut off: ${this.#cause}. Use another node.`;
+    throw new BrokerError('shutting_down', { detail, retryAfterMs: 1_000 });
+  }
+
+  /** Calls back each time that the node becomes cut off. Returns a function that unsubscribes. */
+  onCutOff(callback: () => void): () => void {
+    this.#listeners.add(callback);
+    return () => this.#listeners.delete(callback);
+  }
+
+  /** Waits until a starting node has caught up with its peers' catalog. If that takes long, the node starts cut off. */
+  async start(isStarting: () => boolean): Promise<void> {
+    const { cluster, clock, after } = this.#tools;
+    if (cluster === undefined) return;
+    this.#stage = 'starting';
+    const deadline = clock.steady() + cutOffMs;
+    for (this.look(); this.#watch.isCutOff(clock.steady()); this.look()) {
+      if (!isStarting() || clock.steady() > deadline) break;
+      await pause(after, startLookMs);
+    }
+    this.#stage = 'watching';
+  }
+
+  /** Judges the node's contact anew. Call it at each tick, and before replicas learn of a lost peer. */
+  look(): void {
+    const { cluster, clock, hosted } = this.#tools;
+    if (cluster === undefined) return;
+    const now = clock.steady();
+    this.#peers = cluster.network.vitals;
+    const around = this.#around;
+    this.#links.look(around, now);
+    hosted.limitShrinking(this.#links.mayShrink);
+    if (this.#stage === 'idle') return;
+    this.#watch.look(around, now);
+    if (this.#watch.needsCoordinator(now)) this.#askCoordinator(now);
+    if (this.#stage === 'starting') return;
+    this.#reportLinks();
+    this.#reportCut(now);
+  }
+
+  get #around(): Surroundings {
+    const { name, membership, hosted } = this.#tools;
+    return {
+      self: name,
+      others: [...membership.nodes.keys()].filter((node) => node !== name),
+      peers: this.#peers,
+      catalog: membership.leaders.record(catalogPartition)?.record,
+      catalogEnd: hosted.catalog.log.highWatermark,
+      isSessionOver: membership.isSessionOver,
+    };
+  }
+
+  get #cause(): string {
+    const { isReachable } = this.#tools.membership;
+    const lost = [...this.unreachable(), ...(isReachable ? [] : ['ZooKeeper'])];
+    const cut = lost.length === 0 ? [] : [`it cannot reach ${new Intl.ListFormat('en').format(lost)}`];
+    const isOutdated = this.#watch.obstacle !== 'noPeer' || cut.length === 0;
+    return [...cut, ...(isOutdated ? ['its copy of the catalog may be out of date'] : [])].join(', and ');
+  }
+
+  #askCoordinator(now: number): void {
+    const { coordinator, leaders, isReachable } = this.#tools.membership;
+    if (!isReachable || now - this.#askedAt < askMs) return;
+    this.#askedAt = now;
+    coordinator.read(catalogPartition, true, (versioned) => {
+      if (versioned !== undefined) leaders.heard(catalogPartition, versioned);
+      this.#watch.coordinatorAnswered(this.#around, now);
+    });
+  }
+
+  #reportLinks(): void {
+    const { events } = this.#tools;
+    const { broken } = this.#links;
+    for (const peer of broken) if (!this.#reportedLinks.includes(peer)) events.note('link_broken', { peer });
+    const mended = this.#reportedLinks.filter((peer) => !broken.includes(peer));
+    for (const peer of mended) if (this.#peers.get(peer)?.isCallable) events.note('link_works', { peer });
+    this.#reportedLinks = broken;
+  }
+
+  #reportCut(now: number): void {
+    const { events, hosted } = this.#tools;
+    if (this.#watch.isCutOff(now) === (this.#cutAt !== undefined)) return;
+    if (this.#cutAt !== undefined) {
+      events.note('cut_off_ended', { seconds: Math.round((now - this.#cutAt) / 1_000) });
+      this.#cutAt = undefined;
+      return;
+    }
+    this.#cutAt = now;
+    events.note('cut_off', { reason: this.#cause });
+    for (const listener of [...this.#listeners]) listener();
+    for (const runner of hosted.all) runner.giveUpRequests();
+  }
+}

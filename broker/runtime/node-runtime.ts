@@ -179,7 +179,8 @@ export class NodeRuntime {
 
   get description(): NodeDescription {
     const featureLevel = this.featureLevel.offered;
-    return describeNode(this.#hosted, { ...this.#options.about(), freeBytes: this.freeBytes, featureLevel });
+    const reach = { isCutOff: this.reach.isCutOff, unreachable: this.reach.unreachable() };
+    return describeNode(this.#hosted, { ...this.#options.about(), ...reach, freeBytes: this.freeBytes, featureLevel });
   }
 
   get figures() {

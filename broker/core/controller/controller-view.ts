@@ -28,6 +28,8 @@ export const controllerSettings = {
   suspicionBackoffMs: 500,
   /** A node's report of trouble is ignored when it is older than this. */
   reportMaxAgeMs: 2_000,
+  /** A report that a node must not lead counts for this long. A slow node would otherwise lead between its reports. */
+  mustNotLeadMs: 10_000,
   /** After a node or the controller starts, elections wait this long for replicas to report their log end offsets. */
   logsWithinMs: 5_000,
 };

@@ -29,7 +29,7 @@ export function nodesAsSeen(view: ControllerView, partition: number, record: Par
 }
 
 function mustNotLead(view: ControllerView, node: string, now: number): boolean {
-  return freshReports(view, now).some(
+  return freshReports(view, now, view.settings.mustNotLeadMs).some(
     ([from, report]) => report.mustNotLead?.has(node) || (from === node && (report.isClockOff || report.isFull)),
   );
 }
@@ -59,8 +59,8 @@ function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now
   return freshReports(view, now).filter(isOfMember);
 }
 
-function freshReports({ reports, nodes, settings }: ControllerView, now: number): [string, NodeReport][] {
-  return [...reports].filter(([node, { at }]) => nodes.has(node) && now - at <= settings.reportMaxAgeMs);
+function freshReports(view: ControllerView, now: number, ageMs = view.settings.reportMaxAgeMs): [string, NodeReport][] {
+  return [...view.reports].filter(([node, { at }]) => view.nodes.has(node) && now - at <= ageMs);
 }
 
 /** Whether a node reaches less than half of its `peers`, the other nodes. Always false in a cluster of two. */

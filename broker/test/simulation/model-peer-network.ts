@@ -125,7 +125,8 @@ export class ModelPeerNetwork {
       connected: (other) => process.when(() => socket.known.has(other) && end.connected(other)),
       disconnected: (other) => process.when(() => socket.known.has(other) && end.disconnected(other)),
     });
-    this.#missHeartbeats(socket, new Map());
+    // Only whole nodes need heartbeats. A test of the network alone runs until no event is left.
+    if (socket.say().reach !== undefined) this.#missHeartbeats(socket, new Map());
   }
 
   /** Ends the stream to each peer that has been silent for a while, and opens it again when the peer is back. */

@@ -145,7 +145,7 @@ test('with one copy in sync, a node without a peer strands no partition, even if
     meanwhile carol sends 1 to orders through n1
     cut n1 from n2 n3
     within 5 s leading is n2 n3
-    within 5 s ready is n2 n3`;
+    within 8 s ready is n2 n3`;
   await run(commands, { minInSync: 1 });
 });
 

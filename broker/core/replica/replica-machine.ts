@@ -121,15 +121,19 @@ export class ReplicaMachine {
         else this.#context.emit({ type: 'confirmed', id: input.id, isLeader: false });
         return;
       case 'tick':
-        this.#retryEpoch();
-        if (this.leading !== undefined) {
-          this.leading.tick();
-          return;
-        }
-        this.#following.tick();
-        this.#resign();
+        this.#tick();
         return;
     }
+  }
+
+  #tick(): void {
+    this.#retryEpoch();
+    if (this.leading !== undefined) {
+      this.leading.tick();
+      return;
+    }
+    this.#following.tick();
+    this.#resign();
   }
 
   #record(versioned: VersionedRecord, isCurrent: boolean): void {

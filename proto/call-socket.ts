@@ -3,10 +3,6 @@
 
 export const callSocket = {
   path: '/v1/socket',
-  /** The protocol of release 0.2.0. Each message is a line of JSON, followed by the body that the REST call has. */
-  protocol: 'chasqui.calls.1',
-  /** The response header with which a node offers `protocol`. Its value is that name. */
-  offerHeader: 'chasqui-socket',
   /** The protocol of call-frames.ts. */
   framesProtocol: 'chasqui.calls.2',
   /** The response header that lists all protocols of a node, between commas. Nodes before 0.3.0 do not send it. */
@@ -20,9 +16,6 @@ export const callSocket = {
   /** How often a client writes a pong to keep an idle socket open. A node closes a socket on which it reads nothing. */
   keepAliveMs: 20_000,
 } as const;
-
-/** Matches the paths that the socket carries: a proxy's base path, the node's path, and that path's variable parts. */
-export const socketPaths = /^(.*?)(\/v1\/(?:messages|(queues|subscriptions)\/([^/?]+)\/(receive|settle)))$/;
 
 export const opcodes = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 };
 

@@ -3,36 +3,16 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WebSocket } from 'ws';
+import { frameKinds } from '../../../proto/call-frames.ts';
 import { callSocket } from '../../../proto/call-socket.ts';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import { rejection } from '../../../tui/client/test/rejection.ts';
 import { withNodeAndClient } from '../../../tui/client/test/with-node.ts';
+import { messageOf, openSocket } from '../../test/rig/open-socket.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type TestNode, withNode } from '../../test/rig/with-node.ts';
 
-type Answer = { status: number; body: ReturnType<typeof JSON.parse> };
-
 const headersOf = (token: string) => ({ authorization: `Bearer ${token}`, 'content-type': 'application/json' });
-const socketUrl = (address: string) => address.replace('http', 'ws') + callSocket.path;
-
-/** A socket with a client that is not the SDK. */
-async function openSocket({ address, token }: Pick<TestNode, 'address' | 'token'>) {
-  const socket = new WebSocket(socketUrl(address), callSocket.protocol, { headers: headersOf(token) });
-  await once(socket, 'open');
-  const answers = new Map<number, (answer: Answer) => void>();
-  socket.on('message', (message) => {
-    const [head, body] = String(message).split('\n');
-    const [id, status] = JSON.parse(head!);
-    answers.get(id)?.({ status, body: body && JSON.parse(body) });
-  });
-  const call = (path: string, body: string, own = token) =>
-    new Promise<Answer>((resolve) => {
-      socket.send(`${JSON.stringify([answers.size + 1, path, headersOf(own)])}\n${body}`);
-      answers.set(answers.size + 1, resolve);
-    });
-  return { socket, call, cancelLast: () => socket.send(`[${answers.size}]\n`) };
-}
 
 function withQueue(body: (node: TestNode, client: Chasqui) => Promise<void>): Promise<void> {
   return withNode({ store: 'memory:' }, async (node) => {
@@ -62,7 +42,8 @@ const waiting = (client: Chasqui) =>
     .queue('q')
     .consumers()
     .then((all) => all.length);
-const receive = '/v1/queues/q/receive';
+const queue = { queue: 'q' };
+const longPoll = '{"waitMs":60000}';
 
 test('a busy client moves to the socket, unless it is told to stay with REST', () =>
   withQueue(async ({ address, token }, plain) => {
@@ -77,63 +58,40 @@ test('a busy client moves to the socket, unless it is told to stay with REST', (
     assert.match((await rejection(connect({ nodes: address, transport: 'ws' as never }))).message, "'auto' or 'rest'");
   }));
 
-test('a wrong call gets the same error on the socket as by REST', () =>
+test('a wrong name is refused on the socket', () =>
   withQueue(async (node) => {
-    await using admin = await connect({ nodes: node.address, token: node.adminToken });
-    await admin.queues.create({ name: 'secret', private: true });
     const { call } = await openSocket(node);
-    const cases = [
-      [receive, '{"max":0,"wait":1}'],
-      [receive, '{'],
-      [receive, 'null'],
-      [receive, '{}', 'no-token'],
-      ['/v1/queues/none/receive', ''],
-      ['/v1/queues/no%20name/receive', '{}'],
-      ['/v1/queues/secret/receive', '{}'],
-      ['/v1/subscriptions/q/settle', '{"ack":["x"]}'],
-      ['/v1/queues/q/settle', '{"ack":[1]}'],
-      ['/v1/queues/q/settle', '{"ack":["stale"]}'],
-      ['/v1/messages', '{"messages":[{"queue":"secret","payload":1}]}'],
-      ['/v1/messages', '{"messages":[{"queue":"q"}]}'],
-      ['/v1/other', '{}'],
-    ] as const;
-    for (const [path, body, token = node.token] of cases) {
-      const rest = await fetch(node.address + path, { method: 'POST', headers: headersOf(token), body });
-      const { status, body: answer } = await call(path, body, token);
-      assert.equal(
-        [status, { ...answer, requestId: 0 }],
-        [rest.status, { ...JSON.parse(await rest.text()), requestId: 0 }],
-        `${path} ${body}`,
-      );
-    }
+    assert.is((await call('receive', { queue: 'no name' }, '{}')).status, 400);
   }));
 
 test('a revoked token ends its waiting receive on the socket, and can neither send nor open another socket', () =>
   withQueue(async ({ address }, owner) => {
     const { id, token } = await owner.tokens.create({ name: 'app', pattern: 'q', rights: ['publish', 'consume'] });
     const { call } = await openSocket({ address, token });
-    const poll = call(receive, '{"waitMs":60000}');
+    const poll = call('receiveJson', queue, longPoll);
     await waitUntil('it waits', async () => (await waiting(owner)) === 1);
     await owner.tokens.remove(id);
-    assert.equal((await poll).body.messages ?? [], []);
-    assert.is((await call('/v1/messages', '{"messages":[{"queue":"q","payload":1}]}')).body.code, 'invalid_token');
+    assert.equal(JSON.parse(String((await poll).body)).messages ?? [], []);
+    const { body } = await call('sendJson', {}, '{"messages":[{"queue":"q","payload":1}]}');
+    assert.is(JSON.parse(String(body)).code, 'invalid_token');
     assert.match(String(await openSocket({ address, token }).catch(String)), '401');
   }));
 
 test('a cancellation that crosses the answer gives the messages back without an attempt', () =>
   withQueue(async (node, client) => {
     const { call, cancelLast } = await openSocket(node);
+    const receive = async (body: string) => JSON.parse(String((await call('receiveJson', queue, body)).body)).messages;
     await client.queue('q').send({ payload: 1 });
-    assert.is((await call(receive, '{"leaseMs":3600000}')).body.messages.length, 1);
+    assert.is((await receive('{"leaseMs":3600000}')).length, 1);
     cancelLast();
-    assert.is((await call(receive, '{"waitMs":60000}')).body.messages[0].attempt, 1);
+    assert.is((await receive(longPoll))[0].attempt, 1);
   }));
 
 test('a waiting receive ends when it is cancelled or its socket closes', () =>
   withQueue(async (node, client) => {
     const { socket, call, cancelLast } = await openSocket(node);
     for (const end of [cancelLast, () => socket.terminate()]) {
-      void call(receive, '{"waitMs":60000}');
+      void call('receive', queue, longPoll);
       await waitUntil('it waits', async () => (await waiting(client)) === 1);
       end();
       await waitUntil('it has gone', async () => (await waiting(client)) === 0);
@@ -142,9 +100,14 @@ test('a waiting receive ends when it is cancelled or its socket closes', () =>
 
 test('a socket is closed for a malformed or oversized message, a repeated id, and too many open calls', () =>
   withQueue(async (node) => {
-    const poll = (id: number) => `${JSON.stringify([id, receive, headersOf(node.token)])}\n{"waitMs":60000}`;
+    const poll = (id: number, body = longPoll) => messageOf(frameKinds.receive, id, JSON.stringify(queue), body);
     const many = Array.from({ length: callSocket.openCallsMax + 1 }, (_, at) => poll(at + 1));
-    const malformed = ['', '{}\n', '[0]\n', '[1,2]\n', '[1,"/",null]\n', '[1,"/",{"a":1}]\n', poll(1).padEnd(70_000)];
+    const malformed = [
+      Buffer.alloc(0),
+      poll(0),
+      messageOf(frameKinds.receive, 1, '{'),
+      poll(1, longPoll.padEnd(70_000)),
+    ];
     for (const messages of [...malformed.map((one) => [one]), [poll(1), poll(1)], many]) {
       const { socket } = await openSocket(node);
       for (const message of messages) socket.send(message);
@@ -152,31 +115,11 @@ test('a socket is closed for a malformed or oversized message, a repeated id, an
     }
   }));
 
-test('a large answer comes in parts only after a greeting', () =>
-  withQueue(async (node, client) => {
-    const { socket, call } = await openSocket(node);
-    const payload = 'x'.repeat(40_000);
-    await client.queue('q').send([{ payload }, { payload }]);
-    assert.is((await call(receive, '{}')).body.messages[0].payload, payload);
-    assert.equal(await call(callSocket.path, '"hello"'), { status: 200, body: 'hello' });
-    const parts: string[][] = [];
-    socket.removeAllListeners('message').on('message', (message) => parts.push(String(message).split('\n')));
-    void call(receive, '{}');
-    await waitUntil('three parts have come', () => parts.length === 3);
-    assert.equal(
-      parts.map(([head]) => head),
-      ['[3,100]', '[3,100]', '[3,200]'],
-    );
-    assert.is(JSON.parse(parts.map(([, part]) => part).join('')).messages[0].payload, payload);
-  }));
-
 test('the socket chooses among several subprotocols, answers a ping, and sends a close frame at a stop', async () => {
   let closed: Promise<unknown[]> | undefined;
-  await withNode({ store: 'memory:' }, async ({ address, token }) => {
-    const offers = ['chasqui.calls.9', callSocket.protocol];
-    const socket = new WebSocket(socketUrl(address), offers, { headers: headersOf(token) });
-    await once(socket, 'open');
-    assert.is(socket.protocol, callSocket.protocol);
+  await withNode({ store: 'memory:' }, async (node) => {
+    const { socket } = await openSocket(node);
+    assert.is(socket.protocol, callSocket.framesProtocol);
     socket.ping('hi');
     assert.is(String((await once(socket, 'pong'))[0]), 'hi');
     closed = once(socket, 'close');

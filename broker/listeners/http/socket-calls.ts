@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import { BusyMap } from '../../../proto/busy-map.ts';
-import { type Frame, type FrameHead, frameKinds } from '../../../proto/call-frames.ts';
+import { decodeFrame, encodeFrame, type Frame, type FrameHead, frameKinds } from '../../../proto/call-frames.ts';
 import { callSocket, FrameError } from '../../../proto/call-socket.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -14,7 +14,6 @@ import { readPackedBatch } from './packed-body.ts';
 import { readAny, readBody, readMessages, type Validate } from './request-body.ts';
 import { bearerToken, type HttpEdge, identify, requestIdOf } from './request-handling.ts';
 import { SendHeaders } from './routes/send.ts';
-import type { SocketProtocol } from './socket-protocols.ts';
 import { holdAnswer } from './unsent-answers.ts';
 import { WebSocketEnd } from './web-socket.ts';
 
@@ -50,7 +49,6 @@ interface OpenCall {
 interface SocketOptions {
   readonly edge: HttpEdge;
   readonly schemas: CallSchemas;
-  readonly protocol: SocketProtocol;
   /** How long the socket may be unused or stalled. */
   readonly idleMs: number;
 }
@@ -60,7 +58,6 @@ export class SocketCalls {
   readonly #webSocket: WebSocketEnd;
   readonly #edge: HttpEdge;
   readonly #schemas: CallSchemas;
-  readonly #protocol: SocketProtocol;
   readonly #open = new BusyMap<number, OpenCall>();
   /** The latest answered calls that leased messages. A cancellation may have crossed the answer. */
   readonly #cancellable = new Map<number, OpenCall>();
@@ -70,14 +67,13 @@ export class SocketCalls {
   #token: string | undefined;
   #isClosing = false;
 
-  constructor(upgrade: FastifyRequest, { edge, schemas, protocol, idleMs }: SocketOptions) {
+  constructor(upgrade: FastifyRequest, { edge, schemas, idleMs }: SocketOptions) {
     const { socket, headers } = upgrade;
     this.#edge = edge;
     this.#schemas = schemas;
-    this.#protocol = protocol;
     this.#token = bearerToken(headers.authorization!);
     this.#usage = edge.programs.keep(upgrade, socket);
-    const onMessage = (message: Buffer) => protocol.read(message, this.#take);
+    const onMessage = (message: Buffer) => this.#take(decodeFrame(message));
     this.#webSocket = new WebSocketEnd(socket, { idleMs, onMessage, isAwaited: () => this.#open.size > 0 });
     socket.once('close', () => {
       for (const call of this.#open.values()) call.receive?.onLeave?.();
@@ -86,7 +82,7 @@ export class SocketCalls {
 
   /** Asks the client to make its next calls elsewhere. */
   retire(): void {
-    this.#webSocket.write(this.#protocol.encode(frameKinds.retire, 0, 0, ''));
+    this.#webSocket.write(encodeFrame('node', frameKinds.retire, 0));
   }
 
   /** Closes the socket as soon as its open calls are answered. */
@@ -178,19 +174,18 @@ export class SocketCalls {
     this.#answer(call, { status: problem.status, body: problem });
   }
 
-  /** Writes an answer, in parts if it is large and the client reads them. */
+  /** Writes an answer, in parts if it is large. */
   #answer(call: OpenCall, { status, body }: CallResult): void {
     const { partBytes } = callSocket;
-    const protocol = this.#protocol;
     let rest = Buffer.isBuffer(body) ? body : Buffer.from(JSON.stringify(body));
     const unsent = holdAnswer(this.#edge.router.memory.answers, call.receive?.identity.user ?? '', rest.length, false);
     if (call.receive?.onLeave) this.#acks.delivered();
     if (this.#open.size > 1 || rest.length > partBytes) this.#webSocket.gatherWrites();
-    for (; protocol.readsParts && rest.length > partBytes; rest = rest.subarray(partBytes))
-      this.#webSocket.write(protocol.encode(frameKinds.part, call.id, 0, rest.subarray(0, partBytes)));
+    for (; rest.length > partBytes; rest = rest.subarray(partBytes))
+      this.#webSocket.write(encodeFrame('node', frameKinds.part, call.id, '', rest.subarray(0, partBytes)));
     // Other refusals have the request's id in their body.
-    const requestId = status === 207 ? requestIdOf(call.requestId) : undefined;
-    const frame = protocol.encode(frameKinds.answer, call.id, status, rest, requestId);
+    const head = status === 207 ? JSON.stringify({ requestId: requestIdOf(call.requestId) }) : '';
+    const frame = encodeFrame('node', frameKinds.answer, call.id, head, rest, status);
     this.#webSocket.write(frame, (error) => {
       unsent?.[Symbol.dispose]();
       this.#end(call, status, error);

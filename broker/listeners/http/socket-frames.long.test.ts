@@ -3,53 +3,16 @@ import { request } from 'node:http';
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { WebSocket } from 'ws';
-import { decodeFrame, encodeFrame, type FrameHead, frameKinds, unpackDeliveries } from '../../../proto/call-frames.ts';
-import { callSocket, MessageReader } from '../../../proto/call-socket.ts';
+import { type FrameHead, frameKinds, unpackDeliveries } from '../../../proto/call-frames.ts';
+import { callSocket } from '../../../proto/call-socket.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
 import { packedBatchType } from '../../../proto/packed-batch.ts';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
+import { type Body, messageOf, openSocket } from '../../test/rig/open-socket.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type TestNode, withNode } from '../../test/rig/with-node.ts';
 
 type Kind = 'send' | 'sendJson' | 'receive' | 'settle';
-type Body = string | Buffer;
-type Answer = { status: number; head: FrameHead; body: Buffer; parts: number };
-
-/** A message without its WebSocket header. */
-function messageOf(kind: number, id: number, head = '', body: Body = ''): Buffer {
-  let message: Buffer | undefined;
-  new MessageReader('node', 1e6, (_, payload) => (message = payload)).read(encodeFrame('node', kind, id, head, body));
-  return message!;
-}
-
-/** A socket whose WebSocket framing is that of a library, not the SDK's. */
-async function openSocket({ address, token }: Pick<TestNode, 'address' | 'token'>) {
-  const offers = [callSocket.protocol, callSocket.framesProtocol];
-  const headers = { authorization: `Bearer ${token}` };
-  const socket = new WebSocket(address.replace('http', 'ws') + callSocket.path, offers, { headers });
-  await once(socket, 'open');
-  const waiting = new Map<number, (answer: Answer) => void>();
-  const parts: Buffer[] = [];
-  socket.on('message', (message: Buffer) => {
-    const { kind, id, status, head, body } = decodeFrame(message);
-    const count = parts.push(body);
-    if (kind === frameKinds.part) return;
-    const whole = Buffer.concat(parts.splice(0));
-    waiting.get(id)?.({ status, head, body: whole, parts: count });
-  });
-  const call = (kind: keyof typeof frameKinds, head: FrameHead, body: Body = '') =>
-    new Promise<Answer>((resolve) => {
-      socket.send(messageOf(frameKinds[kind], waiting.size + 1, JSON.stringify(head), body));
-      waiting.set(waiting.size + 1, resolve);
-    });
-  return {
-    socket,
-    call,
-    cancelLast: () => socket.send(messageOf(frameKinds.cancel, waiting.size)),
-    useToken: (next: string) => socket.send(messageOf(frameKinds.token, 0, '', next)),
-  };
-}
 
 function withQueue(body: (node: TestNode, client: Chasqui) => Promise<void>): Promise<void> {
   return withNode({ store: 'memory:' }, async (node) => {
@@ -253,15 +216,14 @@ test('each call is checked with the latest token, and its revocation ends a wait
     assert.is(await statusAt('q'), 200);
   }));
 
-test('a node offers both protocols, refuses a wrong handshake, and answers a close frame', () =>
+test('a node offers its protocol, refuses a wrong handshake, and answers a close frame', () =>
   withQueue(async (node) => {
     const authorization = `Bearer ${node.token}`;
     const { headers } = await fetch(`${node.address}/v1/queues/q/receive`, {
       method: 'POST',
       headers: { authorization },
     });
-    assert.is(headers.get('chasqui-socket'), 'chasqui.calls.1');
-    assert.is(headers.get('chasqui-socket-protocols'), 'chasqui.calls.2, chasqui.calls.1');
+    assert.is(headers.get('chasqui-socket-protocols'), 'chasqui.calls.2');
     const upgrade = { connection: 'upgrade', upgrade: 'websocket', 'sec-websocket-protocol': 'chasqui.calls.2' };
     const asked = request(node.address + callSocket.path, { headers: { authorization, ...upgrade }, agent: false });
     const [refusal] = await once(asked.end(), 'response');

@@ -1,27 +1,23 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { callSocket, socketPaths } from '../../../proto/call-socket.ts';
+import { callSocket } from '../../../proto/call-socket.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { addRoute, type HttpEdge, type RestRoute } from './request-handling.ts';
 import { type CallSchemas, compileSchemas, SocketCalls } from './socket-calls.ts';
-import { socketProtocols } from './socket-protocols.ts';
 import { acceptWebSocket } from './web-socket.ts';
 
 /** The heap that an open socket takes, roughly. */
 const socketBytes = 24_000;
 
-const protocolNames = [...socketProtocols.keys()];
-const offer = { [callSocket.offerHeader]: callSocket.protocol, [callSocket.protocolsHeader]: protocolNames.join(', ') };
+/** Matches the routes whose calls the socket carries. */
+const socketPaths = /^\/v1\/(messages|(queues|subscriptions)\/:name\/(receive|settle))$/;
+const offer = { [callSocket.protocolsHeader]: callSocket.framesProtocol };
 
-/** The newest protocol that both the node and the client of an upgrade request know. */
-function protocolOf({ headers }: IncomingMessage): string | undefined {
-  const asked = (headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim());
-  return protocolNames.find((name) => asked.includes(name));
+function asksForSocket({ url, headers }: IncomingMessage): boolean {
+  const asked = (headers['sec-websocket-protocol'] ?? '').split(',');
+  return url === callSocket.path && asked.some((name) => name.trim() === callSocket.framesProtocol);
 }
-
-const asksForSocket = (request: IncomingMessage): boolean =>
-  request.url === callSocket.path && protocolOf(request) !== undefined;
 
 /** Offers the SDK a WebSocket for its frequent calls, and keeps the open sockets of a listener. */
 export class CallSockets {
@@ -81,17 +77,15 @@ export class CallSockets {
     const { raw, socket, identity } = request;
     const edge = this.#edge;
     if (!(raw as { upgrade?: boolean }).upgrade) {
-      const detail = `This path takes only a WebSocket with the protocol ${protocolNames.join(' or ')}. A proxy must pass on the header Upgrade.`;
+      const detail = `This path takes only a WebSocket with the protocol ${callSocket.framesProtocol}. A proxy must pass on the header Upgrade.`;
       throw new BrokerError('invalid_request', { detail });
     }
     if (edge.waiting.ended || socket.destroyed) throw new BrokerError('shutting_down');
     const memory = edge.router.memory.connections.hold(identity!.user, socketBytes, 'too_many_requests');
     socket.once('close', () => memory[Symbol.dispose]());
-    const protocol = protocolOf(raw)!;
     this.#schemas ??= compileSchemas(request);
-    acceptWebSocket(reply, protocol);
-    const options = { edge, schemas: this.#schemas, protocol: socketProtocols.get(protocol)!(), idleMs: this.#idleMs };
-    const calls = new SocketCalls(request, options);
+    acceptWebSocket(reply, callSocket.framesProtocol);
+    const calls = new SocketCalls(request, { edge, schemas: this.#schemas, idleMs: this.#idleMs });
     this.#open.add(calls);
     socket.once('close', () => this.#open.delete(calls));
   }

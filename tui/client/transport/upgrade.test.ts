@@ -38,7 +38,7 @@ test('an upgrade counts only if its answer is what RFC 6455 demands', async () =
     ['Upgrade: WebSocket', 'Upgrade: h2c'],
     [', Upgrade', ''],
     ['Accept: ', 'Accept: x'],
-    [callSocket.framesProtocol, callSocket.protocol],
+    [callSocket.framesProtocol, 'chasqui.calls.9'],
     ['\r\n\r\n', '\r\nSec-WebSocket-Extensions: permessage-deflate\r\n\r\n'],
     ['\r\n\r\n', 'x'.repeat(20_000)],
   ] as const;

@@ -264,7 +264,7 @@ export class NodeAuth implements Auth {
     mustBeAllowed(by, 'manageUsers');
     const user = await this.#accounts.find(username);
     mustBeAnother(by, user);
-    const removed = await removeUser(this.#env, user, endClient);
+    const removed = await removeUser(this.#env, user, by.user, endClient);
     this.catalogChanged();
     return removed;
   }

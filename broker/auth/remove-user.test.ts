@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { admin, ana, withMqttNode } from '../test/mqtt/mqtt-node.ts';
+import { waitUntil } from '../test/rig/wait-until.ts';
 import { withBrokerEdge } from '../test/rig/with-broker-edge.ts';
 
 const password = 'a new long password';
@@ -84,6 +85,19 @@ test("deleting a device's user publishes its will and ends its session", () =>
     await node.call('DELETE', '/users/ana/reservation');
     await node.call('POST', '/users', { username: 'ana', password: String(ana.password) });
     assert.is((await node.connect(lamp)).connack?.sessionPresent, false);
+  }));
+
+test('neither the topic of a will nor the session of a late device keeps a deleted name in use', () =>
+  withMqttNode({}, async (node) => {
+    const will = { topic: 'fresh/status', payload: Buffer.from('offline'), qos: 1, retain: true } as const;
+    await node.connect({ clientId: 'lamp', will });
+    await node.call('DELETE', '/users/ana');
+    assert.is((await node.call('GET', '/retained?filter=fresh/status')).messages.length, 1);
+    const { catalog } = node.router.sessions.log;
+    const late = { user: 'ana', client: 'late', node: 'gone', process: 'gone', serial: 1, expiryMs: 3_600_000 };
+    await node.router.sessions.log.attach(late, () => false);
+    await waitUntil('the session has ended', () => catalog.clients.size === 0);
+    await node.call('DELETE', '/users/ana/reservation');
   }));
 
 test('racing changes neither delete the last admin nor revive a deleted user, also after a checkpoint', () => {

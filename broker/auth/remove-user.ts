@@ -15,8 +15,13 @@ const endingMax = 200;
 /** The most names that a refusal lists. */
 const listedMax = 5;
 
-/** Deletes a user who owns nothing. The name stays reserved. */
-export async function removeUser(env: AuthEnvironment, user: UserRecord, endClient: EndClient): Promise<RemovedUser> {
+/** Deletes a user who owns nothing. The name stays reserved. `by` is the admin who does it. */
+export async function removeUser(
+  env: AuthEnvironment,
+  user: UserRecord,
+  by: string,
+  endClient: EndClient,
+): Promise<RemovedUser> {
   const { catalog, clock } = env;
   const { fold } = catalog;
   const { id, name } = user;
@@ -37,6 +42,8 @@ export async function removeUser(env: AuthEnvironment, user: UserRecord, endClie
   await catalog.append({ userRemoved: { id, name } });
   if (fold.user(name)?.disabled === false)
     throw new BrokerError('forbidden', { detail: `${name} is the last admin. Promote another user first.` });
+  // A will may have created a topic.
+  for (const owned of ownedBy(fold, name)) await catalog.append({ ownerChanged: { id: owned.id, owner: by } });
   await catalog.propagate?.();
   const affected = affectedOf(fold, depending, clock.now());
   return { username: name, ...ended, ...(affected.length > 0 && { affected }) };

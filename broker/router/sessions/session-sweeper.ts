@@ -43,7 +43,10 @@ export class SessionSweeper {
 
   #checkAbsent(record: ClientRecord, now: number): void {
     const expiryMs = this.#log.expiryMsMax;
-    if (owesWill(record, now) || hasExpired(record, now)) this.#detach(record, {});
+    // A device may have reconnected while its user was being deleted.
+    if (this.#log.catalog.user(record.user)?.deleted)
+      this.#detach(record, { setsExpiry: true, expiryMs: 0, dropsWill: true });
+    else if (owesWill(record, now) || hasExpired(record, now)) this.#detach(record, {});
     else if (record.expiryMs > expiryMs) this.#detach(record, { setsExpiry: true, expiryMs });
   }
 

@@ -57,6 +57,8 @@ export const sqsFormFeatureLevel = 6;
 
 /** The feature level from which every node accepts an SQS receipt handle that ends with the offset of a redrive. */
 export const longHandlesFeatureLevel = 7;
+/** The feature level from which a `$share` group takes the topics that only some of its members may read. */
+export const mixedSharesFeatureLevel = 7;
 
 /** The size of the largest payload that a cluster at this feature level takes. */
 export function payloadBytesMaxAt(level: number): number {

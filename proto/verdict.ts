@@ -61,13 +61,17 @@ export function webhookStopText({ owner, setBy, endedToken }: WebhookStop): stri
 
 /** A user's full quota of bytes. */
 export interface FullQuota {
+  /** Set if the quota pays for this `$share` group: the messages that the group has dropped so far. */
+  readonly dropped?: number;
   readonly user: string;
   readonly max: number;
   readonly since: number;
   readonly filler: Filler | undefined;
 }
 
-export function fullQuotaText({ user, filler }: FullQuota): string {
+export function fullQuotaText({ user, filler, dropped }: FullQuota): string {
+  if (dropped !== undefined)
+    return `Full quota: ${user} pays for this group, and no member has room. It drops its oldest messages: ${dropped} so far.`;
   return `Full quota: the queues and topics of ${user} take no new messages. Largest part: ${fillerText(filler)}.`;
 }
 

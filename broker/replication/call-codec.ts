@@ -84,7 +84,13 @@ function toPartitionRequest(partition: number, input: Input): IPartitionRequest 
     case 'receive':
       return {
         partition,
-        receive: { ...input, leaseMs: input.leaseMs ?? null, token: input.token ?? null, ...limitOf(input) },
+        receive: {
+          ...input,
+          leaseMs: input.leaseMs ?? null,
+          token: input.token ?? null,
+          hiddenRoutes: input.hiddenRoutes ?? null,
+          ...limitOf(input),
+        },
       };
     case 'settle':
       return { partition, settle: { ...input, items: input.items.map(toItem), ...limitOf(input) } };

@@ -8,7 +8,7 @@ import type { QueueRecord, SubscriptionRecord, TopicRecord } from '../core/catal
 import { mustTakeName } from '../core/catalog/creation.ts';
 import type { Action, Actor } from '../core/catalog/may.ts';
 import type { NamedRecords } from '../core/catalog/named-records.ts';
-import { allowed, isShownTo, mayCreate } from '../core/catalog/resource-access.ts';
+import { allowed, isShownTo, mayCreate, withTopicPrivacy } from '../core/catalog/resource-access.ts';
 import { growthOf } from '../core/memory/catalog-bytes.ts';
 import type { OverQuota, ReplyValue } from '../core/partition/partition-input.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
@@ -53,6 +53,8 @@ export class Directory {
   /** The result of this node's last count of the stored bytes. */
   overQuota: OverQuota = new Map();
   readonly fullQuotas: FullQuotas;
+  /** Whether a user is a member of a `$share` group. */
+  isShareMember = (_record: SubscriptionRecord, _user: string) => false;
 
   constructor(runtime: NodeRuntime) {
     this.runtime = runtime;
@@ -107,7 +109,15 @@ export class Directory {
     this.mustServe();
     const record = this.records(kind).get(name);
     if (record === undefined) throw new BrokerError(`${kind}_not_found`);
+    if (action === 'see' && this.#isShownAsMember(actor, record)) return withTopicPrivacy(this.catalog, record);
     return allowed(this.catalog, actor, action, record);
+  }
+
+  /** Whether the actor sees a private `$share` group as its maker does, because it is a member too. */
+  #isShownAsMember(actor: Actor, record: RecordOf<Kind>): boolean {
+    if (record.kind !== 'subscription' || !record.maker) return false;
+    const isShown = isShownTo(this.catalog, actor);
+    return !isShown(record) && isShown({ ...record, maker: actor.user }) && this.isShareMember(record, actor.user);
   }
 
   /**

@@ -47,6 +47,7 @@ import { RoutedTopics } from './routed-topics.ts';
 import type { Router } from './router.ts';
 import { pauseSchedulesOf, RoutedSchedules } from './schedules/routed-schedules.ts';
 import { ClientSessions } from './sessions/client-sessions.ts';
+import { ShareGroups } from './share-groups.ts';
 import { SharedSubscriptions } from './shared-subscriptions.ts';
 import { SqsDeliveries } from './sqs-deliveries.ts';
 import { AutomaticTopics } from './topics/automatic-topics.ts';
@@ -61,6 +62,7 @@ export class NodeRouter implements Router {
   readonly mqttTopics: MqttTopics;
   readonly clients: RoutedClients;
   readonly sessions: ClientSessions;
+  readonly shareGroups: ShareGroups;
   readonly sharedSubscriptions: SharedSubscriptions;
   readonly queues: GroupCalls;
   readonly queueDefinitions: QueueDefinitions;
@@ -89,11 +91,13 @@ export class NodeRouter implements Router {
     this.queueDefinitions = new QueueDefinitions(this.#directory);
     this.sqsDeliveries = new SqsDeliveries(this.#directory);
     this.subscriptions = new RoutedSubscriptions(this.#directory, this.#automatic);
-    this.sharedSubscriptions = new SharedSubscriptions(this.#directory, this.subscriptions, this.mqttTopics);
+    this.shareGroups = new ShareGroups(this.#directory, this.subscriptions);
+    this.#directory.isShareMember = (record, user) => this.shareGroups.hasMember(record, user);
+    this.sharedSubscriptions = new SharedSubscriptions(this.#directory, this.shareGroups, this.mqttTopics);
     this.topics = new RoutedTopics(this.#directory);
     this.schedules = new RoutedSchedules(this.#directory);
     this.overview = new Overview(this.#directory, (actor, cursor) => this.events(actor, cursor));
-    this.quotas = new UserQuotas(this.#directory, this.clients);
+    this.quotas = new UserQuotas(this.#directory, this.clients, this.shareGroups);
     runtime.addHooks({
       answerFeed: ({ actor, query }, signal) => pollFeed(this.#directory, actor, query, signal),
       answerClients: (question) => this.clients.answer(question),

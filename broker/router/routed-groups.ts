@@ -225,7 +225,7 @@ export class RoutedGroups implements GroupCalls {
 
   #delivery(
     { partition, grant: { lease, message, publishedAt, isAlone, revivedAt } }: Granted,
-    { options, routes }: GroupRecord,
+    { options, maker }: GroupRecord,
   ): Delivery {
     // The fields are set one by one, because `Object.assign` took as long as the MAC of the lease.
     const delivery = storedMessage(partition, lease.offset, {
@@ -239,7 +239,7 @@ export class RoutedGroups implements GroupCalls {
     delivery.isLastAttempt = lease.attempt >= (message.retry?.maxAttempts || options.maxAttempts!);
     delivery.retryPauseMs = retryPauseMs(options, message.retry, lease) || undefined;
     if (revivedAt && this.#directory.catalog.featureLevel >= longHandlesFeatureLevel) delivery.revivedAt = revivedAt;
-    if (routes && message.address !== delivery.address) delivery.privateTopic = message.stream!;
+    if (maker && message.address !== delivery.address) delivery.privateTopic = message.stream!;
     return delivery;
   }
 }

@@ -16,7 +16,7 @@ import type { SubscriptionStart, SubscriptionView } from './lists/view-types.ts'
 import { groupViews, sumFields } from './lists/views.ts';
 import { expectReply, type PartitionPort } from './partition-ports.ts';
 import { optionsUpdate, RoutedGroups } from './routed-groups.ts';
-import { broker, membersInSessions } from './share-members.ts';
+import { broker, membersInSessions, membersOf } from './share-members.ts';
 import type { AutomaticTopics } from './topics/automatic-topics.ts';
 
 const kind = 'subscription';
@@ -94,7 +94,7 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
   delete(actor: Actor, name: string): Promise<void> {
     const directory = this.#directory;
     return directory.remove(actor, kind, name, async (record) => {
-      if (!may(actor, 'delete', { ...record, kind: 'queue' })) await this.#mustBeOnlyMember(actor, name);
+      if (!may(actor, 'delete', { ...record, kind: 'queue' })) await this.#mustBeOnlyMember(actor, record);
       return directory.append({ groupRemoved: { id: record.id, by: actor.user } });
     });
   }
@@ -105,10 +105,11 @@ export class RoutedSubscriptions extends RoutedGroups implements SubscriptionCal
   }
 
   /** Throws if another user is a member of a `$share` group, because deleting it would destroy their messages. */
-  async #mustBeOnlyMember({ user }: Actor, name: string): Promise<void> {
-    const connected = (await this.consumers(broker, name)).map((consumer) => consumer.user);
-    const stored = membersInSessions(this.#directory.catalog).get(name)?.users ?? [];
-    if ([...connected, ...stored].every((member) => member === user)) return;
+  async #mustBeOnlyMember({ user }: Actor, record: SubscriptionRecord): Promise<void> {
+    const connected = await this.consumers(broker, record.name);
+    const { catalog } = this.#directory;
+    const stored = membersOf(catalog, record, membersInSessions(catalog));
+    if ([...connected, ...stored].every((member) => member.user === user)) return;
     throw new BrokerError('forbidden', { detail: 'Another user is a member of this group. An admin can delete it.' });
   }
 

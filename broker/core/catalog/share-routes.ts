@@ -1,4 +1,5 @@
 // The routes of a `$share` group whose filter begins with a wildcard. They say which private topics the group takes.
+import { mixedSharesFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
 import { firstLevel } from '../../../proto/mqtt-names.ts';
 import { anyLevels, coreFilters, evenPrivate, formatLevels, oneLevel, parseFilter } from '../routing/filter.ts';
@@ -28,17 +29,23 @@ export function coversRoute(catalog: CatalogFold, actor: Actor, route: string): 
   return may(actor, 'browse', topic, filter);
 }
 
-/**
- * The routes that a group should have for its members. The first is its filter, for the public topics. Another is added
- * if every member may read it, and stays while any member may. So no newcomer, and no single loss of a right,
- * takes a topic away from the others.
- */
-export function routesFor(catalog: CatalogFold, filter: string, members: readonly Actor[], before: readonly string[]) {
-  const readersOf = (route: string) => members.filter((member) => coversRoute(catalog, member, route));
-  const routes = new Set([storedFilterOf(filter), ...before.filter((route) => readersOf(route).length > 0)]);
-  // Without private topics, a route would only keep other users out.
-  if (!catalog.settings.closed && privateTopicsByOwner(catalog).size === 0) return [...routes];
-  const wanted = new Set(members.flatMap((member) => routesOf(catalog, member, undefined, filter, Infinity)));
-  const added = [...wanted].filter((one) => isPrivateRoute(catalog, one) && readersOf(one).length === members.length);
-  return [...new Set([...routes, ...added])].slice(0, limits.shareRoutesMax);
+/** The routes that collect the private messages which the actor may read through a filter. */
+export function privateRoutesOf(catalog: CatalogFold, actor: Actor, filter: string): string[] {
+  // A group with routes cannot seek, and only admins read it over REST. So it gets none without need.
+  if (!catalog.settings.closed && privateTopicsByOwner(catalog).size === 0) return [];
+  return routesOf(catalog, actor, undefined, filter, Infinity).filter((route) => isPrivateRoute(catalog, route));
+}
+
+/** Selects the routes that any member may read. */
+export function readableRoutes(catalog: CatalogFold, members: readonly Actor[], routes: readonly string[]): string[] {
+  return routes.filter((route) => members.some((member) => coversRoute(catalog, member, route)));
+}
+
+/** Adds the routes of these members to those of a group. The first route is the group's filter, for the public topics. */
+export function widenedRoutes(catalog: CatalogFold, filter: string, members: readonly Actor[], before: string[]) {
+  const wanted = members.flatMap((member) => privateRoutesOf(catalog, member, filter));
+  // A node of 0.3.0 stops a member who may not read every route.
+  const isSafe = (route: string) =>
+    catalog.featureLevel >= mixedSharesFeatureLevel || members.every((member) => coversRoute(catalog, member, route));
+  return [...new Set([storedFilterOf(filter), ...before, ...wanted.filter(isSafe)])].slice(0, limits.shareRoutesMax);
 }

@@ -7,6 +7,7 @@ import type { Choice, DeliveryOrder } from '../group/delivery-order.ts';
 import { type GroupFold, messageSize } from '../group/group-fold.ts';
 import { isSeekStalled } from '../group/group-seek.ts';
 import type { MatchRun } from '../group/known-matches.ts';
+import { type Audience, Audiences } from './audiences.ts';
 import { BacklogReader, scanLimit } from './backlog-reader.ts';
 import type { EndingMessage, Grant, Lease, Waiter } from './lease.ts';
 import { leaseNonce } from './lease-nonce.ts';
@@ -91,6 +92,10 @@ export class GroupDispatcher {
   /** Invariant: at most one read runs, for delivery and the expiry check together. */
   #reading: Reading | undefined;
   #headCheck: HeadCheck | undefined;
+  /** Set once a `$share` group has routes. */
+  #audiences: Audiences | undefined;
+  /** The consumers for whom messages were picked last. Undefined stands for all. */
+  #audience: Audience | undefined;
 
   constructor(group: DeliveryGroup, fold: GroupFold) {
     this.group = group;
@@ -107,6 +112,8 @@ export class GroupDispatcher {
     const isEmpty = this.leases.size === 0 && this.waiters.size === 0 && this.ending.size === 0;
     // A new dispatcher would have to walk past all messages with a priority again.
     if (this.group.index?.order.byPriority.count) return false;
+    // The same goes for the messages that an audience may not read.
+    if (this.group.live > 0 && this.#audiences?.readers.length) return false;
     return isEmpty && !this.isReading && this.#headCheck === undefined;
   }
 
@@ -125,13 +132,41 @@ export class GroupDispatcher {
   /** Starts reading messages for waiting consumers, or else for an expiry check. Only one read runs at a time. */
   pump(host: DispatchHost): void {
     if (this.#reading !== undefined || this.held) return;
-    const wanted = this.waiters.size > 0 && this.ready > 0 ? this.#wanted(host) : 0;
-    if (wanted > 0) {
-      const order = this.group.index?.order;
-      if (order?.live) this.#pickByOrder(order, wanted, host);
-      else this.#pick(wanted, host);
+    if (this.waiters.size > 0 && this.ready > 0) {
+      if (this.group.definition.routes) this.#pickInTurn(host);
+      else this.#pickWanted(host);
     }
     this.#continueHeadCheck(host);
+  }
+
+  /** Picks messages for the next audience that has any. */
+  #pickInTurn(host: DispatchHost): void {
+    this.#audiences ??= new Audiences(this.group, () => this.#wholeBacklog());
+    for (const audience of this.#audiences.inTurn(this.waiters.values(), host.now)) {
+      this.#audience = audience;
+      this.#pickWanted(host);
+      if (this.#reading !== undefined) return;
+      // The reads for other audiences must not prolong the wait of this one.
+      for (const waiter of this.#served()) {
+        if (waiter.deadline <= host.now && this.waiters.delete(waiter.id)) host.granted(waiter, []);
+      }
+    }
+  }
+
+  #pickWanted(host: DispatchHost): void {
+    const wanted = this.#wanted(host);
+    if (wanted <= 0) return;
+    const order = this.group.index?.order;
+    if (this.#audience?.backlog) this.#pick(Math.max(wanted, this.#audience.lookAhead), host, this.#audience.backlog);
+    else if (order?.live) this.#pickByOrder(order, wanted, host);
+    else this.#pick(wanted, host, this.#backlog);
+  }
+
+  /** The waiting consumers of the present audience. */
+  #served(): Waiter[] {
+    const all = [...this.waiters.values()];
+    const audience = this.#audience;
+    return audience ? all.filter(({ hiddenRoutes }) => hiddenRoutes === audience.hiddenRoutes) : all;
   }
 
   /** Expires overdue messages at the head of the group, even if no consumer waits. */
@@ -160,20 +195,20 @@ export class GroupDispatcher {
   }
 
   /** Picks up to `wanted` of the oldest messages for delivery, requeued ones first, and starts reading them. */
-  #pick(wanted: number, host: DispatchHost): void {
+  #pick(wanted: number, host: DispatchHost, backlog: BacklogReader): void {
     const picked: Candidate[] = [];
-    this.#backlog.pickReturned(picked, wanted);
+    backlog.pickReturned(picked, wanted);
     const isInOrder = picked.length === 0;
-    const rest = this.#pickInOrder(picked, wanted);
+    const rest = this.#pickInOrder(picked, wanted, backlog);
     if (picked.length > 0) this.#read('delivery', picked, isInOrder, host);
-    else if (rest === 'stored') this.#scan(this.#backlog, host);
+    else if (rest === 'stored') this.#scan(backlog, host);
   }
 
-  #pickInOrder(picked: Candidate[], wanted: number): 'stored' | undefined {
+  #pickInOrder(picked: Candidate[], wanted: number, backlog = this.#backlog): 'stored' | undefined {
     if (this.group.seek !== undefined) return undefined;
     // Each new lease may be requeued, and the number of requeued messages is limited.
     const capacity = Math.max(0, limits.returnedMax - this.group.returned.count - this.leases.size);
-    return this.#backlog.pickInOrder(picked, Math.min(wanted, picked.length + capacity));
+    return backlog.pickInOrder(picked, Math.min(wanted, picked.length + capacity));
   }
 
   /** Starts reading up to `wanted` messages to deliver next, by priority, per-key order and round robin among keys. */
@@ -277,7 +312,8 @@ export class GroupDispatcher {
       this.#read('delivery', free, false, host);
       return;
     }
-    const fresh = this.#endOverdue(taken, host, now);
+    const alive = this.#endOverdue(taken, host, now);
+    const fresh = this.#audience?.select(alive) ?? alive;
     const given = this.#share(fresh, host, now);
     for (const { candidate } of fresh.slice(given)) this.#putBack(candidate);
     for (const candidate of unread) this.#putBack(candidate);
@@ -298,17 +334,19 @@ export class GroupDispatcher {
   /** Restarts delivery from the subscription's cursor after a seek, and discards the buffered offsets. */
   reset(): void {
     this.#backlog = this.#restartDelivery();
+    this.#audiences?.clear();
     if (this.#headCheck !== undefined) this.#headCheck.backlog = this.#wholeBacklog();
   }
 
   /** Rewinds the search for requeued messages, so that the one at this offset is delivered. */
   returned(offset: number): void {
     if (!this.#isOrdered(offset)) this.#backlog.returned(offset);
+    this.#audiences?.returned(offset);
   }
 
   #wanted(host: DispatchHost): number {
     let wanted = 0;
-    for (const waiter of this.waiters.values()) wanted += waiter.max;
+    for (const waiter of this.#audience ? this.#served() : this.waiters.values()) wanted += waiter.max;
     return Math.min(wanted, limits.receiveMax, this.#allowance(host));
   }
 
@@ -375,7 +413,7 @@ export class GroupDispatcher {
 
   /** Whether a message that was picked for delivery may still be delivered. */
   #isDeliverable(offset: number): boolean {
-    return this.#isOrdered(offset)
+    return this.#isOrdered(offset) && !this.#audience?.backlog
       ? this.group.index!.order.isChosen(offset) && !this.isTaken(offset)
       : this.#isFree(offset);
   }
@@ -383,8 +421,10 @@ export class GroupDispatcher {
   /** Makes a message that was leased or picked for delivery available to consumers again. */
   #putBack(candidate: Candidate): void {
     const { offset } = candidate;
+    this.#audiences?.putBack(candidate);
     // A token of an earlier leader may release a message that is being read for delivery. That needs no action.
-    if (this.#reading?.type === 'delivery' && this.#reading.picked.some((one) => one.offset === offset)) return;
+    const reading = this.#audience?.backlog ? undefined : this.#reading;
+    if (reading?.type === 'delivery' && reading.picked.some((one) => one.offset === offset)) return;
     if (this.#isOrdered(offset)) this.group.index!.order.putBack(offset);
     else this.#backlog.putBack(candidate);
   }
@@ -393,10 +433,11 @@ export class GroupDispatcher {
   #share(taken: readonly Taken[], host: DispatchHost, now: number): number {
     const allowed = Math.min(taken.length, this.#allowance(host));
     let given = 0;
-    for (const waiter of [...this.waiters.values()]) {
+    const waiters = this.#served();
+    for (const [at, waiter] of waiters.entries()) {
       const left = allowed - given;
       if (left <= 0) break;
-      const count = Math.min(waiter.max, Math.ceil(left / this.waiters.size));
+      const count = Math.min(waiter.max, Math.ceil(left / (waiters.length - at)));
       const grants = taken.slice(given, given + count).map((one) => this.#grant(one, waiter, host, now));
       given += count;
       this.waiters.delete(waiter.id);

@@ -36,6 +36,8 @@ export interface Waiter extends LeaseHolder {
   readonly leaseMs: number | undefined;
   deadline: number;
   readonly consumer: string;
+  /** The routes of a `$share` group that this member may not read, one on each line. */
+  readonly hiddenRoutes?: string | undefined;
 }
 
 /** A new lease with its message, as the consumer gets it. */

@@ -2,7 +2,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { IEntry, IMessage, IMovedLetter } from '../../../proto/log-messages.ts';
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
 import type { ReadRow } from '../dispatch/group-dispatcher.ts';
-import type { Grant, LeaseHolder } from '../dispatch/lease.ts';
+import type { Grant, LeaseHolder, Waiter } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { MatchRun } from '../group/known-matches.ts';
 import type { AppendedEntries } from '../log/partition-log.ts';
@@ -113,7 +113,7 @@ type Variants<ByType, Common = unknown> = {
 interface Requests {
   /** `follows` marks a later part of a large request. It is the last sequence number of the part before. */
   publish: { messages: readonly PublishMessage[]; producer: Producer | undefined; follows?: number };
-  receive: LeaseHolder & { max: number; waitMs: number; leaseMs: number | undefined; consumer: string };
+  receive: Omit<Waiter, 'id' | 'deadline'> & { waitMs: number };
   /** Cancels a consumer's long poll on this group. Sent with the id of that receive request. */
   cancelReceive: { group: number };
   /** Ends or extends leases. With `late`, an ack or extend also counts after its lease ran out (resume-leases.ts). */

@@ -83,7 +83,19 @@ export class Receiving extends PartitionPart {
   #waiterOf(input: InputOf<'receive'>): Waiter {
     const { id, group, max, leaseMs, waitMs, consumer, user, token, outlivesNode, ignoresMaxAttempts } = input;
     const deadline = this.leader.now + waitMs;
-    const waiter = { id, group, max, leaseMs, deadline, consumer, user, token, outlivesNode, ignoresMaxAttempts };
+    const waiter = {
+      id,
+      group,
+      max,
+      leaseMs,
+      deadline,
+      consumer,
+      user,
+      token,
+      outlivesNode,
+      ignoresMaxAttempts,
+      hiddenRoutes: input.hiddenRoutes,
+    };
     this.leader.waiterDeadlines.add(waiter, deadline);
     return waiter;
   }

@@ -134,3 +134,15 @@ export class FilterTrie<Value> {
     }
   }
 }
+
+const triesOfRoutes = new WeakMap<readonly string[], FilterTrie<string>>();
+
+/** Selects the routes that match an address. The trie is kept for as long as the list of routes. */
+export function routesMatching(routes: readonly string[], address: string): string[] {
+  if (!triesOfRoutes.has(routes)) {
+    const trie = new FilterTrie<string>();
+    for (const route of routes) trie.add(route.split('/'), route);
+    triesOfRoutes.set(routes, trie);
+  }
+  return triesOfRoutes.get(routes)!.matches(address.split('/'));
+}

@@ -58,7 +58,7 @@ export class MqttService implements ClientHost, LocalConnections {
       // After a pause of the process, timers run before input is read. The check waits for the pings that have arrived.
       setInterval(() => setImmediate((now) => this.#checkTimeouts(now), context.steady()), timeoutCheckMs),
       setInterval(() => this.live.publishSystemMessages(), systemMessagesMs),
-      setInterval(() => context.router.sharedSubscriptions.check(), sharedCleanupMs),
+      setInterval(() => context.router.shareGroups.check(), sharedCleanupMs),
     ].map((timer) => timer.unref());
   }
 

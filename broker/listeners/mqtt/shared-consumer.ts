@@ -15,8 +15,8 @@ import { type Match, sendingOf } from './subscriber.ts';
 const leaseMs = 15_000;
 const retryMs = 500;
 const batchMax = 32;
-/** The pause before a message that its member may not read is offered again. */
-const withheldMs = 60_000;
+/** The wait of a member that may not read all routes of its group. A new right counts from its next receive. */
+const partialWaitMs = 5_000;
 
 interface Held {
   /** The message's id and publish time. After a revival, the id alone may name another message. */
@@ -49,12 +49,14 @@ export class SharedConsumer implements MessageSupplier {
   #mustFind = true;
   /** The size of the next receive. It grows only while there is a backlog, so that a few messages spread over all members. */
   #batchSize = 1;
+  /** The routes that the last receive asked to leave out. */
+  #hiddenRoutes: string | undefined;
 
   constructor(client: ClientState, filter: string, options: Match) {
     this.#client = client;
     this.#filter = filter;
     this.options = options;
-    this.#leave = client.context.router.sharedSubscriptions.join(filter, client.actor.user);
+    this.#leave = client.context.router.shareGroups.join(filter, client.actor);
     this.#extending = setInterval(() => this.#extendLeases(), leaseMs / 3).unref();
     client.outbox.addSource(this);
     client.outbox.pumpSoon();
@@ -108,7 +110,10 @@ export class SharedConsumer implements MessageSupplier {
     this.#isReceiving = true;
     try {
       if (this.#mustFind) await this.#find();
-      const request = { max, waitMs: limits.waitMsMax, leaseMs, consumer: id.slice(0, limits.consumerLengthMax) };
+      const hiddenRoutes = this.#subscription!.hiddenRoutes?.();
+      this.#hiddenRoutes = hiddenRoutes;
+      const waitMs = hiddenRoutes ? partialWaitMs : limits.waitMsMax;
+      const request = { max, waitMs, leaseMs, hiddenRoutes, consumer: id.slice(0, limits.consumerLengthMax) };
       await this.#source!.receive(request, signal).then((deliveries) => this.#takeAll(deliveries, max));
     } catch (error) {
       if (signal.aborted) return;
@@ -165,10 +170,7 @@ export class SharedConsumer implements MessageSupplier {
       this.#mustFind = true;
       void this.#source!.settle({ release: [lease] });
     }
-    if (verdict === 'withheld') {
-      const error = 'The MQTT client may not read this topic.';
-      void this.#source!.settle({ nack: [{ lease, delayMs: withheldMs, error }] });
-    }
+    if (verdict === 'withheld') void this.#withhold(lease, publication.topic, privateTopic);
     if (verdict === 'unwanted') this.#ack(lease);
     if (verdict !== 'wanted') return;
     const how = sendingOf(publication, this.options);
@@ -181,6 +183,21 @@ export class SharedConsumer implements MessageSupplier {
       else void this.#source!.settle({ reject: [{ lease, reason: 'The message is too large for the MQTT client.' }] });
     } else if (packetId === 0) this.#ack(lease);
     else this.#inFlight.set(packetId, this.#inFlightById.set(id, { id, lease }).get(id)!);
+  }
+
+  /** Ends the lease of a message that this member may not read. That costs the message no attempt. */
+  async #withhold(lease: string, topic: string, privateTopic: number | undefined): Promise<void> {
+    const subscription = this.#subscription!;
+    const asked = this.#hiddenRoutes;
+    if (await subscription.isAbandoned!(topic, privateTopic).catch(() => false)) {
+      this.#client.counts.noteProblem(
+        `${this.#filter}: A message was dropped, because no member may read it any more.`,
+      );
+      return this.#ack(lease);
+    }
+    // Without a pause, a leader of 0.3.0 would offer the message to this member again and again.
+    const nack = [{ lease, delayMs: 0, temporary: true, error: 'The MQTT client may not read this topic.' } as const];
+    await this.#settle(subscription.hiddenRoutes!() === asked ? { nack } : { release: [lease] });
   }
 
   #ack(lease: string): void {

@@ -12,7 +12,10 @@ import { readableParts } from '../../core/catalog/readers.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import type { ClientView } from '../client-types.ts';
 import { type Directory, Target } from '../directory.ts';
+import { groupViews } from '../lists/views.ts';
 import { readTopic } from '../messages/read-messages.ts';
+import { createdFor, joinedBy } from '../share-members.ts';
+import { ignoreRefusal } from '../topics/retry.ts';
 
 /** Limits for diagnosing why an MQTT client gets nothing: topic filters checked, and recent messages read for each. */
 const examined = { filters: 10, messages: 16 };
@@ -58,6 +61,25 @@ export function getsMessages(
       (part) => isInTopic(part.filter) && (!byWildcard || part.isGranted || may(actor, 'browse', topic)),
     );
   });
+}
+
+/** Counts and explains the messages that the `$share` groups of a client have dropped. */
+export async function dropsOfShares({ catalog, ports }: Directory, { user, client, filters }: ClientView) {
+  const actor = storedActor(catalog, user, undefined, client);
+  const shares = filters.filter(({ filter }) => parseShare(filter)).slice(0, examined.filters);
+  const records = shares.flatMap(
+    ({ filter }) => (actor && joinedBy(catalog, actor, filter)) ?? createdFor(catalog, filter) ?? [],
+  );
+  const views = await groupViews(ports, records).catch(ignoreRefusal);
+  if (views === undefined)
+    return { dropped: 0, reasons: ['A partition is unavailable, so its groups are not counted.'] };
+  const dropping = views.filter(({ counts }) => counts.dropped > 0);
+  return {
+    dropped: dropping.reduce((sum, { counts }) => sum + counts.dropped, 0),
+    reasons: dropping.map(
+      ({ name, counts }) => `Its group has dropped messages: ${counts.dropped}. See: chasqui sub why ${name}`,
+    ),
+  };
 }
 
 /** Explains why an MQTT client's topic filters may deliver nothing. Reveals only topics that its user may read. */

@@ -20,7 +20,7 @@ import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
 import type { ClientSessions } from '../sessions/client-sessions.ts';
 import { DeliveryMeter } from './delivery-meter.ts';
 import { DroppedPublishes, type DropReport, dropReportsMax } from './dropped-publishes.ts';
-import { explainClient, explainFilters, getsMessages } from './explain-client.ts';
+import { dropsOfShares, explainClient, explainFilters, getsMessages } from './explain-client.ts';
 
 /** A node that takes longer to list its connections counts as down. */
 const answerMs = 3_000;
@@ -87,7 +87,9 @@ export class RoutedClients implements ClientCalls {
       downNodes,
     } = await this.#viewsOf([name]);
     if (view === undefined) throw notFound(downNodes);
-    return { ...view, why: [...view.why, ...(await explainFilters(this.#directory, view))] };
+    const shared = await dropsOfShares(this.#directory, view);
+    const why = [...view.why, ...shared.reasons, ...(await explainFilters(this.#directory, view))];
+    return { ...view, dropped: view.dropped + shared.dropped, why };
   }
 
   async disconnect(actor: Actor, user: string, client: string): Promise<boolean> {

@@ -48,7 +48,7 @@ export async function diagnosedViews(survey: LeaderSurvey, actor: Actor, records
     const own = parts.get(record.id) ?? [];
     const view = groupView(directory.ports, record, own, oldest.get(record.id));
     const health = survey.health(record, view, own);
-    health.symptoms.quotaFull = fullQuotaOf(directory, actor, record);
+    health.symptoms.quotaFull = fullQuotaOf(directory, actor, record, view.counts.dropped);
     const { lastDead, tries = [] } = health.symptoms;
     // A key is part of a message, and a consumer's error may quote one.
     const blank = { keys: {}, tries: tries.map((one) => ({ ...one, errors: [] })) };
@@ -59,10 +59,12 @@ export async function diagnosedViews(survey: LeaderSurvey, actor: Actor, records
 }
 
 /** The full quota of a group's owner, or else the one that keeps new messages out of a subscription's topic. */
-function fullQuotaOf({ catalog, fullQuotas }: Directory, actor: Actor, record: GroupRecord) {
+function fullQuotaOf({ catalog, fullQuotas }: Directory, actor: Actor, record: GroupRecord, dropped: number) {
   const isShown = isShownTo(catalog, actor);
   const topic = catalog.topics.get(firstLevel(record.filter));
-  return fullQuotas.describe(payerOf(record), isShown) ?? fullQuotas.describe(payerOf(topic), isShown);
+  const own = fullQuotas.describe(payerOf(record), isShown);
+  if (own && record.maker) return { ...own, dropped };
+  return own ?? fullQuotas.describe(payerOf(topic), isShown);
 }
 
 /** Returns the settings and statistics of topics. With a survey, `span` adds their traffic. */

@@ -98,7 +98,7 @@ export interface Delivery extends StoredMessage {
   readonly retryPauseMs?: number | undefined;
   /** The log offset of the last redrive or seek that may have made the message ready again. SQS handles keep it. */
   readonly revivedAt?: number;
-  /** The id of the message's topic, if that is private. Set only for a `$share` group with routes. */
+  /** The id of the message's topic, if that is private. Set only for a `$share` group. */
   readonly privateTopic?: number;
 }
 
@@ -107,6 +107,8 @@ export interface ReceiveRequest {
   readonly waitMs: number;
   readonly leaseMs: number | undefined;
   readonly consumer: string;
+  /** The routes of a `$share` group that this member may not read, one on each line. */
+  readonly hiddenRoutes?: string | undefined;
   /** The consumer can settle through a later connection, so a single node keeps its leases across a clean restart. */
   readonly outlivesNode?: boolean | undefined;
   /** The `maxAttempts` of the queue or subscription does not apply to these deliveries. Needs feature level 6. */

@@ -2,22 +2,27 @@ import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/feature-le
 import type { Filler, Quotas } from '../../../proto/quotas.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import { payerOf } from '../../core/catalog/catalog-record.ts';
+import { payerOf, type SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, mustBeAllowed } from '../../core/catalog/may.ts';
 import { quotaRefusal, type UserSummary, userView } from '../../core/catalog/quotas.ts';
 import type { Payer } from '../../core/partition/over-quota.ts';
 import type { Refused } from '../../core/partition/partition-input.ts';
 import { CoalescedTask } from '../../runtime/coalesced-task.ts';
 import type { StoredPart } from '../../runtime/queries/partition-query.ts';
+import { withinTime } from '../../runtime/time/clock.ts';
 import type { RoutedClients } from '../clients/routed-clients.ts';
 import type { Directory } from '../directory.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import type { PartitionPort } from '../partition-ports.ts';
+import type { ShareGroups } from '../share-groups.ts';
+import { type Members, membersInSessions } from '../share-members.ts';
 import { ignoreRefusal } from '../topics/retry.ts';
 import { fillerOf, type StoredBytesUse } from './full-quotas.ts';
 
 /** The pause between two counts of the stored bytes. */
 const countPauseMs = 500;
+/** How long a count waits to learn the members of `$share` groups. */
+const membersMs = 2_000;
 
 type PartsByUser = ReadonlyMap<string, readonly StoredPart[]>;
 type UserWithUse = UserSummary & { readonly used: Quotas; readonly filledBy?: readonly Filler[] };
@@ -31,6 +36,7 @@ export type QuotaCalls = Pick<UserQuotas, 'user' | 'withUse' | 'countBytes'>;
 export class UserQuotas {
   readonly #directory: Directory;
   readonly #clients: RoutedClients;
+  readonly #shares: ShareGroups;
   /** The last answer of each partition. It stands in for a partition that does not answer. */
   readonly #sums = new Map<PartitionPort, readonly StoredPart[]>();
   readonly #counting = new CoalescedTask(() => this.#count());
@@ -40,7 +46,8 @@ export class UserQuotas {
   #informed = new WeakSet<object>();
   #countAt = 0;
 
-  constructor(directory: Directory, clients: RoutedClients) {
+  constructor(directory: Directory, clients: RoutedClients, shares: ShareGroups) {
+    this.#shares = shares;
     this.#directory = directory;
     this.#clients = clients;
     // A full quota must hold from the first request after a restart.
@@ -124,6 +131,7 @@ export class UserQuotas {
     await Promise.all(directory.ports.all.map(ask));
     const { catalog } = directory;
     const partsByUser = Map.groupBy([...this.#sums.values()].flat(), ({ payer }) => userOf(catalog, payer));
+    await this.#moveShares(partsByUser);
     const largestUses = new Map<string, StoredBytesUse | undefined>();
     for (const [user, limit] of catalog.quotaIndex.byteLimits) {
       const parts = partsByUser.get(user) ?? [];
@@ -139,6 +147,29 @@ export class UserQuotas {
     this.#informed = new WeakSet();
     this.#informLeaders();
     return partsByUser;
+  }
+
+  /** Charges the `$share` groups of users with a full quota to members who have room for them, before any is refused. */
+  async #moveShares(partsByUser: Map<string, StoredPart[]>): Promise<void> {
+    const { catalog, runtime } = this.#directory;
+    const limitOf = (user: string) => catalog.quotaIndex.byteLimits.get(user) ?? Number.POSITIVE_INFINITY;
+    const partsOf = (user: string) => partsByUser.get(user) ?? [];
+    const deadline = runtime.steadyNow + membersMs;
+    let inSessions: Members | undefined;
+    for (const user of catalog.quotaIndex.byteLimits.keys()) {
+      if (sumOf(partsOf(user)) < limitOf(user)) continue;
+      for (const [id, parts] of Map.groupBy(partsOf(user), ({ payer }) => payer)) {
+        const record = typeof id === 'number' ? catalog.groupById(id) : undefined;
+        if (!record?.maker || runtime.steadyNow >= deadline) continue;
+        const othersOf = (member: string) => partsOf(member).filter(({ payer }) => payer !== id);
+        const hasRoom = (member: string) => sumOf(othersOf(member)) + sumOf(parts) < limitOf(member);
+        inSessions ??= membersInSessions(catalog);
+        const repaid = this.#shares.repay(record as SubscriptionRecord, inSessions, hasRoom).catch(ignoreRefusal);
+        const next = (await withinTime(runtime.after, deadline - runtime.steadyNow, repaid)) ?? user;
+        partsByUser.set(user, othersOf(user));
+        partsByUser.set(next, [...othersOf(next), ...parts]);
+      }
+    }
   }
 
   #informLeaders(): void {

@@ -63,6 +63,39 @@ testUsers("a connected member goes on receiving at its maker's full quota", asyn
   }
 });
 
+testUsers('a group moves to a member with room before it drops a message', async (node, eve, fay, cam) => {
+  await node.call('PATCH', `/users/${eve.name}`, { maxBytes: 20_000 });
+  for (const person of [eve, fay]) await subscribeAndLeave(person, 'worker', `$share/${cam}/${cam}/#`);
+  for (const _ of numbers(6)) {
+    await fay.publish(`${cam}/door`, picture);
+    await usedBy(eve);
+  }
+  await waitUntil('fay pays', async () => (await usedBy(fay)).maxQueues === 1);
+  assert.equal([(await usedBy(eve)).maxBytes, (await groupSeenBy(fay, cam)).counts.ready], [0, 6]);
+});
+
+testUsers('a group that fills its quota never blocks a user who has left it', async (node, eve, fay, cam) => {
+  for (const { name } of [eve, fay]) await node.call('PATCH', `/users/${name}`, { maxBytes: 20_000 });
+  for (const person of [eve, fay]) await subscribeAndLeave(person, 'worker', `$share/${cam}/${cam}/#`);
+  await eve.call('POST', '/topics', { name: `own-${cam}` });
+  for (const _ of numbers(2)) await fay.publish(`${cam}/door`, picture);
+  await usedBy(eve);
+  assert.is(await eve.publish(`own-${cam}/x`, 'small'), 'quota_exceeded');
+  for (const _ of numbers(3)) await fay.publish(`${cam}/door`, picture);
+
+  const { dropped, why } = (await fay.call('GET', `/clients/${fay.name}/worker`)).body;
+  const [, name] = /Its group has dropped messages: 3\. See: chasqui sub why (\S+)/.exec(why.join(' '))!;
+  assert.is(dropped, 3);
+  const whyFor = (person: Person) => person.call('GET', `/subscriptions/${name}/why`);
+  assert.match(JSON.stringify((await whyFor(fay)).body), 'no member has room. It drops its oldest messages: 3 so far');
+  assert.is((await whyFor(await signUp(node, `stranger-${cam}`))).status, 403);
+
+  await eve.call('DELETE', `/clients/${eve.name}/worker`);
+  assert.is((await usedBy(eve)).maxBytes, 0);
+  assert.is(await eve.publish(`own-${cam}/x`, 'small'), undefined);
+  assert.is((await (await fay.connect(stays('worker'))).payloads(2)).length, 2);
+});
+
 testUsers('forgotten groups use up the quota of their maker only', async (node, eve, fay, cam) => {
   await node.call('PATCH', `/users/${eve.name}`, { maxQueues: 2 });
   const codes = [];
@@ -96,7 +129,7 @@ testUsers('the group of a disabled maker goes on, and is charged to another memb
   await subscribeAndLeave(fay, 'a', share);
   await fay.publish(`${cam}/door`, 'kept');
   await node.call('PATCH', `/users/${eve.name}`, { disabled: true });
-  await node.router.sharedSubscriptions.check();
+  await node.router.shareGroups.check();
   assert.is((await usedBy(fay)).maxQueues, 1);
   assert.equal(await (await fay.connect(stays('a'))).payloads(1), ['kept']);
 });

@@ -266,7 +266,7 @@ scenario('a shared subscription collects messages for a persistent member that i
   await member.subscribe('$share/night/shifts');
   await member.disconnect();
   await (await node.connect()).publish('shifts', 'waited');
-  for (const _ of numbers(4)) await node.router.sharedSubscriptions.check();
+  for (const _ of numbers(4)) await node.router.shareGroups.check();
   assert.equal(await (await node.connect(session)).payloads(1), ['waited']);
 });
 

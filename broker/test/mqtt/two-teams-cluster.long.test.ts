@@ -13,7 +13,6 @@ import { type Door, grantPath, Person, signUp } from '../rights/people.ts';
 import { numbers, withMqttNode } from './mqtt-node.ts';
 import { PacketClient } from './packet-client.ts';
 
-const notAuthorized = 0x87;
 const quotaExceeded = 0x97;
 const stays = (clientId: string) => ({ clientId, clean: false, properties: { sessionExpiryInterval: 600 } });
 const picture = Buffer.alloc(200_000);
@@ -107,7 +106,7 @@ const mistakes: Record<string, (teams: Teams) => Promise<void>> = {
   },
 
   async "joining the lab's group"({ eva }) {
-    assert.is(await (await eva.connect()).subscribe('$share/workers/+/data'), notAuthorized);
+    await subscribed(eva, '$share/workers/+/data');
   },
 
   async 'a leaver'({ broker, leo }) {

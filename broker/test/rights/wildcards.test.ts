@@ -1,11 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type MqttNode, testsOnOneNode } from '../mqtt/mqtt-node.ts';
+import { type MqttNode, numbers, testsOnOneNode } from '../mqtt/mqtt-node.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { grantPath, type Person, signUp } from './people.ts';
 
 const testOnNode = testsOnOneNode();
-const notAuthorized = 0x87;
 const stays = (clientId: string) => ({ clientId, clean: false, properties: { sessionExpiryInterval: 600 } });
 let count = 0;
 
@@ -110,18 +109,20 @@ const groupOf = async ({ node, level }: Teams) =>
   (await node.call('GET', `/subscriptions?prefix=${level}.share-`)).subscriptions[0];
 
 for (const filter of ['#', '+/LEVEL']) {
-  testTeams(`$share/g/${filter} gets the old and new topics of its team, and refuses another team`, async (teams) => {
+  testTeams(`$share/g/${filter} gives each team the old and new topics that it may read`, async (teams) => {
     const { ana, leo, ben, shop, lab, level, report } = teams;
     const share = `$share/${level}/${filter.replace('LEVEL', level)}`;
     await report(`${shop}old`);
     const first = await ana.connect();
     const second = await leo.connect();
     assert.equal([await first.subscribe(share), await second.subscribe(share)], [1, 1]);
-    assert.is(await (await ben.connect()).subscribe(share), notAuthorized);
+    const other = await ben.connect();
+    assert.is(await other.subscribe(share), 1);
     await first.disconnect();
     for (const topic of [`${lab}a`, `${shop}old`, `${shop}new`]) await report(topic);
     assert.equal((await second.payloads(2)).sort(), [`${shop}new`, `${shop}old`]);
-    assert.is((await groupOf(teams)).counts.accepted, 2);
+    assert.equal(await other.payloads(1), [`${lab}a`]);
+    assert.is((await groupOf(teams)).counts.accepted, 3);
   });
 }
 
@@ -148,17 +149,16 @@ testTeams('a member that loses its right gets nothing, and the others get every 
   await stayer.disconnect();
   await node.call('DELETE', grantPath(leo.name, `${shop}*`));
   for (const topic of ['a', 'b', 'c']) await report(shop + topic);
-  const problems = () => JSON.stringify(node.router.clients.local?.get(leo.name, 'leaver')?.problems);
-  await waitUntil('the leaver is told', () => problems().includes(`private topics that ${leo.name} may not read`));
-  await node.router.sharedSubscriptions.check();
+  for (const _ of numbers(4)) await node.router.shareGroups.check();
+  await leaver.ping();
   assert.equal([leaver.packets, (await groupOf(teams)).counts.acked], [[], 0]);
   assert.is(new Set(await (await ana.connect(stays('stayer'))).payloads(3)).size, 3);
 });
 
-testTeams('a group takes a topic once every member may read it, and until none may', async (teams) => {
+testTeams('a group takes a topic while any member may read it, and then drops its messages', async (teams) => {
   const { node, ana, leo, shop, lab, level, report } = teams;
   const accepted = async (topic: string) => {
-    await node.router.sharedSubscriptions.check();
+    for (const _ of numbers(4)) await node.router.shareGroups.check();
     await report(topic);
     return (await groupOf(teams)).counts.accepted;
   };
@@ -167,26 +167,44 @@ testTeams('a group takes a topic once every member may read it, and until none m
     await member.subscribe(`$share/${level}/#`);
     await member.disconnect();
   }
-  await node.call('PUT', grantPath(ana.name, `${lab}*`), { rights: ['consume'] });
   assert.is(await accepted(`${lab}a`), 0);
-  await node.call('PUT', grantPath(leo.name, `${lab}*`), { rights: ['consume'] });
+  await node.call('PUT', grantPath(ana.name, `${lab}*`), { rights: ['consume'] });
   assert.is(await accepted(`${lab}a`), 1);
-  for (const { name } of [ana, leo]) await node.call('DELETE', grantPath(name, `${lab}*`));
+  await node.call('DELETE', grantPath(ana.name, `${lab}*`));
   assert.equal([await accepted(`${lab}a`), await accepted(`${shop}a`)], [1, 2]);
   const member = await leo.connect(stays('member'));
   assert.equal(await member.payloads(1), [`${shop}a`]);
-  await waitUntil('the message of the lab is set aside', async () => {
-    const { acked, scheduled } = (await groupOf(teams)).counts;
-    return acked === 1 && scheduled === 1;
-  });
+  await waitUntil('the message of the lab has ended', async () => (await groupOf(teams)).counts.acked === 2);
+  assert.match((await leo.call('GET', `/clients/${leo.name}/member`)).body.problems[0].text, 'no member may read');
 });
 
-testTeams('a join is refused if the group could deliver nothing of what the member may read', async (teams) => {
-  const { node, ana, level } = teams;
-  const stranger = await (await signUp(node, `stranger${level}`)).connect();
-  assert.is(await stranger.subscribe(`$share/${level}/#`), 1);
-  assert.is(await (await ana.connect()).subscribe(`$share/${level}/#`), notAuthorized);
-});
+for (const first of ['ana', 'ben'] as const) {
+  testTeams(
+    `a member returns to its group, and passes the backlog of another, if ${first} came first`,
+    async (teams) => {
+      const { node, ana, ben, shop, lab, level, report } = teams;
+      const share = `$share/${level}/+/${level}`;
+      const join = async (person: Person) => {
+        const member = await person.connect(person === ana ? stays('member') : {});
+        assert.is(await member.subscribe(share), 1);
+        return member;
+      };
+      const members = [await join(teams[first]), await join(first === 'ana' ? ben : ana)];
+      for (const member of members) await member.disconnect();
+      for (const _ of numbers(4)) await node.router.shareGroups.check();
+      await report(`${shop}a`);
+      const messages = numbers(500).map((payload) => ({ path: level, payload }));
+      await ana.call('POST', `/topics/${shop}a/messages`, { messages });
+      const worker = await join(ben);
+      await report(`${lab}a`);
+      assert.equal(await worker.payloads(1), [`${lab}a`]);
+      const path = `/subscriptions/${(await groupOf(teams)).name}`;
+      assert.is((await node.call('GET', `${path}/messages?limit=1`)).messages[0].attempts, 0);
+      assert.is(new Set(await (await ana.connect(stays('member'))).payloads(501)).size, 501);
+      assert.equal(worker.packets, []);
+    },
+  );
+}
 
 testTeams(
   "a group's message from a deleted private topic does not reach the next owner of that name",

@@ -164,7 +164,7 @@ export const groupOptions = {
     ...byKey,
     heading: 'Order',
     summary: 'With key: one message of a key at a time',
-    details: 'Cannot be changed. Messages without a key never wait',
+    details: 'Cannot be changed. Messages without a key never wait, and MQTT messages have none',
   },
   fairBy: {
     ...byKey,
@@ -348,7 +348,7 @@ export const messageOptions = {
     everyday: true,
     summary: 'The subject of the message, such as order-42',
     details:
-      'A topic keeps messages of one key in order. For a message without a key, it uses the path of the address as the key. Several consumers may handle messages of one key at the same time, unless the queue or subscription is ordered by key',
+      'A topic keeps messages of one key in order. Without a key, the address chooses the partition, but is not a key. Several consumers may handle messages of one key at the same time, unless the queue or subscription is ordered by key',
   },
   delayMs: { type: 'duration', min: 0, max: limits.delayMsMax, summary: 'Deliver the message only after this time' },
   ttlMs: {

@@ -1,6 +1,8 @@
-import { appendFileSync, statSync } from 'node:fs';
+import { closeSync, openSync, statSync, writeSync } from 'node:fs';
 
 const stepBytes = 1024 * 1024;
+/** Linux may cache one large write as one large page, which each later commit would have to walk. */
+const piece = new Uint8Array(32 * 1024);
 /** A shorter write-ahead log is not extended, so that a store with few writes stays small. */
 const extendedFromBytes = 512 * 1024;
 /** A commit above this size gains nothing, and writing the zeros would double its cost. */
@@ -30,9 +32,18 @@ export class WalRoom {
       this.#size = statSync(this.#path).size;
       if (needed < this.#size) return;
       this.#size += stepBytes;
-      appendFileSync(this.#path, new Uint8Array(stepBytes));
+      appendZeros(this.#path);
     } catch {
       // The zeros are optional. The next commit reports a full or failing disk.
     }
+  }
+}
+
+function appendZeros(path: string): void {
+  const file = openSync(path, 'a');
+  try {
+    for (let written = 0; written < stepBytes; written += piece.length) writeSync(file, piece);
+  } finally {
+    closeSync(file);
   }
 }

@@ -64,6 +64,11 @@ export interface ServerSettings {
   readonly weak: readonly string[];
 }
 
+/** A connection as Knex opens it. Both drivers pass `done` the error, if there is one. */
+interface DriverSession {
+  query(sql: string, done: (error: unknown) => void): void;
+}
+
 /** The SQL and the operations that differ between PostgreSQL and MySQL. */
 export abstract class DatabaseServer {
   /** The database URL without user and password, for error messages. */
@@ -71,8 +76,10 @@ export abstract class DatabaseServer {
   /** SQL that begins a write transaction, which sees the latest commits. */
   abstract readonly beginWrite: string;
   abstract readonly beginRead: string;
-  /** The Knex configuration for migrations. */
-  abstract readonly migrations: Knex.Config;
+  /** SQL that gives a new session the settings that the code relies on. */
+  protected abstract readonly setUpSession: string;
+  /** Knex's driver, and its options for connecting. */
+  protected abstract readonly knexConfig: Knex.Config;
   /** SQL that selects the size of the database as `bytes`. */
   abstract readonly sizeQuery: string;
   /** Whether the database reports an up-to-date size. MySQL updates its sizes only now and then. */
@@ -82,6 +89,12 @@ export abstract class DatabaseServer {
   constructor(address: ServerAddress) {
     this.address = address;
     this.place = address.place;
+  }
+
+  /** The Knex configuration for migrations. Their session gets the same settings as all others. */
+  get migrations(): Knex.Config {
+    const afterCreate = (session: DriverSession, done: () => void) => session.query(this.setUpSession, done);
+    return { ...this.knexConfig, pool: { min: 0, max: 1, afterCreate } };
   }
 
   abstract connect(): Promise<ServerConnection>;

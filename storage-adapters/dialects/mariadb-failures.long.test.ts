@@ -3,6 +3,6 @@ import { mysqlServer } from '../test/server-stores.ts';
 
 const server = mysqlServer('mariadb');
 
-registerMysqlFailures(server, 'innodb-force-primary-key');
+registerMysqlFailures(server, 'innodb-force-primary-key', 'ORACLE');
 
 server.test.run();

@@ -3,6 +3,6 @@ import { mysqlServer } from '../test/server-stores.ts';
 
 const server = mysqlServer('mysql');
 
-registerMysqlFailures(server, 'sql-require-primary-key');
+registerMysqlFailures(server, 'sql-require-primary-key', 'ANSI');
 
 server.test.run();

@@ -84,14 +84,30 @@ function withPlainBytes(row: Record<string, SqlValue>): SqlRow {
  */
 const packetBytesMin = 64 * 1024 * 1024;
 
-/** Settings for each MySQL connection. Timeouts turn a lock that is never released into an error. */
+/**
+ * Settings of every session, whatever defaults the server has.
+ * - Each statement outside a transaction commits, and a commit starts no new transaction.
+ * - No limit cuts an answer short, or refuses a statement for the rows that it might touch.
+ * - The lock timeout turns a lock that is never released into an error.
+ */
 const sessionSettings = [
   "sql_mode = 'ANSI_QUOTES,STRICT_ALL_TABLES,NO_ENGINE_SUBSTITUTION'",
+  'autocommit = 1',
+  "completion_type = 'NO_CHAIN'",
+  'sql_safe_updates = 0',
+  'sql_big_selects = 1',
+  'sql_select_limit = 18446744073709551615',
   'innodb_lock_wait_timeout = 5',
   `wait_timeout = ${idleTimeoutSeconds}`,
 ];
-/** Stops MySQL from caching table sizes for a day. MariaDB lacks the setting and ignores this versioned comment. */
-const uncachedSizes = '/*!80000 , information_schema_stats_expiry = 0 */';
+/**
+ * Settings that only one of the two servers has. The other ignores the versioned comment. Statements get no time limit,
+ * and MySQL does not cache table sizes for a day.
+ */
+const ownSettings = {
+  mysql: '/*!80000 , max_execution_time = 0, information_schema_stats_expiry = 0 */',
+  mariadb: '/*M! , max_statement_time = 0 */',
+};
 
 /** SQL for the name of the store's exclusive lock. It hashes the database name, as lock names are server-wide. */
 const lockName = `concat('chasqui-', left(sha2(database(), 256), 40))`;
@@ -111,11 +127,13 @@ export class MysqlServer extends DatabaseServer {
   readonly beginWrite = 'start transaction read write';
   readonly beginRead = 'start transaction with consistent snapshot, read only';
   readonly knowsSize = false;
+  protected readonly setUpSession =
+    `set session ${sessionSettings.join(', ')} ${ownSettings.mysql} ${ownSettings.mariadb}`;
   readonly sizeQuery =
     'select sum(data_length + index_length) as "bytes" from information_schema.tables where table_schema = database()';
   readonly tablesQuery = 'select table_name as "name" from information_schema.tables where table_schema = database()';
 
-  get migrations(): Knex.Config {
+  protected get knexConfig(): Knex.Config {
     return { client: 'mysql2', connection: this.#config() as unknown as Knex.MySql2ConnectionConfig };
   }
 
@@ -124,7 +142,7 @@ export class MysqlServer extends DatabaseServer {
     const { createConnection, TypedParameter } = await import('mysql2/promise'); // Loaded late: most nodes use SQLite.
     try {
       const connection = await createConnection(config);
-      await connection.query(`set session ${sessionSettings.join(', ')} ${uncachedSizes}`);
+      await connection.query(this.setUpSession);
       await connection.query('set session transaction isolation level repeatable read');
       return new MysqlConnection(connection, this.place, TypedParameter.LONGLONG);
     } catch (error) {

@@ -9,6 +9,7 @@ registerServerFailures(test, server, {
     says: 'fsync is off and must be on, synchronous_commit is off and must be on',
   },
   readOnly: ['-c', 'default_transaction_read_only=on'],
+  oddDefaults: [['-c', 'bytea_output=escape', '-c', 'default_transaction_isolation=serializable']],
   otherCharset: "encoding 'LATIN1' template template0",
   tls: {
     args: ({ cert, key }) => ['-c', 'ssl=on', '-c', `ssl_cert_file=${cert}`, '-c', `ssl_key_file=${key}`],

@@ -116,18 +116,23 @@ const oldestVersion = 14;
 const lockKey = { classid: 0x63686173, objid: 0x717569 };
 
 /**
- * Settings of every session.
+ * Settings of every session, whatever defaults the server, the database or the user has.
+ * - Bytes come as hex, the only form that `parsers` reads.
  * - No table scans: statistics lag behind a fast-growing log and mislead the planner. Every query has an index.
  * - No JIT: compiling a statement would take a hundred times as long as running it.
  * - A lock timeout turns a forgotten lock into an error, not an endless wait.
+ * - No other timeout ends a statement or a session: the writer's session holds the lock of the store.
  * - Keepalives release the lock of a dead client within half a minute.
  */
 const sessionSettings = [
+  'bytea_output = hex',
   'enable_seqscan = off',
   'enable_bitmapscan = off',
   'jit = off',
   'lock_timeout = 5000',
   'statement_timeout = 0',
+  'idle_session_timeout = 0',
+  'idle_in_transaction_session_timeout = 0',
   'tcp_keepalives_idle = 10',
   'tcp_keepalives_interval = 5',
   'tcp_keepalives_count = 3',
@@ -146,10 +151,11 @@ export class PostgresServer extends DatabaseServer {
   readonly beginWrite = 'begin isolation level read committed read write';
   readonly beginRead = 'begin isolation level repeatable read read only';
   readonly knowsSize = true;
+  protected readonly setUpSession = sessionSettings.map((setting) => `set ${setting}`).join(';');
   readonly sizeQuery = 'select pg_database_size(current_database()) as "bytes"';
   readonly tablesQuery = 'select tablename::text as "name" from pg_tables where schemaname = current_schema()';
 
-  get migrations(): Knex.Config {
+  protected get knexConfig(): Knex.Config {
     return { client: 'pg', connection: this.#config() as Knex.PgConnectionConfig };
   }
 
@@ -165,7 +171,7 @@ export class PostgresServer extends DatabaseServer {
     client.on('error', () => {}); // Pending queries reject with the same error.
     try {
       await client.connect();
-      await client.query(sessionSettings.map((setting) => `set ${setting}`).join(';'));
+      await client.query(this.setUpSession);
       return new PostgresConnection(client, this.place, await sessionOf(client));
     } catch (error) {
       client.end().catch(() => {});

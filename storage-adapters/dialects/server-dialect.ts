@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { sql } from '../generated/sql.ts';
-import { isUpToDate, migrateStore, requireUpToDate } from '../migrate-store.ts';
+import { isUpToDate, migrateStore, migrationsTable, requireOwnDatabase, requireUpToDate } from '../migrate-store.ts';
 import { LogStore, type WriteOperation } from '../queries/log-store.ts';
 import { beginBoot, numberWrite, openedByAnother, readIdentity, readWriteMark } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
@@ -200,21 +200,17 @@ export class ServerDialect implements Dialect {
 
   async #migrate(connection: ServerConnection): Promise<void> {
     const { place, migrations, tablesQuery } = this.#server;
-    const { rows } = await connection.run(tablesQuery, []);
-    if (rows.length > 0 && !rows.some(({ name }) => name === 'knex_migrations')) {
-      throw new StorageError('invalid', `${place} is a database of another program; give the node one of its own`);
-    }
-    if (rows.length === 0 && this.#options.mustExist === true) {
+    const readNames = async (query: string) => (await connection.run(query, [])).rows.map(({ name }) => String(name));
+    const tables = await readNames(tablesQuery);
+    const applied = tables.includes(migrationsTable) ? await readNames(sql.readMigrations().sql) : [];
+    requireOwnDatabase(tables, applied, place);
+    if (tables.length === 0 && this.#options.mustExist === true) {
       throw new StorageError('invalid', `There is no store in ${place}.`);
     }
-    if (rows.length > 0) {
-      const answer = await connection.run(sql.readMigrations().sql, []);
-      const applied = answer.rows as unknown as { name: string }[];
-      if (this.#options.readOnly) requireUpToDate(applied, place);
-      if (isUpToDate(applied)) return;
-    }
+    if (tables.length > 0 && this.#options.readOnly) requireUpToDate(applied, place);
+    if (isUpToDate(applied)) return;
     const { default: knex } = await import('knex'); // Loaded late: only a migration needs it.
-    const database = knex({ ...migrations, pool: { min: 0, max: 1 } });
+    const database = knex(migrations);
     await migrateStore(database).finally(() => database.destroy());
   }
 

@@ -3,6 +3,7 @@ import { statfs } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
 import Database, { type Database as Connection } from 'better-sqlite3';
 import { sql } from '../generated/sql.ts';
+import { migrationsTable, requireOwnDatabase } from '../migrate-store.ts';
 import { StorageError } from '../storage-adapter.ts';
 
 // `openUnchanged` needs file names in the form of URIs. SQLite reads this variable once, when it opens its first file.
@@ -152,13 +153,13 @@ export function openUnchanged(path: string): Connection {
   }
 }
 
-/** The rows of `knex_migrations`, or none for an empty file. Throws if the file has the tables of another program. */
-export function appliedMigrations(connection: Connection, path: string): { name: string }[] {
-  const tables = connection.prepare("select name from sqlite_master where type = 'table'").pluck().all();
-  if (tables.length === 0) return [];
-  if (!tables.includes('knex_migrations'))
-    throw new StorageError('invalid', `${path} is a database of another program`);
-  return connection.prepare<[], { name: string }>(sql.readMigrations().sql).all();
+/** The names of the applied migrations. Throws if the file is the database of another program. */
+export function appliedMigrations(connection: Connection, path: string): string[] {
+  const readNames = (query: string) => connection.prepare<[], string>(query).pluck().all();
+  const tables = readNames("select name from sqlite_master where type = 'table' and name not glob 'sqlite_*'");
+  const applied = tables.includes(migrationsTable) ? readNames(sql.readMigrations().sql) : [];
+  requireOwnDatabase(tables, applied, path);
+  return applied;
 }
 
 /** The space that a database can still use: its free pages, and the free space of its disk. */

@@ -100,6 +100,8 @@ test('a database of another program is refused and left alone', () =>
     const before = readFileSync(path);
     await assertCode(openStorage(`sqlite:${path}`).open(), 'invalid');
     assert.ok(readFileSync(path).equals(before));
+    tamper(path, "create table knex_migrations (name text); insert into knex_migrations values ('recipes.js')");
+    assert.match(await refusal(openStorage(`sqlite:${path}`).open()), 'is a database of another program');
   }));
 
 test('a file that is no database is `corrupt`', () =>

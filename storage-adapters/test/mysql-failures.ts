@@ -9,6 +9,8 @@ export function registerMysqlFailures(
   { server, test }: ReturnType<typeof mysqlServer>,
   /** The server option that refuses tables without a primary key. */
   requirePrimaryKey: string,
+  /** An SQL mode that changes the server's grammar. */
+  oddMode: string,
 ): void {
   registerServerFailures(test, server, {
     weak: {
@@ -16,6 +18,14 @@ export function registerMysqlFailures(
       says: 'innodb_flush_log_at_trx_commit is 2 and must be 1, sync_binlog is 0 and must be 1',
     },
     readOnly: ['--read-only'],
+    oddDefaults: [
+      [
+        `--sql-mode=${oddMode}`,
+        '--autocommit=0',
+        '--completion-type=CHAIN',
+        '--init-connect=set sql_safe_updates = 1, sql_select_limit = 1',
+      ],
+    ],
     otherCharset: 'character set utf16',
     tls: {
       args: ({ cert, key }) => [`--ssl-cert=${cert}`, `--ssl-key=${key}`],

@@ -1,7 +1,7 @@
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
-import { sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
+import { plainRows, sampleBatch, sampleRows, unlimited } from '../conformance/sample-rows.ts';
 import { assertCode, type RegisterTest } from '../conformance/suite.ts';
 import { openStorage } from '../open-storage.ts';
 import type { StorageAdapter } from '../storage-adapter.ts';
@@ -17,6 +17,8 @@ export interface ServerTraits {
   readonly readOnly: readonly string[];
   /** Options for `create database` that select an encoding other than UTF-8. */
   readonly otherCharset: string;
+  /** Server arguments for unusual defaults of sessions. A store must work with each set. */
+  readonly oddDefaults: readonly (readonly string[])[];
   readonly tls: TlsTraits;
 }
 
@@ -43,6 +45,7 @@ export function registerServerFailures(test: RegisterTest, server: () => Promise
   registerContention(test, server);
   registerOtherNodes(test, server);
   registerRefusals(test, server, traits);
+  registerOddDefaults(test, server, traits);
   registerTls(test, server, traits.tls);
 }
 
@@ -170,6 +173,10 @@ function registerRefusals(test: RegisterTest, server: () => Promise<TestServer>,
     );
     await rig.ask(database, 'create table recipes (name integer)');
     assert.match(await refusal(url), 'is a database of another program');
+    await rig.ask(database, 'create table knex_migrations (name text)');
+    assert.match(await refusal(url), 'is a database of another program');
+    await rig.ask(database, "insert into knex_migrations values ('20240101_recipes.js')");
+    assert.match(await refusal(url), 'is a database of another program');
   });
 
   test('settings that may lose what was confirmed are refused by name, unless they are accepted, which shows', async () => {
@@ -205,5 +212,23 @@ function registerRefusals(test: RegisterTest, server: () => Promise<TestServer>,
       await adapter.append([{ ...batch, entries, crcs: [crc32(entries[0]!)] }]);
       assert.equal((await adapter.read(1, 0, 9, unlimited))[0]?.bytes, entries[0]);
     });
+  });
+}
+
+function registerOddDefaults(test: RegisterTest, server: () => Promise<TestServer>, traits: ServerTraits): void {
+  test("a store is made, written and read back whatever defaults the server's sessions have", async () => {
+    for (const args of traits.oddDefaults) {
+      const { url, rig } = await emptyDatabase(server);
+      const rows = { partition: 1, from: 0, count: 40, size: 2_000 };
+      await rig.process.restart(...args);
+      try {
+        await withStore(url, (adapter) => adapter.append([sampleBatch(rows)]));
+        await withStore(url, async (adapter) => {
+          assert.equal(plainRows(await adapter.read(1, 0, 99, unlimited)), sampleRows(rows), args.join(' '));
+        });
+      } finally {
+        await rig.process.restart();
+      }
+    }
   });
 }

@@ -13,6 +13,7 @@ import { CertificateRenewal } from './config/certificate-renewal.ts';
 import type { ClusterSettings } from './config/cluster-settings.ts';
 import type { TlsFiles } from './listeners/listener.ts';
 import { NodeMetrics } from './metrics/node-metrics.ts';
+import { readStorageId } from './offline/stopped-store.ts';
 import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
 import type { GrpcPeerOptions } from './replication/grpc-peer-network.ts';
 import { NodeRouter } from './router/node-router.ts';
@@ -142,7 +143,7 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
   const usedStorage = storage ?? openStorage(settings.store, { ...settings, onOutage });
   const guarded = { ...settings, isAlone: settings.cluster === undefined, accepted: settings.acceptStorage, log };
   // A store in memory needs no guard.
-  const guard = usedStorage.supports.durable ? new StoreGuard(guarded) : undefined;
+  const guard = usedStorage.supports.durable ? new StoreGuard({ ...guarded, readStorageId }) : undefined;
   await guard?.admit();
   const { promise: failed, resolve: fail } = Promise.withResolvers<Error>();
   const onFailure = (error: Error) => {
@@ -280,7 +281,7 @@ async function startRuntime({ settings, clock, guard, runtime, log, failed }: No
   try {
     await Promise.race([runtime.start(), failed.then((error) => Promise.reject(error))]);
     refuseOtherPartitions(settings.partitions, runtime.cluster.partitions);
-    await guard?.served(runtime.cluster.id);
+    await guard?.served(runtime.cluster.id, runtime.membership.storageId);
   } finally {
     stopLogging();
   }

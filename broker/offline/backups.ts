@@ -4,7 +4,7 @@ import { type BackupOptions, backUpSqlite } from '../../storage-adapters/dialect
 import { syncFolder, takeLock } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import { prepareDataFolder } from '../runtime/store/data-folder.ts';
-import { forgetStore } from '../runtime/store/store-guard.ts';
+import { forgetStore } from '../runtime/store/store-file.ts';
 import { firstNotePartition, markAsBackup, markAsGoneBack } from '../runtime/store/store-notes.ts';
 import { withExistingStore } from './stopped-store.ts';
 

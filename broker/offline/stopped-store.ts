@@ -2,7 +2,7 @@ import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { invalid } from '../../storage-adapters/partition-rules.ts';
 import type { StorageAdapter, StorageIdentity } from '../../storage-adapters/storage-adapter.ts';
 import { storedCluster } from '../runtime/membership/stored-cluster.ts';
-import { otherStoreOf } from '../runtime/store/store-guard.ts';
+import { findMove, otherStoreOf } from '../runtime/store/store-guard.ts';
 import { markAsGoneBack, replicasOf } from '../runtime/store/store-notes.ts';
 
 type StoreUse<T> = (storage: StorageAdapter, identity: StorageIdentity) => Promise<T>;
@@ -26,8 +26,23 @@ export function readStoppedStore<T>(url: string, body: StoreUse<T>): Promise<T> 
   return withExistingStore(url, body, { readOnly: true });
 }
 
+/** The id of a stopped node's store, or undefined if the store cannot be read. */
+export function readStorageId(url: string): Promise<string | undefined> {
+  return readStoppedStore(url, async (_, { storageId }) => storageId).catch(() => undefined);
+}
+
+/** Rejects with `invalid` if the node of a data folder has left this store for a copy. */
+export async function refuseOutdatedStore(store: string, data: string): Promise<void> {
+  const moved = await findMove(store, data, readStorageId);
+  if (moved === undefined) return;
+  throw invalid(
+    `${moved.reason}. Name the new store with --store URL or --config FILE. To go back to the old one, start the node on it once with --accept-storage ${moved.code}.`,
+  );
+}
+
 /** Rejects with `invalid` if the node of a data folder uses another store than the default one. */
 export async function requireDefaultStore(store: string, data: string): Promise<void> {
+  await refuseOutdatedStore(store, data);
   const other = await otherStoreOf(store, data);
   if (other === undefined) return;
   throw invalid(

@@ -140,6 +140,11 @@ export class Membership {
     return wantedCopies(this.#cluster?.copies ?? 1, this.#nodes, this.#absent);
   }
 
+  /** The id of this node's store. Empty until the node has joined. */
+  get storageId(): string {
+    return this.#storageId;
+  }
+
   /** The cluster's id and partition count from the coordinator. The catalog of a new cluster must use the same. */
   get clusterIdentity(): { id: string; partitions: number } | undefined {
     return this.#cluster && { id: this.#cluster.id, partitions: this.#cluster.partitions };

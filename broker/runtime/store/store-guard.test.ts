@@ -17,15 +17,16 @@ interface Start {
   readonly isAlone?: boolean;
 }
 
+const readStorageId = async () => 'same';
 const log = { info: () => {}, warn: () => {} };
 
 /** Calls the guard as a starting node does. The store is a file that is never opened. */
 async function start(data: string, { cluster = 'mine', isAlone = true, accepted, store }: Start = {}) {
   const file = join(data, 'chasqui.db');
-  const guard = new StoreGuard({ data, store: store ?? `sqlite:${file}`, isAlone, accepted, log });
+  const guard = new StoreGuard({ data, store: store ?? `sqlite:${file}`, isAlone, accepted, readStorageId, log });
   await guard.admit();
   writeFileSync(file, 'data', { flag: 'a' });
-  await guard.served(cluster);
+  await guard.served(cluster, 'same');
   return guard;
 }
 
@@ -100,9 +101,16 @@ test('a disk that fails while the node begins to serve is remembered, whichever 
     ['failed', 'served'],
   ])
     await withTemporaryFolder(async (data) => {
-      const guard = new StoreGuard({ data, store: 'postgres://db/x', isAlone: true, accepted: undefined, log });
+      const guard = new StoreGuard({
+        data,
+        store: 'postgres://db/x',
+        isAlone: true,
+        accepted: undefined,
+        readStorageId,
+        log,
+      });
       await guard.admit();
-      const note = { served: () => guard.served('ours'), failed: () => guard.failed(broken) };
+      const note = { served: () => guard.served('ours', 'same'), failed: () => guard.failed(broken) };
       await Promise.all(order.map((each) => note[each as keyof typeof note]()));
       await refusal(start(data, { store: 'postgres://db/x' }), /the disk is broken/);
     });
@@ -134,6 +142,13 @@ test('a node finds its store emptied, damaged or failed, and says so before it t
     writeFileSync(join(data, 'chasqui.db'), 'no database at all');
     assert.is((await run().catch((error) => error)).code, 'corrupt');
     await refusal(run(), /The store failed at .*chasqui\.db is damaged/);
+  }));
+
+test('a store that got a new address, and then its old one again, is no copy', () =>
+  withTemporaryFolder(async (data) => {
+    for (const host of ['db1', 'db2', 'db1']) {
+      assert.not((await start(data, { store: `postgres://${host}/x` })).isAccepted);
+    }
   }));
 
 test.run();

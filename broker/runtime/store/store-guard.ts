@@ -1,8 +1,18 @@
-import { randomBytes } from 'node:crypto';
-import { type FileHandle, open, readFile, rename, rm, stat } from 'node:fs/promises';
-import { join, relative, resolve } from 'node:path';
+import { rename, stat } from 'node:fs/promises';
+import { relative, resolve } from 'node:path';
 import type { Logger } from 'pino';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
+import {
+  type FoundNote,
+  type OutdatedStore,
+  readStoreNote,
+  type StoreFileRecord,
+  unlessMissing,
+  writeStoreNote,
+} from './store-file.ts';
+
+/** Reads the id of a store on which no node runs. Resolves to undefined if it cannot be read. */
+export type ReadStorageId = (store: string) => Promise<string | undefined>;
 
 export interface StoreGuardOptions {
   /** The node's data folder. */
@@ -13,9 +23,12 @@ export interface StoreGuardOptions {
   readonly isAlone: boolean;
   /** The confirmation code that the operator gave with `--accept-storage`, to start on a failed or replaced store. */
   readonly accepted: string | undefined;
+  readonly readStorageId: ReadStorageId;
   readonly log: Pick<Logger, 'warn' | 'info'>;
 }
 
+/** The number of outdated stores that a data folder remembers. */
+const outdatedMax = 16;
 const restoring = 'restore a backup with chasqui storage restore';
 
 /** The node refuses its store until the operator decides. The message is one sentence for the operator. */
@@ -25,14 +38,20 @@ export class StoreRefusal extends Error {
 
 /**
  * Keeps a single node from silently starting on a store that failed, was emptied or belongs to another node. It
- * recognises the data by the cluster id, which backups, copies and renewed stores share. A node of a cluster is never
- * refused, because other nodes have the data. Its failure is only recorded, in case the coordinator forgets it.
+ * recognises the data by the cluster id, which backups, copies and renewed stores share. A node of a cluster is not
+ * refused for that, because other nodes have the data. Its failure is only recorded, in case the coordinator forgets
+ * it. Every node refuses a store that its folder has left for a copy.
  */
 export class StoreGuard {
   readonly #options: StoreGuardOptions;
   readonly #place: string;
+  /** The content of `store.json` at the start, whichever store it is about. */
+  #found: FoundNote | undefined;
+  /** The same, if it is about this store. */
   #note: FoundNote | undefined;
   #cluster: string | undefined;
+  #storageId: string | undefined;
+  #outdated: readonly OutdatedStore[] = [];
   #isAccepted = false;
   /** The pending write of the cluster id to `store.json`. Later writes to that file wait for it. */
   #served: Promise<void> | undefined;
@@ -44,15 +63,21 @@ export class StoreGuard {
   }
 
   /**
-   * Rejects with `StoreRefusal` if the store failed earlier or its file was lost, unless the operator accepted that.
-   * Call it before opening: SQLite would turn an empty file into a new store and delete its write-ahead log.
+   * Rejects with `StoreRefusal` if the store is outdated, failed earlier or has lost its file, unless the operator
+   * accepted that. Call it before opening: SQLite would turn an empty file into a new store and delete its
+   * write-ahead log.
    */
   async admit(): Promise<void> {
-    const { data, store, isAlone } = this.#options;
+    const { data, store, isAlone, readStorageId } = this.#options;
+    this.#found = await readStoreNote(data);
+    this.#outdated = this.#found?.outdated ?? [];
+    const moved = await findMove(store, data, readStorageId);
+    if (moved !== undefined) this.#accept(moved.reason, 'name the new store with --store', moved.code);
     const note = await noteOf(store, data);
     if (note !== undefined) {
       this.#note = note;
       this.#cluster = note.cluster;
+      this.#storageId = note.storageId;
       const advice = `run chasqui storage verify; then ${restoring}`;
       if (note.failure !== undefined) this.#accept(failureText(note), advice);
       const file = sqliteFile(store);
@@ -72,7 +97,7 @@ export class StoreGuard {
   /** A function that deletes the record of the last process's store failure. Undefined if there is none. */
   get forgetFailure(): (() => Promise<void>) | undefined {
     if (!this.#note?.hasFailedInCluster) return undefined;
-    return () => writeStoreNote(this.#options.data, { place: this.#place, cluster: this.#cluster, failure: undefined });
+    return () => writeStoreNote(this.#options.data, this.#record);
   }
 
   /** Refuses to run a member of a cluster alone, unless the operator gave this code. */
@@ -81,17 +106,20 @@ export class StoreGuard {
     if (!this.#isAccepted) this.#accept(reason, 'add its --coordinator', code);
   };
 
-  /** Records the store's cluster id before the node serves. Rejects with `StoreRefusal` if the id has changed. */
-  async served(cluster: string): Promise<void> {
+  /** Records the store's ids before the node serves. Rejects with `StoreRefusal` if its cluster has changed. */
+  async served(cluster: string, storageId: string): Promise<void> {
     const { data, isAlone, accepted, log } = this.#options;
     const isSame = this.#cluster === cluster;
     if (isAlone && this.#cluster !== undefined && !isSame) {
       this.#accept('The store was emptied, or belongs to another node', restoring);
     }
     if (accepted !== undefined && !this.#isAccepted) log.info('there is nothing that --accept-storage would change');
+    const isRecorded = isSame && this.#storageId === storageId && this.#note?.failure === undefined;
     this.#cluster = cluster;
-    if (this.#failed !== undefined || (isSame && this.#note?.failure === undefined)) return;
-    this.#served = writeStoreNote(data, { place: this.#place, cluster, failure: undefined }).catch((error) => {
+    this.#storageId = storageId;
+    this.#updateOutdated();
+    if (this.#failed !== undefined || isRecorded) return;
+    this.#served = writeStoreNote(data, this.#record).catch((error) => {
       log.warn({ err: error }, 'store.json could not be written');
     });
     await this.#served;
@@ -102,7 +130,7 @@ export class StoreGuard {
     const { data, isAlone, log } = this.#options;
     if (!isDoubtful(error)) return;
     const failure = isAlone ? { failure: error.message } : { failure: undefined, hasFailedInCluster: true };
-    const note = { place: this.#place, cluster: this.#cluster, ...failure };
+    const note = { ...this.#record, ...failure };
     const write = async (): Promise<void> => {
       await this.#served;
       await writeStoreNote(data, note).catch((reason) => {
@@ -111,6 +139,25 @@ export class StoreGuard {
     };
     this.#failed ??= write();
     await this.#failed;
+  }
+
+  /** The content of `store.json` for a store without a failure. */
+  get #record(): StoreFileRecord {
+    return {
+      place: this.#place,
+      cluster: this.#cluster,
+      failure: undefined,
+      storageId: this.#storageId,
+      outdated: this.#outdated,
+    };
+  }
+
+  /** Counts this store as current, and the folder's last store as outdated if this one is a copy of the same data. */
+  #updateOutdated(): void {
+    const { place, cluster, storageId } = this.#found ?? {};
+    const isCopy = place !== undefined && cluster === this.#cluster && storageId !== this.#storageId;
+    const outdated = isCopy ? [...this.#outdated, { place, storageId }] : this.#outdated;
+    this.#outdated = outdated.filter((store) => store.place !== this.#place).slice(-outdatedMax);
   }
 
   /** Refuses a suspect store with `StoreRefusal`, unless the operator gave the current `--accept-storage` code. */
@@ -140,8 +187,22 @@ export async function noteOf(store: string, data: string): Promise<FoundNote | u
 export async function otherStoreOf(store: string, data: string): Promise<string | undefined> {
   const place = (await readStoreNote(data).catch(() => undefined))?.place;
   if (place === undefined || place === placeOf(store, data)) return undefined;
-  if (!place.startsWith('sqlite:')) return place;
-  return (await isEmpty(sqliteFile(store)!)) ? `sqlite:${resolve(data, place.slice('sqlite:'.length))}` : undefined;
+  return !place.startsWith('sqlite:') || (await isEmpty(sqliteFile(store)!)) ? urlOf(place, data) : undefined;
+}
+
+/**
+ * Finds out whether the node of a data folder has left `store` for a copy. If so, returns a sentence about that, and the
+ * code that accepts the old store.
+ */
+export async function findMove(store: string, data: string, readStorageId: ReadStorageId) {
+  const note = await readStoreNote(data).catch(() => undefined);
+  const old = note?.outdated?.find(({ place }) => place === placeOf(store, data));
+  if (note?.place === undefined || old === undefined) return undefined;
+  // Another store may be in the old place by now, such as a copy of the copy.
+  if (old.storageId !== undefined && old.storageId !== ((await readStorageId(store)) ?? old.storageId))
+    return undefined;
+  const reason = `The node of ${data} has moved to ${urlOf(note.place, data)}, and ${urlOf(old.place, data)} lacks everything since`;
+  return { reason, code: note.code };
 }
 
 function failureText({ failure, writtenAt }: FoundNote): string {
@@ -171,95 +232,12 @@ function placeOf(store: string, data: string): string {
   return `${protocol}//${host}${pathname}`;
 }
 
+/** The URL, without user and password, of the store at a location from `placeOf`. */
+function urlOf(place: string, data: string): string {
+  return place.startsWith('sqlite:') ? `sqlite:${resolve(data, place.slice('sqlite:'.length))}` : place;
+}
+
 async function isEmpty(file: string): Promise<boolean> {
   const found = await unlessMissing(stat(file));
   return found === undefined || found.size === 0;
-}
-
-async function unlessMissing<T>(work: Promise<T>): Promise<T | undefined> {
-  try {
-    return await work;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
-}
-
-/** The node's record of its store, kept in `store.json` because the store itself may be lost or damaged. */
-export interface StoreFileRecord {
-  /** The location of the store. */
-  readonly place: string | undefined;
-  /** The id of the store's cluster. A single node has one too. Undefined if no node has served from the store. */
-  readonly cluster: string | undefined;
-  /** The store failure that stopped the node. Undefined if there was none, or the operator accepted it. */
-  readonly failure: string | undefined;
-  /** Whether a store failure stopped a node of a cluster, and the store still has the id from before. */
-  readonly hasFailedInCluster?: boolean;
-}
-
-export interface FoundNote extends StoreFileRecord {
-  readonly writtenAt: Date;
-  /**
-   * The code that the operator passes to `--accept-storage` to start on a suspect store. It changes with each recorded
-   * failure, so a flag left in a service file cannot accept a later one.
-   */
-  readonly code: string;
-}
-
-const pathOf = (data: string) => join(data, 'store.json');
-
-/**
- * Reads the store's last known cluster id and failure from `store.json`. Undefined if no node has written the file. An
- * unreadable file counts as a disk failure.
- */
-async function readStoreNote(data: string): Promise<FoundNote | undefined> {
-  const path = pathOf(data);
-  const found = await unlessMissing(Promise.all([readFile(path, 'utf8'), stat(path)]));
-  if (found === undefined) return undefined;
-  const [text, { mtime: writtenAt }] = found;
-  return { writtenAt, ...(parse(text) ?? unreadable(path, writtenAt)) };
-}
-
-type Written = StoreFileRecord & Pick<FoundNote, 'code'>;
-
-function parse(text: string): Written | undefined {
-  try {
-    const note = JSON.parse(text) as Written;
-    return typeof note.code === 'string' ? note : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-const unreadable = (path: string, writtenAt: Date): Written => ({
-  place: undefined,
-  cluster: undefined,
-  failure: `${path} cannot be read`,
-  code: Math.floor(writtenAt.getTime()).toString(36),
-});
-
-/**
- * Saves the store's cluster id and failure in `store.json`, atomically. If a sync fails it still writes, then rejects.
- */
-async function writeStoreNote(data: string, note: StoreFileRecord): Promise<void> {
-  const failures: unknown[] = [];
-  const sync = (file: FileHandle) => file.sync().catch((error) => failures.push(error));
-  const draft = `${pathOf(data)}.new`;
-  await withFile(draft, 'w+', async (file) => {
-    await file.writeFile(`${JSON.stringify({ ...note, code: randomBytes(4).toString('hex') })}\n`);
-    await sync(file);
-  });
-  await rename(draft, pathOf(data));
-  if (process.platform !== 'win32') await withFile(data, 'r', sync); // Folders cannot be opened there.
-  if (failures.length > 0) throw failures[0];
-}
-
-/** Deletes `store.json`, which identifies the expected store, so that the node accepts the next store as it is. */
-export async function forgetStore(data: string): Promise<void> {
-  await rm(pathOf(data), { force: true });
-}
-
-async function withFile(path: string, flags: string, use: (file: FileHandle) => Promise<unknown>): Promise<void> {
-  await using file = await open(path, flags, 0o600);
-  await use(file);
 }

@@ -35,7 +35,9 @@ export const backup = defineCommand({
         `${file} has everything that ${store} had confirmed when the backup started, ${bytesText(bytes)}.`,
     ),
   async run({ args, options, context }): Promise<BackedUp> {
-    const { store } = await locateStore(options, context.shell.env);
+    const { data, store } = await locateStore(options, context.shell.env);
+    const { refuseOutdatedStore } = await import('../../../broker/offline/stopped-store.ts');
+    await unlessRefused(refuseOutdatedStore(store, data));
     const file = resolve(args.file);
     const { backUpStore } = await import('../../../broker/offline/backups.ts');
     using progress = new ProgressLine(context);

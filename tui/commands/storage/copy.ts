@@ -17,7 +17,8 @@ export const copy = defineCommand({
   name: 'storage copy',
   summary: 'Copy the data of a stopped node into an empty store, of any kind',
   details: [
-    'The copy is read back and compared. Then start the node with --store and the new URL; the old store stays as it was.',
+    'The copy is read back and compared. Then start the node with --store and the new URL.',
+    'The old store stays as it was. Once the node has served from the copy, a start or a backup of the old one is refused.',
     'No node starts on an interrupted copy. Run the command again to start over.',
   ].join('\n'),
   arguments: {},

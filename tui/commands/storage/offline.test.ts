@@ -1,4 +1,4 @@
-import { writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -50,6 +50,60 @@ test('a command that would work on another store than the node uses is refused, 
       // A restore makes the data folder forget its store.
       await (await startNode({ ...testNodeSettings(data), store })).close();
     }
+  }));
+
+/** Gives a node a store in its data folder, copies that store, and serves from the copy. */
+async function moveToCopy(folder: string) {
+  const data = join(folder, 'data');
+  const old = testNodeSettings(data).store;
+  const copy = `sqlite:${join(folder, 'copy.db')}`;
+  const storage = (...args: string[]) => runCommandLine(['storage', ...args, '--data', data]);
+  const start = (store: string, acceptStorage?: string) =>
+    startNode({ ...testNodeSettings(data), store, ...(acceptStorage && { acceptStorage }) }).then(
+      (node) => node.close().then(() => 'served'),
+      (error: Error) => error.message,
+    );
+  await start(old);
+  assert.is((await storage('copy', '--to', copy)).exitCode, 0);
+  assert.is(await start(copy), 'served');
+  return { old, copy, storage, start };
+}
+
+test('once a copy has served, the old store is refused for a start and a backup until the operator goes back', () =>
+  withTemporaryFolder(async (folder) => {
+    const { old, copy, storage, start } = await moveToCopy(folder);
+    const moved = `has moved to ${copy}, and ${old} lacks everything since`;
+    const refusal = await start(old);
+    assert.match(refusal, moved);
+    const code = /--accept-storage (\w+)/.exec(refusal)![1]!;
+    for (const named of [[], ['--store', old]]) {
+      const { exitCode, err } = await storage('backup', join(folder, 'backup.db'), ...named);
+      assert.is(exitCode, 2);
+      assert.match(err, moved);
+      assert.match(err, `--accept-storage ${code}`);
+    }
+    assert.is((await storage('verify', '--store', old)).exitCode, 0);
+    assert.is(await start(old, code), 'served');
+    assert.is(await start(old), 'served');
+    assert.match(await start(copy, code), `has moved to ${old}`);
+  }));
+
+test('a copy of the copy may take the place of the old store, but an empty store may not', () =>
+  withTemporaryFolder(async (folder) => {
+    const { old, copy, storage, start } = await moveToCopy(folder);
+    await rm(old.slice('sqlite:'.length));
+    assert.match(await start(old), `has moved to ${copy}`);
+    assert.is((await storage('copy', '--store', copy, '--to', old)).exitCode, 0);
+    assert.is(await start(old), 'served');
+  }));
+
+test('a node that was tried on a backup returns to its own store', () =>
+  withTemporaryFolder(async (folder) => {
+    const { copy, storage, start } = await moveToCopy(folder);
+    const backup = join(folder, 'backup.db');
+    assert.is((await storage('backup', backup, '--store', copy)).exitCode, 0);
+    assert.is(await start(`sqlite:${backup}`), 'served');
+    assert.is(await start(copy), 'served');
   }));
 
 test.run();

@@ -104,6 +104,7 @@ export const eventTable = {
     level: 'error',
     text: 'The disk is full: {freeMiB} MiB are free. This node takes no more messages, and copies with free space take over as leaders. Receiving still works.',
   },
+  disk_largest_part: { level: 'warn', text: 'The largest part of the store is {filler}, with {usedMiB} MiB.' },
   disk_has_room: { level: 'info', text: 'The disk has space again: {freeMiB} MiB are free.' },
   quota_full: {
     level: 'warn',
@@ -189,7 +190,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
   'a-schedule-sends-nothing': ['schedule_skipped'],
   'webhooks-wait': ['webhooks_limited', 'webhooks_out_of_files'],
   'leaders-change': ['leaders_changed', 'controller_changed'],
-  'the-disk-is-full': ['disk_full', 'disk_has_room'],
+  'the-disk-is-full': ['disk_full', 'disk_largest_part', 'disk_has_room'],
   'a-quota-is-full': ['quota_full', 'quota_has_room', 'wills_dropped'],
   'the-store-is-slow-or-away': ['store_away', 'store_back'],
   'the-clock-is-wrong': ['clock_set', 'clock_followed', 'clock_restored', 'clock_off', 'clock_right'],

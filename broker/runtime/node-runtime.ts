@@ -17,6 +17,7 @@ import { ActivityWatch } from './events/activity-watch.ts';
 import { EventLog } from './events/event-log.ts';
 import { EventWatch, type OwnState } from './events/event-watch.ts';
 import { FeedHub } from './feed/feed-hub.ts';
+import { largestPart } from './figures/largest-part.ts';
 import { partitionFigures, refusingSends } from './figures/node-figures.ts';
 import { answerPeer } from './membership/answer-peer.ts';
 import type { NodeBasics } from './membership/enter-cluster.ts';
@@ -203,6 +204,7 @@ export class NodeRuntime {
       isCoordinatorReachable: this.membership.isReachable,
       isStoreAway: this.isStoreAway,
       isDiskFull: this.#spaceWatch.isFull,
+      findLargestPart: () => largestPart(this.#hosted.data.map(({ log }) => log.fold)),
       freeBytes: this.freeBytes,
       isClockOff: this.membership.isClockOff,
       refusing: this.#state === 'serving' ? refusingSends(this.#hosted, this.membership, this.freeBytes).copies : 0,

@@ -6,7 +6,14 @@ import { readIdentity } from '../queries/node-row.ts';
 import { performRead, type ReadOperation, type ReadResult } from '../queries/read-operation.ts';
 import type { StorageIdentity, StorageStats } from '../storage-adapter.ts';
 import type { Dialect } from './dialect.ts';
-import { appliedMigrations, freeBytesOf, openUnchanged, shareLock, sqliteError } from './sqlite-connection.ts';
+import {
+  appliedMigrations,
+  diskFreeBytes,
+  openUnchanged,
+  pageSize,
+  shareLock,
+  sqliteError,
+} from './sqlite-connection.ts';
 import { SqliteSession } from './sqlite-session.ts';
 
 /** The settings with which a node writes every SQLite file. */
@@ -53,7 +60,7 @@ export class ReadOnlySqlite implements Dialect {
 
   async stats(): Promise<StorageStats> {
     const sizeOf = (file: string) => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-    const freeBytes = await freeBytesOf(this.#path, this.#session!.freePages());
+    const freeBytes = (await diskFreeBytes(this.#path)) + this.#session!.freePages() * pageSize;
     return { bytes: sizeOf(this.#path) + sizeOf(`${this.#path}-wal`), freeBytes, durability };
   }
 }

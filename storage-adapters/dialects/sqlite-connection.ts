@@ -15,6 +15,8 @@ export const pageSize = 4096;
 /** The WAL size at which SQLite checkpoints on each commit. Reader threads normally checkpoint much earlier. */
 const walBytesMax = 64 * 1024 * 1024;
 const cacheBytes = 8 * 1024 * 1024;
+/** How long a connection waits for a lock that another one holds. */
+const busyMs = 5_000;
 
 export type Durability = Readonly<Record<string, string>>;
 
@@ -33,7 +35,7 @@ export function configureWriter(connection: Connection): Durability {
   connection.pragma(`journal_size_limit = ${walBytesMax}`);
   connection.pragma(`cache_size = ${-cacheBytes / 1024}`);
   emptyLog(connection);
-  connection.pragma('busy_timeout = 5000');
+  connection.pragma(`busy_timeout = ${busyMs}`);
   return readDurability(connection);
 }
 
@@ -63,13 +65,39 @@ export function canShrink(connection: Connection): boolean {
   return connection.pragma('auto_vacuum', { simple: true }) === 2;
 }
 
+/**
+ * Runs a transaction, and tries it again if the disk was full: first with an empty write-ahead log, then with each step
+ * that `release` gives up of the reserve. `transact` must have changed nothing when it throws `full`.
+ */
+export function retryOnFullDisk<Result>(
+  connection: Connection,
+  transact: () => Result,
+  release: () => boolean,
+): Result {
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      return transact();
+    } catch (error) {
+      if (!(error instanceof StorageError && error.code === 'full') || !(isFirst || release())) throw error;
+    }
+    // A backup may read the log for minutes, and all writes wait meanwhile.
+    connection.pragma('busy_timeout = 50');
+    try {
+      copyLog(connection);
+    } finally {
+      connection.pragma(`busy_timeout = ${busyMs}`);
+    }
+  }
+}
+
 function copyLog(connection: Connection): 'copied' | 'busy' | 'no room' {
   try {
     const [answer] = connection.pragma('wal_checkpoint(TRUNCATE)') as { readonly busy: number }[];
     return answer?.busy === 0 ? 'copied' : 'busy';
   } catch (error) {
-    if (sqliteError(error, connection.name).code === 'full') return 'no room';
-    throw error;
+    const failure = sqliteError(error, connection.name);
+    if (failure.code === 'full') return 'no room';
+    throw failure;
   }
 }
 
@@ -88,7 +116,7 @@ export function readDurability(connection: Connection): Durability {
 
 export function openReader(path: string): Connection {
   try {
-    const connection = new Database(path, { fileMustExist: true, timeout: 5000 });
+    const connection = new Database(path, { fileMustExist: true, timeout: busyMs });
     connection.pragma('query_only = ON'); // still allows it to copy the log into the database
     connection.pragma('wal_autocheckpoint = 0');
     connection.pragma('checkpoint_fullfsync = ON');
@@ -162,11 +190,19 @@ export function appliedMigrations(connection: Connection, path: string): string[
   return applied;
 }
 
-/** The space that a database can still use: its free pages, and the free space of its disk. */
-export async function freeBytesOf(path: string, freePages: number): Promise<number> {
+/** The free space of the disk that holds a file. */
+export async function diskFreeBytes(path: string): Promise<number> {
   // Blocks are counted in `frsize`, which older Nodes lack. On a shared folder of Docker, `bsize` is far larger.
   const { bavail, bsize, frsize = bsize } = await statfs(path);
-  return bavail * frsize + freePages * pageSize;
+  return bavail * frsize;
+}
+
+/** Converts an error from opening a store. There, a failure to extend the log's index means a full disk and no damage. */
+export function openingError(error: unknown, path: string): StorageError {
+  const { code } = ((error instanceof StorageError ? error.cause : error) ?? {}) as { code?: string };
+  const failure = sqliteError(error, path);
+  if (failure.code !== 'full' && code !== 'SQLITE_IOERR_SHMSIZE' && code !== 'ENOSPC') return failure;
+  return new StorageError('full', `The disk of ${path} is full. Free a few MiB on it, then try again.`, error);
 }
 
 /**

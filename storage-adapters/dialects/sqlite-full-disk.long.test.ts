@@ -1,3 +1,4 @@
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { missingSmallDisk, resizeDisk, withSmallDisk } from '../../broker/test/rig/small-disk.ts';
@@ -49,15 +50,39 @@ test('a full disk is `full`: nothing was written, reading goes on, and so does w
     assert.is(store.state(1).end, end + 50);
   }));
 
-test('free pages inside the file count as free space on a full disk', () =>
-  withSmallStore(async ({ adapter }) => {
-    await adapter.append([sampleBatch({ partition: 1, from: 0, count: 1_000, size: 1_000 })]);
-    await adapter.completeCheckpoint(1, 1_000, new Uint8Array(8));
-    const before = (await adapter.stats()).freeBytes!;
-    const rows = Array.from({ length: 1_000 }, (_, offset) => offset);
-    await adapter.prune(1, { ...emptySlice, rows, floor: 1_000 });
-    const gained = (await adapter.stats()).freeBytes! - before;
-    assert.ok(gained > 500_000, `${gained} bytes`);
+/** Stores and deletes 1 MB. Returns the free space that the deletion adds. */
+async function gainOfPruning({ adapter }: OpenStore): Promise<number> {
+  await adapter.append([sampleBatch({ partition: 1, from: 0, count: 1_000, size: 1_000 })]);
+  await adapter.completeCheckpoint(1, 1_000, new Uint8Array(8));
+  const before = (await adapter.stats()).freeBytes!;
+  const rows = Array.from({ length: 1_000 }, (_, offset) => offset);
+  await adapter.prune(1, { ...emptySlice, rows, floor: 1_000 });
+  return (await adapter.stats()).freeBytes! - before;
+}
+
+test('free pages inside the file count as free space only while the write-ahead log has room', async () => {
+  await withSmallDisk('40m', (folder) =>
+    withStore(folder, async (store) => assert.ok((await gainOfPruning(store)) > 500_000)),
+  );
+  await withSmallStore(async (store) => assert.ok((await gainOfPruning(store)) <= 0));
+});
+
+test('a write-ahead log that has taken all free space is used again from its start', () =>
+  withSmallStore(async (store, folder) => {
+    await gainOfPruning(store);
+    await store.reopen();
+    resizeDisk(folder, '1536k');
+    for (let from = 0; from < 100; from++) await store.adapter.append([sampleBatch({ partition: 2, from })]);
+    assert.is((await store.adapter.readState(2))?.end, 100);
+  }));
+
+test('a store that cannot open for lack of space says that the disk is full', () =>
+  withSmallDisk('1m', async (folder) => {
+    await withStore(folder, async () => {});
+    assert.throws(() => writeFileSync(join(folder, 'other'), new Uint8Array(2 ** 20)), /ENOSPC/);
+    const opening = () => openStorage(`sqlite:${join(folder, 'store.db')}`).open();
+    await assertCode(opening(), 'full');
+    assert.match(await opening().then(String, String), /The disk of .*store\.db is full/);
   }));
 
 test('writes queued behind one that hit a full disk fail with it', () =>

@@ -9,13 +9,23 @@ import { beginBoot } from '../queries/node-row.ts';
 import { readPartitions } from '../queries/partition-rows.ts';
 import { performRead, type ReadOperation } from '../queries/read-operation.ts';
 import { StorageError } from '../storage-adapter.ts';
+import { DiskReserve } from './disk-reserve.ts';
 import { buffersOf, packAnswer } from './packed-answer.ts';
-import { appliedMigrations, configureWriter, openReader, sqliteError, takeLock } from './sqlite-connection.ts';
+import {
+  appliedMigrations,
+  configureWriter,
+  openingError,
+  openReader,
+  retryOnFullDisk,
+  takeLock,
+} from './sqlite-connection.ts';
 import { SqliteSession, type WalLength } from './sqlite-session.ts';
 import { WalRoom } from './wal-room.ts';
 
 /** Measuring the write-ahead log takes a tenth of a small commit. So it is done only after this many appends or bytes. */
 const unmeasuredMax = { commits: 8, bytes: 64 * 1024 };
+/** The largest append that may use the disk's reserve. Acks and purges are smaller, and a burst of sends is not. */
+const reservedAppendBytesMax = 64 * 1024;
 
 /** Opens the SQLite file for reading, and returns the functions that the main thread may call on this worker. */
 function openForReading(path: string) {
@@ -40,15 +50,16 @@ async function openForWriting(path: string, appendRoom: SharedArrayBuffer) {
     lock.close();
   };
   try {
+    new DiskReserve(path).releaseForStart();
     connection = new Sqlite(path);
     const applied = appliedMigrations(connection, path);
     const durability = configureWriter(connection);
     if (!isUpToDate(applied)) await migrate(connection);
-    const calls = writerCalls(new SqliteSession(connection), path, appendRoom);
+    const calls = writerCalls(connection, path, appendRoom);
     return { ...calls, durability: () => durability, close };
   } catch (error) {
     close();
-    throw sqliteError(error, path);
+    throw openingError(error, path);
   }
 }
 
@@ -65,11 +76,28 @@ async function migrate(connection: Database): Promise<void> {
   await migrateStore(database).finally(() => database.destroy());
 }
 
-function writerCalls(session: SqliteSession, path: string, appendRoom: SharedArrayBuffer) {
-  const node = session.write(beginBoot(randomUUID(), randomUUID()));
+const isFull = (error: unknown) => error instanceof StorageError && error.code === 'full';
+
+/** Whether a write may be a step towards freeing space. */
+function mayUseReserve(operation: WriteOperation, appendedBytes: number): boolean {
+  return operation.kind !== 'installRows' && appendedBytes <= reservedAppendBytesMax;
+}
+
+/** Records this start in the store, and drops the work that a crash interrupted. */
+function beginStore(session: SqliteSession, withReserve: <Result>(transact: () => Result) => Result): LogStore {
+  const node = withReserve(() => session.write(beginBoot(randomUUID(), randomUUID())));
   const store = new LogStore(node, session.read(readPartitions()));
-  const dropSlice = () => session.write(store.dropUnfinished());
+  const dropSlice = () => withReserve(() => session.write(store.dropUnfinished()));
   for (let dropped = dropSlice(); dropped !== undefined; dropped = dropSlice()) store.keep(dropped);
+  return store;
+}
+
+function writerCalls(connection: Database, path: string, appendRoom: SharedArrayBuffer) {
+  const session = new SqliteSession(connection);
+  const reserve = new DiskReserve(path);
+  const withReserve = <Result>(transact: () => Result, mayUse = true) =>
+    retryOnFullDisk(connection, transact, () => mayUse && reserve.release());
+  const store = beginStore(session, withReserve);
   let fullCount = 0;
   const room = new WalRoom(path);
   const bytes = new Uint8Array(appendRoom);
@@ -80,32 +108,42 @@ function writerCalls(session: SqliteSession, path: string, appendRoom: SharedArr
     unmeasured.commits = unmeasured.bytes = 0;
     return wal;
   };
+  const transact = (operation: WriteOperation) => {
+    try {
+      return session.write(store.write(operation));
+    } catch (error) {
+      if (!isFull(error) || session.read(store.endsAsKnown())) throw error;
+      throw new StorageError('failed', `${path} kept part of a write that failed on a full disk`);
+    }
+  };
   /** Runs one write transaction. `fullSeen` counts the disk-full errors that the caller has seen. */
-  const write = (operation: WriteOperation, fullSeen: number) => {
+  const write = (operation: WriteOperation, fullSeen: number, appendedBytes: number) => {
     // An earlier write hit a full disk after this one was sent. This write may depend on it, so it fails too.
     if (fullSeen < fullCount) throw new StorageError('full', 'an earlier write found the disk full');
     try {
-      const written = session.write(store.write(operation));
+      const written = withReserve(() => transact(operation), mayUseReserve(operation, appendedBytes));
       store.keep(written);
       return written.continueWith;
     } catch (error) {
-      if (!(error instanceof StorageError) || error.code !== 'full') throw error;
-      fullCount += 1;
-      if (session.read(store.endsAsKnown())) throw error;
-      throw new StorageError('failed', `${path} kept part of a write that failed on a full disk`);
+      if (isFull(error)) fullCount += 1;
+      throw error;
     }
   };
   return {
     ...readerCalls(session),
     identity: () => store.identity,
-    releasePages: (pages: number) => ({ pages: session.releasePages(pages), wal: session.walLength() }),
+    releasePages: (pages: number) => ({
+      pages: withReserve(() => session.releasePages(pages)),
+      wal: session.walLength(),
+    }),
+    fillReserve: () => reserve.fill(),
     write: (operation: WriteOperation, fullSeen: number): WriteAnswer => ({
-      continueWith: write(operation, fullSeen),
+      continueWith: write(operation, fullSeen, operation.kind === 'append' ? operation.packed.bytes.length : 0),
       wal: measureWal(),
     }),
     /** Appends the batches in the shared memory. Its arguments are only numbers, which cross threads fastest. */
     append(fullSeen: number, size: number, numbers: readonly number[]): WriteAnswer | undefined {
-      write({ kind: 'append', packed: { numbers, bytes } }, fullSeen);
+      write({ kind: 'append', packed: { numbers, bytes } }, fullSeen, size);
       unmeasured.bytes += size;
       const isDue = unmeasured.commits + 1 >= unmeasuredMax.commits || unmeasured.bytes >= unmeasuredMax.bytes;
       if (isDue) return { wal: measureWal() };

@@ -7,8 +7,9 @@ import type { WriteOperation } from '../queries/log-store.ts';
 import type { ReadOperation, ReadResult } from '../queries/read-operation.ts';
 import { StorageError, type StorageIdentity, type StorageStats } from '../storage-adapter.ts';
 import type { Dialect } from './dialect.ts';
+import { DiskReserve } from './disk-reserve.ts';
 import { unpackAnswer } from './packed-answer.ts';
-import { freeBytesOf, sqliteError, syncFolder } from './sqlite-connection.ts';
+import { diskFreeBytes, openingError, pageSize, sqliteError, syncFolder } from './sqlite-connection.ts';
 import type { WalLength } from './sqlite-session.ts';
 import type { Answer, Calls, ReaderCalls, WriterCalls } from './sqlite-worker.ts';
 
@@ -22,6 +23,11 @@ const uncopiedBytesForWriter = 512 * 1024;
 /** The WAL size at which the writer thread finishes a WAL checkpoint even if writes are waiting. */
 const walBytesMax = 32 * 1024 * 1024;
 const copyPassesMax = 4;
+/**
+ * The disk space that the write-ahead log needs. Every write passes through the log, which cannot use free pages. So
+ * they count as free space only from `least` on, and below `wanted` they are returned to the disk at once.
+ */
+const walRoomBytes = { least: 8 * 1024 * 1024, wanted: 24 * 1024 * 1024 };
 /** The pause between incremental vacuum steps if the database was written meanwhile. An idle one needs no pause. */
 const releasePauseMs = 20;
 /** How often an incremental vacuum step yields to waiting writes before it runs anyway. A busy store is never idle. */
@@ -130,9 +136,13 @@ export class SqliteDialect implements Dialect {
     try {
       const [file, wal] = await Promise.all([stat(this.#path), stat(`${this.#path}-wal`)]);
       const freePages = await this.#idlestReader().call('freePages', []);
-      const freeBytes = await freeBytesOf(this.#path, freePages);
-      const spare = this.#sparePages.look(freePages, performance.now());
+      const diskFree = await diskFreeBytes(this.#path);
+      const walRoom = diskFree + wal.size;
+      const freeBytes = diskFree + (walRoom >= walRoomBytes.least ? freePages * pageSize : 0);
+      const needed = Math.min(freePages, Math.ceil((walRoomBytes.wanted - walRoom) / pageSize));
+      const spare = Math.max(needed, this.#sparePages.look(freePages, performance.now()));
       if (spare > 0) this.#releasing ??= this.#releasePages(spare);
+      if (new DiskReserve(this.#path).isDue(file.size, diskFree)) await this.#openWriter().call('fillReserve', []);
       return { bytes: file.size + wal.size, freeBytes, durability: this.#durability };
     } catch (error) {
       throw sqliteError(error, this.#path);
@@ -272,7 +282,7 @@ function createFiles(path: string): string {
     syncNames(dirname(path));
     return realpathSync(path);
   } catch (error) {
-    throw sqliteError(error, path);
+    throw openingError(error, path);
   }
 }
 

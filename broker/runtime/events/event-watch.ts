@@ -1,4 +1,5 @@
 import { eventText } from '../../../proto/event-table.ts';
+import { type Filler, fillerText } from '../../../proto/quotas.ts';
 import type { ControllerSeat, RegisteredNodes } from '../../cluster/coordinator.ts';
 import {
   isMember,
@@ -236,6 +237,8 @@ export interface OwnState {
   readonly isStoreAway: boolean;
   /** The disk is too full for new messages. */
   readonly isDiskFull: boolean;
+  /** Finds what takes the most space in the store. It looks at every queue, so it runs only when the disk becomes full. */
+  readonly findLargestPart?: () => Filler | undefined;
   /** Free space in the store, if known. */
   readonly freeBytes: number | undefined;
   /** The node's date differs from that of most other nodes. */
@@ -282,7 +285,7 @@ class OwnWatch {
   }
 
   look(state: OwnState, now: number): void {
-    const { isCoordinatorReachable, isStoreAway, isDiskFull, freeBytes, isClockOff, fetched, fetching } = state;
+    const { isCoordinatorReachable, isStoreAway, isClockOff, fetched, fetching } = state;
     const events = this.#events;
     const coordinator = this.#coordinator.look(!isCoordinatorReachable, now);
     if (coordinator === 'began') events.note('coordinator_away', {});
@@ -292,10 +295,7 @@ class OwnWatch {
     if (store === 'began') events.note('store_away', {});
     if (store === 'ended') events.note('store_back', { seconds: this.#store.seconds(now) });
 
-    const disk = this.#disk.look(isDiskFull, now);
-    const freeMiB = toMiB(freeBytes);
-    if (disk === 'began') events.note('disk_full', { freeMiB });
-    if (disk === 'ended') events.note('disk_has_room', { freeMiB });
+    this.#lookAtDisk(state, now);
 
     const clock = this.#clock.look(isClockOff, now);
     if (clock === 'began') events.note('clock_off', {});
@@ -318,6 +318,15 @@ class OwnWatch {
     const sends = this.#refusing.look(refusing > 0, now);
     if (sends === 'began') this.#events.note('sends_refused', { partitions: refusing });
     if (sends === 'ended') this.#events.note(isLeader ? 'sends_accepted' : 'sends_moved', {});
+  }
+
+  #lookAtDisk({ isDiskFull, freeBytes, findLargestPart }: OwnState, now: number): void {
+    const disk = this.#disk.look(isDiskFull, now);
+    if (disk === 'ended') this.#events.note('disk_has_room', { freeMiB: toMiB(freeBytes) });
+    if (disk !== 'began') return;
+    this.#events.note('disk_full', { freeMiB: toMiB(freeBytes) });
+    const part = findLargestPart?.();
+    if (part) this.#events.note('disk_largest_part', { filler: fillerText(part), usedMiB: toMiB(part.bytes) });
   }
 }
 

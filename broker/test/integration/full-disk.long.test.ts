@@ -1,4 +1,4 @@
-import { statfsSync, truncateSync, writeFileSync } from 'node:fs';
+import { existsSync, statfsSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { clusterPaths, queuePaths } from '../../../proto/http/paths.ts';
@@ -93,5 +93,32 @@ test('a full disk refuses sends but allows receiving and settling, and sends wor
       assert.equal(await asker.drain(), [...confirmed].filter((id) => !acked.has(id)).sort());
     }),
   ));
+
+/** Sends 24 messages of 4 MB. */
+async function buildBacklog(asker: QueueAsker): Promise<void> {
+  await asker.create(limits.leaseMsMax);
+  for (let i = 0; i < 24; i++) assert.is((await asker.send('x'.repeat(4_000_000))).status, 201);
+}
+
+for (const leftBytes of [0, 2 * mebibyte]) {
+  test(`after a restart with ${leftBytes} free bytes, the node names its backlog, and a purge lets sends resume`, () =>
+    withSmallDisk('200m', (disk) =>
+      withNodeProcess({ data: disk, store: `sqlite:${join(disk, 'chasqui.db')}` }, async (node) => {
+        const asker = new QueueAsker(node, 'orders');
+        await buildBacklog(asker);
+        await waitUntil('the reserve is kept', () => existsSync(join(disk, 'chasqui.db.reserve')));
+        await node.kill('SIGTERM');
+        fillDisk(disk, leftBytes);
+        await node.restart();
+        assert.is((await asker.send()).body.code, 'storage_full');
+        await waitUntil('the backlog is named', () => /the queue orders, with 9\d MiB/.test(node.output));
+
+        fillDisk(disk, 0);
+        assert.is((await asker.ask('POST', queuePaths.purge('orders'), {})).status, 200);
+        await waitUntil('sends work again', async () => (await asker.send()).status === 201);
+        for (let i = 0; i < 3; i++) assert.is((await asker.send('x'.repeat(4_000_000))).status, 201);
+      }),
+    ));
+}
 
 test.run();

@@ -370,6 +370,7 @@ export class NodeRuntime {
       steadyNow,
       () => this.ownState,
       () => this.membership.clusterState,
+      (peer) => this.reach.isCutOff || this.reach.isHeardByPeer(peer),
     );
     if (this.#state !== 'serving') return;
     this.lostRights.tick(this.#hosted.data);

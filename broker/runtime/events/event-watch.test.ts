@@ -35,6 +35,7 @@ const evenlyLed = () => new Map([1, 2, 3].map((id) => [id, ledBy(`n${id}`, ['n1'
 /** Collects the events of n1, the controller of three nodes, while the test changes their state. */
 class Story {
   own = quiet;
+  isLinkToBlame = false;
   state: ClusterState = {
     nodes: new Map(['n1', 'n2', 'n3'].map((name) => registered(name))),
     connected: new Set(['n2', 'n3']),
@@ -63,6 +64,7 @@ class Story {
         this.#now,
         () => this.own,
         () => this.state,
+        () => this.isLinkToBlame,
       );
     }
     this.#read = this.#events.since(this.#read);
@@ -193,6 +195,15 @@ test('the controller is reported only when it is another node than before', () =
   assert.equal(story.pass(1_000), []);
   story.state = { ...story.state, seat: { node: 'n2', incarnation: 'n2-1-1', controllerEpoch: 3 } };
   assert.match(story.pass(1_000).join(), /^Node n2 is the controller now/);
+});
+
+test('a peer behind a broken link is not called down', () => {
+  const story = new Story();
+  story.isLinkToBlame = true;
+  story.state = { ...story.state, connected: new Set(['n2']) };
+  assert.equal(story.pass(10_000), []);
+  story.isLinkToBlame = false;
+  assert.equal(story.pass(3_000), ['Node n3 is down: it does not answer.']);
 });
 
 test.run();

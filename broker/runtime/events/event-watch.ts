@@ -55,8 +55,16 @@ export class EventWatch {
     this.#peers = new PeerWatch(node, events);
   }
 
-  /** Logs changes of node and cluster health since the last check. `cluster` returns undefined on a single node. */
-  tick(now: number, own: () => OwnState, cluster: () => ClusterState | undefined): void {
+  /**
+   * Logs changes of node and cluster health since the last check. `cluster` returns undefined on a single node.
+   * `isLinkToBlame` tells whether the network explains a peer's silence, so that the peer is not reported as down.
+   */
+  tick(
+    now: number,
+    own: () => OwnState,
+    cluster: () => ClusterState | undefined,
+    isLinkToBlame = (_peer: string) => false,
+  ): void {
     const gapMs = this.#lookedAt === undefined ? lookMs : now - this.#lookedAt;
     if (gapMs < lookMs) return;
     this.#lookedAt = now;
@@ -69,7 +77,7 @@ export class EventWatch {
     this.#own.look(own(), now);
     const state = cluster();
     if (state === undefined) return;
-    this.#peers.look(state, now);
+    this.#peers.look(state, now, isLinkToBlame);
     const { records, firstRecords, nodes, connected } = state;
     if (records === undefined || firstRecords === undefined) return;
     if (this.#placement?.firstRecords !== firstRecords)
@@ -103,7 +111,7 @@ class PeerWatch {
     this.#events = events;
   }
 
-  look(state: ClusterState, now: number): void {
+  look(state: ClusterState, now: number, isLinkToBlame: (peer: string) => boolean): void {
     const { nodes, seat } = state;
     // The state at the start is not an event.
     const isFirst = this.#peers === undefined;
@@ -114,7 +122,11 @@ class PeerWatch {
       this.#peers.set(peer, { process, silent: new Condition(lostMs), wasReached: false, losses: 0 });
       if (!isFirst) this.#events.note('node_joined', { peer }, process);
     }
-    for (const [peer, known] of this.#peers) this.#lookAt(peer, known, state, now);
+    for (const [peer, known] of this.#peers) {
+      const isExcused =
+        !known.silent.isReported && !state.connected.has(peer) && nodes.has(peer) && isLinkToBlame(peer);
+      if (!isExcused) this.#lookAt(peer, known, state, now);
+    }
     this.#lookAtSeat(seat);
   }
 

@@ -3,7 +3,6 @@ import type { NodeReport } from '../../core/controller/controller-view.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { EventPage } from '../events/event-log.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';
-import type { PeerNotes } from './peer-notes.ts';
 
 /** Facts about a node for operators and clients. */
 export interface NodeAbout {
@@ -52,7 +51,8 @@ export interface ClusterDescription {
   readonly coordinator: string;
   readonly isReachable: boolean;
   readonly coordinatorServers?: Coordinator['servers'];
-  readonly peerNotes: Pick<PeerNotes, 'addresses' | 'stopped'>;
+  /** The last known URL of each peer, and the peers that announced their stop. */
+  readonly peerNotes: { readonly addresses: ReadonlyMap<string, string>; readonly stopped: ReadonlySet<string> };
   /** Name of the controller node. */
   readonly controller: string | undefined;
   /** Replicas that a healthy partition has: the configured number, limited by the nodes that are not drained. */

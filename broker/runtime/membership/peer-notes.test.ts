@@ -1,4 +1,3 @@
-import { setImmediate as turn } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { PeerNotes } from './peer-notes.ts';
@@ -10,7 +9,7 @@ test('a new peer is asked until it has an address, and the address outlasts the 
   notes.connected('n2');
   for (const now of [0, 10, 1_000, 2_000]) {
     notes.tick(now);
-    await turn();
+    await new Promise(setImmediate);
   }
   notes.disconnected('n2');
   assert.equal([...notes.addresses], [['n2', 'http://n2:7470']]);

@@ -277,4 +277,51 @@ test('a data folder of commit e2a567f4 opens after kill -9, and its leases, dedu
     }
   }));
 
+/** What commit 8cfcedac told its clients: a lease token, the UUID of a waiting job, and the id of an SQS key. */
+const toldByLevel6 = {
+  checkpointed: {
+    lease: '4.11.5.2.8.1.1.6063242089653710.db28162029a7c8cb',
+    uuid: '1cf80bed-7b66-8004-9000-000000000007',
+    accessKeyId: 'CQ4EDBE366610A29ED26949D492178E529',
+  },
+  logged: {
+    lease: '4.28.16.2.8.1.2.4849168786983064.28c9d6d827fe9e3f',
+    uuid: '5d4d9d46-a33e-8004-9000-000000000012',
+    accessKeyId: 'CQ7886CFCFA20BC8B1CE45EFBC5D731973',
+  },
+};
+
+test('a data folder of commit 8cfcedac opens after kill -9 with its unique jobs, $share groups and deleted users', () =>
+  withFolderOn('2026-12-28T09:45Z', async (data) => {
+    execFileSync('tar', ['-xzf', 'broker/test/compat/store-8cfcedac.tgz', '-C', data]);
+    const node = await startNode(testNodeSettings(data, { listen: ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'] }));
+    try {
+      const [nodes, broker] = node.addresses as [string, string];
+      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+      await waitUntil('the level rises', async () => (await admin.cluster()).featureLevel === supportedFeatureLevel);
+      for (const [name, { lease, uuid, accessKeyId }] of Object.entries(toldByLevel6)) {
+        const login = { username: name, password: 'long password' };
+        await using user = await connect({ nodes, token: (await admin.sessions.logIn(login)).accessToken });
+        const queue = user.queue(name);
+        assert.equal((await user.messages.settle(name, { ack: [lease], late: true })).results, [{ outcome: 'acked' }]);
+        const again = await queue.send({ payload: 'third', dedupId: 'job' });
+        assert.equal([again.duplicate, again.id], [true, (await user.messages.status(uuid)).id]);
+        assert.is((await take(queue, 1))[0]!.json(), 'second');
+        assert.is((await take(user.queue(`${name}-dead`), 1))[0]!.json(), 'spoilt');
+        assert.is((await user.tokens.list())[0]!.accessKeyId, accessKeyId);
+        assert.is((await user.users.info()).mqtt5WhenFull, 'refuse');
+
+        const session = { username: name, password: Buffer.from(login.password), clientId: name, clean: false };
+        const member = await new PacketClient(broker).connect(session);
+        assert.equal([member.connack.sessionPresent, await member.payloads(1)], [true, ['"shared"']]);
+        await member.disconnect();
+        await admin.sessions.logIn({ username: `aa:bb:${name}`, password: 'old password' });
+        const refusal = await admin.users.register({ ...login, username: `${name}-gone` }).catch((error) => error);
+        assert.is(refusal.code, 'user_exists');
+      }
+    } finally {
+      await node.close();
+    }
+  }));
+
 test.run();

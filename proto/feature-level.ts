@@ -59,6 +59,8 @@ export const sqsFormFeatureLevel = 6;
 export const longHandlesFeatureLevel = 7;
 /** The feature level from which a `$share` group takes the topics that only some of its members may read. */
 export const mixedSharesFeatureLevel = 7;
+/** The feature level from which every leader finds the unique jobs that are older than a user's account. */
+export const accountAgeFeatureLevel = 7;
 
 /** The size of the largest payload that a cluster at this feature level takes. */
 export function payloadBytesMaxAt(level: number): number {

@@ -1,5 +1,6 @@
 import type { IEntry } from '../../proto/log-messages.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
+import type { After, Clock } from '../runtime/time/clock.ts';
 
 /** Read and write access to the catalog: the replicated log of users, sessions and grants. */
 export interface CatalogWriter {
@@ -18,7 +19,8 @@ export interface CatalogWriter {
 /** The dependencies of auth. Tests replace the catalog, the clock and the random bytes. */
 export interface AuthEnvironment {
   readonly catalog: CatalogWriter;
-  readonly clock: { now(): number };
+  readonly clock: Pick<Clock, 'now' | 'steady'>;
+  readonly after: After;
   /** Returns `size` cryptographically secure random bytes. */
   readonly random: (size: number) => Uint8Array;
   readonly log: AuthLog;

@@ -10,7 +10,7 @@ import { userView as viewOf } from '../core/catalog/quotas.ts';
 import { ownerAsSetter } from '../core/catalog/webhook-rights.ts';
 import type { ListNames, ListPage } from '../router/lists/list-types.ts';
 import { pageOfNames } from '../router/lists/page-of-names.ts';
-import type { Clock } from '../runtime/time/clock.ts';
+import { type After, type Clock, systemAfter } from '../runtime/time/clock.ts';
 import type { ExpiringToken } from '../runtime/time/expiry-watch.ts';
 import { AccessKeys } from './access-keys.ts';
 import {
@@ -54,6 +54,8 @@ export interface AuthOptions {
   readonly registration: 'open' | 'closed';
   /** Calls per second that one user may make at this node. Default: no limit. */
   readonly rateLimit?: number | undefined;
+  /** Starts a timer. Default: the system's timers. */
+  readonly after?: After;
   /** The source of random bytes. Default: `crypto.randomBytes`. */
   readonly random?: (size: number) => Uint8Array;
   readonly log?: AuthLog;
@@ -90,8 +92,8 @@ export class NodeAuth implements Auth {
   readonly #keyWatchers: (() => void)[] = [];
 
   constructor({ catalog, clock, registration, rateLimit, ...tools }: AuthOptions) {
-    const { random = randomBytes, log = silent, derive = argon2id } = tools;
-    const env = { catalog, clock, random, log };
+    const { after = systemAfter, random = randomBytes, log = silent, derive = argon2id } = tools;
+    const env = { catalog, clock, after, random, log };
     const steadyClock = { now: () => clock.steady() };
     this.#calls = rateLimit === undefined ? undefined : new Throttle(steadyClock, callsPerSecond(rateLimit));
     const perUser = new JobsInOrder();

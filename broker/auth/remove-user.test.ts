@@ -4,6 +4,7 @@ import { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { admin, ana, withMqttNode } from '../test/mqtt/mqtt-node.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withBrokerEdge } from '../test/rig/with-broker-edge.ts';
+import { freeAfterMs } from './remove-user.ts';
 
 const password = 'a new long password';
 const badUserNameOrPassword = 0x86;
@@ -23,7 +24,7 @@ test('a user who owns something, and the caller, cannot be deleted', () =>
   }));
 
 test("a deleted user's tokens and grants end, and the name is reserved until an admin frees it", () =>
-  withBrokerEdge(async ({ as, call }) => {
+  withBrokerEdge(async ({ as, call, clock }) => {
     const alice = await as('alice');
     const boss = await as('admin');
     const register = () => call('POST', '/v1/users', { json: { username: 'Alice', password } });
@@ -48,6 +49,7 @@ test("a deleted user's tokens and grants end, and the name is reserved until an 
       assert.match(refused.body.detail, 'chasqui user free alice');
     }
 
+    clock.tick(freeAfterMs);
     assert.is((await boss('DELETE', '/v1/users/alice/reservation')).status, 204);
     assert.is((await call('POST', '/v1/users', { json: { username: 'alice', password } })).status, 201);
     assert.equal((await boss('GET', '/v1/grants?username=alice')).body.grants, []);
@@ -58,13 +60,14 @@ test("a deleted user's tokens and grants end, and the name is reserved until an 
   }));
 
 test('a name is not freed while a dead-letter target would run on the rights of its next user', () =>
-  withBrokerEdge(async ({ as }) => {
+  withBrokerEdge(async ({ as, clock }) => {
     const alice = await as('alice');
     const boss = await as('admin');
     await boss('POST', '/v1/queues', { json: { name: 'failed' } });
     await alice('POST', '/v1/queues', { json: { name: 'jobs', deadTo: 'failed' } });
     await boss('POST', '/v1/users/alice/handover', { json: { to: 'admin' } });
     await boss('DELETE', '/v1/users/alice');
+    clock.tick(freeAfterMs);
     assert.match((await boss('DELETE', '/v1/users/alice/reservation')).body.detail, 'target of the queue jobs');
     await boss('PATCH', '/v1/queues/jobs', { json: { deadTo: 'failed' } });
     assert.is((await boss('DELETE', '/v1/users/alice/reservation')).status, 204);

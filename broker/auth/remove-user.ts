@@ -4,6 +4,8 @@ import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
 import { clientsOf } from '../core/catalog/removed-user.ts';
+import { pause } from '../runtime/time/clock.ts';
+import { agreeMs } from '../runtime/time/compare-clocks.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
 import { affectedOf, dependingOn } from './dependent-definitions.ts';
 
@@ -14,6 +16,14 @@ export type EndClient = (user: string, client: string) => Promise<void>;
 const endingMax = 200;
 /** The most names that a refusal lists. */
 const listedMax = 5;
+/**
+ * The least age of a deletion before the name is freed. An account counts as the sender of messages from `agreeMs` before
+ * its creation, and the clocks may differ by `agreeMs` too. One more second covers sends that were under way.
+ */
+export const freeAfterMs = 2 * agreeMs + 1_000;
+
+/** The steady time at which this process deleted a user. Other deletions count as having just happened. */
+const deletedAt = new WeakMap<UserRecord, number>();
 
 /** Deletes a user who owns nothing. The name stays reserved. `by` is the admin who does it. */
 export async function removeUser(
@@ -45,14 +55,20 @@ export async function removeUser(
   // A will may have created a topic.
   for (const owned of ownedBy(fold, name)) await catalog.append({ ownerChanged: { id: owned.id, owner: by } });
   await catalog.propagate?.();
+  const reserved = fold.user(name);
+  if (reserved) deletedAt.set(reserved, clock.steady());
   const affected = affectedOf(fold, depending, clock.now());
   return { username: name, ...ended, ...(affected.length > 0 && { affected }) };
 }
 
 /** Makes the name of a deleted user free. Nothing may still name the user, because a new user would inherit it. */
-export async function freeName(env: AuthEnvironment, { id, name, deleted }: UserRecord): Promise<void> {
+export async function freeName(env: AuthEnvironment, user: UserRecord): Promise<void> {
+  const { id, name, deleted } = user;
   if (!deleted)
     throw new BrokerError('user_exists', { detail: `${name} is not deleted. First run: chasqui user rm ${name}` });
+  const now = env.clock.steady();
+  const waitMs = (deletedAt.get(user) ?? now) + freeAfterMs - now;
+  if (waitMs > 0) await pause(env.after, waitMs);
   mustOwnNothing(env, name);
   const setUp = setUpBy(env.catalog.fold, name);
   if (setUp.length > 0) {

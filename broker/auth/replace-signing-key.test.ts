@@ -60,7 +60,13 @@ test('passwords and short tokens go on, and the answer lists each token by its f
 
 test('connections and waiting calls end if the old key signed their token, even when the session survives', () =>
   withAdmin(async ({ auth, catalog, clock, admin, short }) => {
-    const backup = new AccessTokens({ catalog, clock, random: () => new Uint8Array(), log: { warn: () => {} } });
+    const backup = new AccessTokens({
+      catalog,
+      clock,
+      after: () => () => {},
+      random: () => new Uint8Array(),
+      log: { warn: () => {} },
+    });
     const claims = { user: 'admin', expiresAt: clock.time + 60_000 };
     const passwordMark = passwordMarkOf(catalog.fold.user('admin')!);
     const tokens = [

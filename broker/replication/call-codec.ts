@@ -104,11 +104,12 @@ const limitOf = (input: InputOf<'receive' | 'settle'>) => ({ ignoresMaxAttempts:
 function toPublish({ messages, producer }: InputOf<'publish'>): IPublish {
   const encoded = encodeEach(messages, ({ message }, writer) => Message.encode(message, writer));
   return {
-    messages: messages.map(({ sequence, ttlMs, replace, passesQuota, keepsKeyOrder }, index) => ({
+    messages: messages.map(({ sequence, ttlMs, replace, ownFrom, passesQuota, keepsKeyOrder }, index) => ({
       message: encoded[index]!,
       sequence,
       ...(ttlMs !== undefined && { ttlMs }),
       ...(replace && { replace }),
+      ...(ownFrom && { ownFrom }),
       ...(passesQuota && { passesQuota }),
       ...(keepsKeyOrder && { keepsKeyOrder }),
     })),
@@ -191,11 +192,12 @@ function fromPublish({ messages, producer }: IPublish): InputOf<'publish'> {
   return {
     type: 'publish',
     messages: (messages ?? []).map(
-      ({ message, sequence, ttlMs, replace, passesQuota, keepsKeyOrder }): PublishMessage => ({
+      ({ message, sequence, ttlMs, replace, ownFrom, passesQuota, keepsKeyOrder }): PublishMessage => ({
         message: Message.decode(message ?? new Uint8Array()),
         sequence: numberOf(sequence),
         ...(ttlMs !== null && ttlMs !== undefined && { ttlMs: numberOf(ttlMs) }),
         ...((replace === 'own' || replace === 'any') && { replace }),
+        ...(numberOf(ownFrom) > 0 && { ownFrom: numberOf(ownFrom) }),
         ...(passesQuota && { passesQuota }),
         ...(keepsKeyOrder && { keepsKeyOrder }),
       }),

@@ -72,6 +72,11 @@ export class UniqueIds {
     return row && holderIn(row);
   }
 
+  /** The offset of the first message with an id, at or after this offset. */
+  firstFrom(offset: number): number | undefined {
+    return this.#rows.first([offset])?.[0];
+  }
+
   /** The messages that hold an id, oldest first. */
   holdersOf(id: string): UniqueIdHolder[] {
     return this.#rowsOf(hashOf(id)).map(holderIn);

@@ -53,7 +53,7 @@ export class UniqueSends {
     const holders = this.#holders(queue, message);
     const newest = holders.at(-1);
     if (newest === undefined) return (queue.uniqueIds?.count ?? 0) < limits.uniqueIdsMax ? item : tooManyIds;
-    if (replace !== 'any' && newest.sender !== senderOf(message)) return notOwn;
+    if (!mayReplace(item, newest)) return notOwn;
     const replaces = this.#isWaiting(queue, newest.offset) ? { offset: newest.offset, size: newest.size } : null;
     // A message behind another one is scheduled. It becomes ready when it is due and the other has ended.
     const isBehind = holders.length > (replaces ? 1 : 0);
@@ -111,5 +111,8 @@ export class UniqueSends {
     return !isRemoved && !dispatcher.isTaken(offset);
   }
 }
+
+const mayReplace = ({ message, replace, ownFrom = 0 }: PublishMessage, { sender, offset }: Known): boolean =>
+  replace === 'any' || (sender === senderOf(message) && offset >= ownFrom);
 
 const keyOf = ({ stream, dedupId }: IMessage): string => `${stream}/${dedupId}`;

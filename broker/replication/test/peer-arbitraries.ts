@@ -93,11 +93,13 @@ const publishMessage: fc.Arbitrary<PublishMessage> = record({
   sequence: natural,
   ttlMs: maybe(natural),
   replace: maybe(fc.constantFrom<'own' | 'any'>('own', 'any')),
+  ownFrom: natural,
   passesQuota: fc.boolean(),
-}).map(({ ttlMs, replace, passesQuota, ...rest }) => ({
+}).map(({ ttlMs, replace, ownFrom, passesQuota, ...rest }) => ({
   ...rest,
   ...(ttlMs !== undefined && { ttlMs }),
   ...(replace && { replace }),
+  ...(ownFrom && { ownFrom }),
   ...(passesQuota && { passesQuota }),
 }));
 

@@ -28,6 +28,7 @@ import type { SearchedPage } from '../lists/list-types.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import type { ReadTopic, TopicMessage } from '../topics/topic-types.ts';
 import type { BrowsedMessage, BrowseMessages, MessageStatus, StoredMessage } from './message-types.ts';
+import { isSentBy } from './own-messages.ts';
 
 export function storedMessage(partition: number, offset: number, entry: IEntry): StoredMessage {
   const message = entry.message!;
@@ -257,7 +258,8 @@ export async function messageStatus(
     if (record === undefined && !isCaughtUp) throw new BrokerError('queue_not_found');
     return record ?? deleted;
   });
-  const isSender = actor.scope === undefined && publishedBy === actor.user;
+  const sent = { stream: stream ?? 0, sender: publishedBy ?? '', sentAt: entry.timestamp };
+  const isSender = actor.scope === undefined && isSentBy(directory.catalog, actor, sent);
   if (!isSender && !may(actor, 'browse', source, withoutMark(address ?? '')))
     throw new BrokerError('message_not_found');
   const uuid = toMessageUuid(id, mark ?? 0);

@@ -6,6 +6,7 @@ import { formatMessageId, parseMessageId } from '../../core/routing/message-id.t
 import type { EndReport, MessageOrigin } from '../../runtime/queries/partition-query.ts';
 import type { Directory } from '../directory.ts';
 import { checkFields, invalidField } from '../input-checks.ts';
+import { isSentBy } from './own-messages.ts';
 import type { EndedMessage, Ends, EndsQuery } from './result-types.ts';
 
 /** One error for three cases, so that a caller cannot find out which messages exist. */
@@ -68,9 +69,11 @@ async function shownTo(directory: Directory, actor: Actor, partition: number, re
  * Whether the caller may read the queue's messages, or sent this one and may still send. A service token counts as the
  * sender only of its own messages, not of those of its user.
  */
-function mayReadEnd({ catalog }: Directory, actor: Actor, { queue: id, sender, tokenHash }: MessageOrigin): boolean {
+function mayReadEnd({ catalog }: Directory, actor: Actor, origin: MessageOrigin): boolean {
+  const { queue: id, sender, sentAt, tokenHash } = origin;
   const isSameToken = actor.token !== undefined && hashText(actor.token.id) === tokenHash;
-  const isSender = sender === actor.user && (actor.scope === undefined || isSameToken);
+  const isSender =
+    isSentBy(catalog, actor, { stream: id, sender, sentAt }) && (actor.scope === undefined || isSameToken);
   const queue = catalog.queueById(id);
   if (queue !== undefined) return may(actor, 'browse', queue) || (isSender && may(actor, 'send', queue));
   // A deleted queue may have been private.

@@ -16,6 +16,7 @@ import { requireJournalCapacity } from '../../runtime/store/journal.ts';
 import { type Directory, isUnknownName } from '../directory.ts';
 import type { PartitionPort } from '../partition-ports.ts';
 import type { MessageToSend, Refusal, SendIdentity, SendResult } from './message-types.ts';
+import { limitReplacing } from './own-messages.ts';
 
 /** The messages of a request that go to one partition. `indexes` are their positions in the request. */
 interface PartitionBatch {
@@ -23,6 +24,8 @@ interface PartitionBatch {
   readonly producer: Producer | undefined;
   readonly messages: PublishMessage[];
   readonly indexes: number[];
+  /** Whether a message may replace only a job of its own user. */
+  replacesOwn: boolean;
 }
 
 export function refusal(code: Refusal['error']['code'], detail?: string, retryAfterMs?: number): Refusal {
@@ -108,11 +111,14 @@ const addressOf = ({ name, path }: { name: string; path: string }) => (path === 
  * Publishes a batch to one partition, and writes each message's outcome to `results` at its position in `indexes`.
  * Returns false if the partition took nothing because it does not know a queue or topic.
  */
-async function publish(batch: PartitionBatch, { identity, results }: Send): Promise<boolean> {
+async function publish(batch: PartitionBatch, send: Send): Promise<boolean> {
+  const { identity, results } = send;
   const { port, messages, indexes } = batch;
   const decidedBelow = identity.decidedBelow?.[port.partition];
   const producer = batch.producer && decidedBelow !== undefined ? { ...batch.producer, decidedBelow } : batch.producer;
-  const reply = await port.request({ type: 'publish', messages, producer });
+  const reply = await (batch.replacesOwn
+    ? publishReplacing(send, batch, producer)
+    : port.request({ type: 'publish', messages, producer }));
   if (reply.type === 'refused' && isUnknownName(reply.refused)) return false;
   for (const [at, index] of indexes.entries()) {
     if (reply.type === 'published') results[index] = resultOf(port.partition, reply.outcomes[at]!, reply.copies);
@@ -195,6 +201,7 @@ function splitByPartition(send: Send, routes: readonly (MessageDestination | und
     const { ttlMs, keepsKeyOrder } = message;
     const item = { message: toEntry(message, route, actor.user), sequence, ttlMs, keepsKeyOrder };
     batch.messages.push(route.replace ? { ...item, replace: route.replace } : item);
+    batch.replacesOwn ||= route.replace === 'own';
     batch.indexes.push(index);
   }
   return [...batches.values()];
@@ -207,6 +214,17 @@ function splitByPartition(send: Send, routes: readonly (MessageDestination | und
 function usesUpSequence({ topic }: MessageToSend, producer: Producer | undefined): boolean {
   // A topic message with an Idempotency-Key does not: its partition is unknown until the topic exists.
   return producer !== undefined && !(producer.oneShot && topic !== undefined);
+}
+
+/** Publishes a batch whose messages must not replace the jobs of an earlier user with the sender's name. */
+function publishReplacing({ directory, actor }: Send, batch: PartitionBatch, producer: Producer | undefined) {
+  return limitReplacing(directory, actor, batch.port, batch.messages).then(
+    (messages) => batch.port.request({ type: 'publish', messages, producer }),
+    (error) => {
+      if (!(error instanceof BrokerError)) throw error;
+      return { type: 'refused', refused: error.code, detail: error.detail } as const;
+    },
+  );
 }
 
 /** Returns the batch in which a message will be sent to its partition, and creates that batch if necessary. */
@@ -225,7 +243,7 @@ function batchFor(
     const numbering = isSeparate
       ? { ...producer, id: `${producer.id.replaceAll(escapedSlash, '/')}/${topic.name}` }
       : producer;
-    batch = { port, producer: numbering, messages: [], indexes: [] };
+    batch = { port, producer: numbering, messages: [], indexes: [], replacesOwn: false };
     batches.set(key, batch);
   }
   return batch;

@@ -5,6 +5,7 @@ import { readLatest } from './latest-messages.ts';
 import { readLive } from './live-pages.ts';
 import { messageEnds } from './message-ends.ts';
 import { locateMessage, messageStatus } from './message-status.ts';
+import { endOfOlderJobs } from './older-jobs.ts';
 import { consumersOf, groupParts, oldestMessages, partitionTotals, topicParts } from './partition-counts.ts';
 import type { AnswerOf, PartitionQuery, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
@@ -32,6 +33,7 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   status: messageStatus,
   ends: messageEnds,
   locate: locateMessage,
+  endOfOlderJobs,
   topicPage: readTopicPage,
   newest: readNewest,
   latest: readLatest,

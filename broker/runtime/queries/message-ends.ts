@@ -73,8 +73,9 @@ async function identify(source: QuerySource, memory: LeaderMemory, offsets: read
 function askedOf(offset: number, { message, timestamp }: IEntry): Asked {
   if (!message || message.address) return { offset, isPruned: false };
   const { stream, publishedBy, tokenHash, producer, sequence, oneShot } = message;
-  const digest = producer && !oneShot ? digestOfNumbered(producer, sequence ?? 0) : digestOfTime(timestamp ?? 0);
-  const origin = { queue: stream ?? 0, sender: publishedBy ?? '', tokenHash: tokenHash ?? 0, digest };
+  const sentAt = timestamp ?? 0;
+  const digest = producer && !oneShot ? digestOfNumbered(producer, sequence ?? 0) : digestOfTime(sentAt);
+  const origin = { queue: stream ?? 0, sender: publishedBy ?? '', tokenHash: tokenHash ?? 0, sentAt, digest };
   return { offset, origin, endsFrom: offset + 1 };
 }
 

@@ -145,6 +145,8 @@ export type PartitionQuery =
     }
   /** Gets the offset range and size that are needed to delete one message from a group. */
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
+  /** Gets the offset after the last unique job that was published before a time, or 0. Needs feature level 7. */
+  | { readonly type: 'endOfOlderJobs'; readonly group: number; readonly before: number }
   /** Lists a page of a topic's messages, from offset `from` on. */
   | (TopicSelection & { readonly type: 'topicPage'; readonly from: number; readonly until: PageLimits })
   /** Lists a page of retained messages, topic by topic. In the first topic it starts at the address `from`. */
@@ -340,6 +342,8 @@ export interface MessageOrigin {
   readonly queue: number;
   readonly sender: string;
   readonly tokenHash: number;
+  /** The publish time. Absent if the message was pruned, and from releases before 0.4.0. */
+  readonly sentAt?: number;
   /** Tells the message from another with its id. Absent if the message was pruned, and from release 0.2.0. */
   readonly digest?: string;
 }
@@ -405,6 +409,7 @@ export interface Answers extends AddressAnswers {
    * begins just after the previous message of the same group.
    */
   readonly locate: { readonly from: number; readonly size: number };
+  readonly endOfOlderJobs: number;
   readonly topicPage: PageOf<ReadRow>;
   readonly newest: readonly ReadRow[];
   readonly latest: readonly ReadRow[];

@@ -56,6 +56,7 @@ export function withBrokerEdge(
         catchUp: () => runtime.sharedCatalog.catchUp(),
       },
       clock,
+      after: runtime.after,
       registration,
       log,
       derive: async (text, salt) => createHash('sha256').update(text).update(salt).digest(),

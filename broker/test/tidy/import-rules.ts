@@ -81,6 +81,7 @@ export const rooms: readonly Room[] = [
       'broker/core/',
       'proto/',
       'broker/router/lists/page-of-names.ts',
+      'broker/runtime/time/',
       'type:broker/router/',
       'type:broker/runtime/',
     ],

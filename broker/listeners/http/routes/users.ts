@@ -138,7 +138,7 @@ export const userRoutes = [
   route('DELETE /v1/users/:name/reservation', 'freeUserName', {
     summary: 'Free the name of a deleted user',
     description:
-      'Grants with `%u` let a new user of this name read the data that the deleted user left at those addresses. Old client certificates with this name log in as the new user.',
+      'The call may take five seconds, because the deletion must be that old. Grants with `%u` let a new user of this name read the data that the deleted user left at those addresses. Old client certificates with this name log in as the new user.',
     permission: 'an admin',
     params: schemas.UserParams,
     answers: { 204: { description: 'The name is free' } },

@@ -1,0 +1,61 @@
+// Decides who the sender of a message is. A message stores only a name, and a freed name can have a new user.
+import { accountAgeFeatureLevel } from '../../../proto/feature-level.ts';
+import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
+import type { UserRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import type { PublishMessage } from '../../core/partition/partition-input.ts';
+import { agreeMs } from '../../runtime/time/compare-clocks.ts';
+import type { Directory } from '../directory.ts';
+import type { PartitionPort } from '../partition-ports.ts';
+
+interface SentMessage {
+  /** The id of its queue or topic. */
+  readonly stream: number;
+  readonly sender: string;
+  /** Undefined if a leader before release 0.4.0 has answered. */
+  readonly sentAt: number | undefined;
+}
+
+/** The queues of each user that have no unique job older than the account. They can never get one. */
+const queuesWithoutOlderJobs = new WeakMap<UserRecord, Set<number>>();
+
+/**
+ * The earliest publish time that a message of this account can have in a queue or topic. Ids are catalog offsets, so
+ * one with a higher id than the user's is younger than the account, whatever the clocks say.
+ */
+function earliestSend(user: UserRecord | undefined, stream: number): number {
+  return user === undefined || stream > user.id ? 0 : user.createdAt - agreeMs;
+}
+
+/** Whether the actor's user sent a message. Nobody is the sender of a message that is older than their account. */
+export function isSentBy(catalog: CatalogFold, { user }: Actor, { stream, sender, sentAt }: SentMessage): boolean {
+  return sender === user && (sentAt === undefined || sentAt >= earliestSend(catalog.user(user), stream));
+}
+
+/** Tells each message that may replace only its user's jobs where the jobs of that account begin. */
+export async function limitReplacing(
+  { catalog, runtime }: Directory,
+  actor: Actor,
+  port: PartitionPort,
+  messages: readonly PublishMessage[],
+): Promise<readonly PublishMessage[]> {
+  const user = catalog.user(actor.user);
+  if (user === undefined || runtime.featureLevel.current < accountAgeFeatureLevel) return messages;
+  const starts = new Map<number, number>();
+  for (const { replace, message } of messages) {
+    const queue = message.stream ?? 0;
+    if (replace === 'own' && queue !== 0 && !starts.has(queue)) starts.set(queue, await ownJobsFrom(user, port, queue));
+  }
+  return messages.map((item) => {
+    const ownFrom = starts.get(item.message.stream ?? 0);
+    return ownFrom ? { ...item, ownFrom } : item;
+  });
+}
+
+async function ownJobsFrom(user: UserRecord, port: PartitionPort, queue: number): Promise<number> {
+  const before = earliestSend(user, queue);
+  if (before <= 0 || queuesWithoutOlderJobs.get(user)?.has(queue)) return 0;
+  const from = await port.query({ type: 'endOfOlderJobs', group: queue, before });
+  if (from === 0) queuesWithoutOlderJobs.set(user, (queuesWithoutOlderJobs.get(user) ?? new Set()).add(queue));
+  return from;
+}

@@ -62,7 +62,7 @@ export const errorCatalogue = {
   ),
   weak_password: kind(400, 2, 'A password has 8 to 1024 bytes.'),
   unauthenticated: kind(401, 5, 'Log in first: the call needs a valid access token.'),
-  token_expired: kind(401, 5, 'The access token has expired; refresh it or log in again.'),
+  token_expired: kind(401, 5, 'The token has expired. Log in again, or create a new token if it is for a program.'),
   invalid_token: kind(401, 5, 'The access token is not one that this cluster signed, or its session has ended.'),
   invalid_credentials: kind(401, 5, 'The user name or the password is wrong.'),
   invalid_refresh_token: kind(401, 5, 'The refresh token is not valid any more; log in again.'),

@@ -76,7 +76,7 @@ test('concurrent requests each keep their trace through a shared send, the handl
         ],
       );
     }
-    const { attributes } = spans.find(({ name }) => name === 'process mail')!;
+    const { attributes } = spans.find(({ name }) => name === 'process done')!;
     assert.is(attributes['messaging.destination.name'], 'done');
     assert.is(attributes['messaging.destination.subscription.name'], 'mail');
   }));

@@ -15,6 +15,8 @@ interface TraceSpan {
   end(): void;
 }
 
+type SpanAttributes = Readonly<Record<string, unknown>>;
+
 export type TraceHeaders = Readonly<Record<string, string>>;
 
 interface OpenTelemetryApi {
@@ -75,7 +77,7 @@ export function traceJob(messages: readonly ReceivedMessage[]): JobTrace | undef
 }
 
 /** The attributes that name the queue of messages, or their subscription and their topic, if they share one. */
-function destinationOf(messages: readonly ReceivedMessage[]): object {
+function destinationOf(messages: readonly ReceivedMessage[]): SpanAttributes {
   const { group, address } = messages[0]!;
   if (address === undefined) return { 'messaging.destination.name': group };
   const [topic, other] = new Set(messages.map((message) => firstLevel(message.address!)));
@@ -90,11 +92,11 @@ function startSpans(
   if (trace === undefined || context === undefined) return undefined;
   // The span that was active when the worker started is no parent of its jobs.
   const root = context.active().deleteValue(spanKey);
-  const { group } = messages[0]!;
   const tracer = trace.getTracer('chasqui');
-  const start = (parent: TraceContext, own: object, links: object[] = []) => {
+  const start = (parent: TraceContext, own: SpanAttributes, links: object[] = []) => {
     const attributes = { ...sharedAttributes, ...own };
-    const span = tracer.startSpan(`process ${group}`, { kind: consumerKind, attributes, links }, parent);
+    const name = `process ${own['messaging.destination.name'] ?? ''}`.trimEnd();
+    const span = tracer.startSpan(name, { kind: consumerKind, attributes, links }, parent);
     return { span, active: parent.setValue(spanKey, span) };
   };
   const started = messages.map((message) => {

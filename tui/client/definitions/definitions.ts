@@ -1,3 +1,4 @@
+import { printRejection } from '../callbacks.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { ignoring } from '../resources/create-if-not-exists.ts';
 import { repeatIfLost } from '../transport/repeat-if-lost.ts';
@@ -51,7 +52,7 @@ export class Definitions {
     for (const { name, cron = '', timezone = '', everyMs } of definitions.schedules ?? []) {
       const change = plan.find((one) => one.name === name && one.fields.some(({ field }) => isTiming(field)));
       const warning = state.existing.get(keyOf('schedule', { name }))?.item.warning;
-      if (change === undefined && warning) onWarning(String(warning));
+      if (change === undefined && warning) printRejection('onWarning', onWarning(String(warning)));
       if (change === undefined) continue;
       // A node of an older release cannot check times.
       const times = this.#api.schedules.times(everyMs ? { everyMs } : { cron, timezone }, options);

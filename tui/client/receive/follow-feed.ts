@@ -1,6 +1,7 @@
 import type { FeedMessage as FeedMessageJson, FeedPage } from '../../../proto/http/feeds.ts';
 import { feedPaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
+import { printRejection } from '../callbacks.ts';
 import type { Usage } from '../known-options.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { RetryBudget, type RetryBudgetOptions } from '../transport/retry-budget.ts';
@@ -79,8 +80,7 @@ export async function* followFeed<Payload>(
 ): AsyncGenerator<FeedMessage<Payload>, void, undefined> {
   const { signal, onDropped } = options;
   for await (const { messages, dropped, gap } of pagesOf(calls, of, options)) {
-    if (gap === true) onDropped?.(undefined);
-    else if (dropped > 0) onDropped?.(dropped);
+    if (gap === true || dropped > 0) printRejection('onDropped', onDropped?.(gap === true ? undefined : dropped));
     for (const message of messages) {
       if (signal.aborted) return;
       yield new FeedMessage(message);
@@ -101,7 +101,7 @@ async function* pagesOf(
     try {
       const page = await pollFeed(calls, query, signal);
       retries.answered();
-      if (cursor === undefined) onOpen?.();
+      if (cursor === undefined) printRejection('onOpen', onOpen?.());
       cursor = page.cursor;
       yield page;
       if (pauseMs > 0) await sleep(pauseMs, signal).catch(() => {});

@@ -41,7 +41,12 @@ export class Job {
   /** Whether the caller is a running handler of the client that has the signal `closing`. */
   static isCallerOf(closing: AbortSignal): boolean {
     const job = runningJob?.getStore();
-    return job !== undefined && job.#closing === closing && job.#abandonSoon !== undefined;
+    return job !== undefined && job.#closing === closing && job.isCaller;
+  }
+
+  /** Whether the caller is this job's running handler. */
+  get isCaller(): boolean {
+    return runningJob?.getStore() === this && this.#abandonSoon !== undefined;
   }
 
   /** Fires the signal, and gives the handler `abandonMs` to end. */

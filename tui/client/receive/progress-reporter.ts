@@ -20,15 +20,25 @@ export class ProgressReporter {
   readonly #unsent = new Map<string, string>();
   #isBusy = false;
   #isRefused = false;
+  #hasWarned = false;
 
   constructor(group: string, messages: Pick<GroupMessages, 'settle'>) {
     this.#group = group;
     this.#messages = messages;
   }
 
-  /** @throws ChasquiError `invalid_request` if the value is too large or has no JSON form. */
+  /** Takes a progress. A value that is too large or has no JSON form is dropped, with one warning for all of them. */
   report(lease: string, value: unknown): void {
-    const json = encodeJson(value, '/progress');
+    try {
+      this.#add(lease, encodeJson(value, '/progress'));
+    } catch (error) {
+      if (!this.#hasWarned)
+        console.warn(`chasqui: ${this.#group}: a progress was dropped. ${(error as Error)?.message}`);
+      this.#hasWarned = true;
+    }
+  }
+
+  #add(lease: string, json: string): void {
     if (encodeUtf8(json).length > limits.progressBytesMax) {
       throw wrongField('/progress', `has more than ${limits.progressBytesMax} bytes as JSON`);
     }

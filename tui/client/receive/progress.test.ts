@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { ChasquiError, connect } from '../client.ts';
+import { warningsOf } from '../test/warnings-of.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
 import { ProgressReporter } from './progress-reporter.ts';
 
@@ -27,7 +28,7 @@ test('the waiting sender and the status show a progress, which keeps the end of 
     assert.equal([await reply, seen], [2, [0, { done: 'ñ' }, null]]);
   }));
 
-test('a progress over 1 KiB is refused by the SDK and by the node, and an extension needs a time or a progress', () =>
+test('a wrong progress is dropped by the SDK and refused by the node, and an extension needs a time or a progress', () =>
   withNodeAndClient(async (client) => {
     await client.queues.create({ name: 'jobs' });
     const jobs = client.queue('jobs');
@@ -37,8 +38,9 @@ test('a progress over 1 KiB is refused by the SDK and by the node, and an extens
     await extend({ progress: 'ñ'.repeat(511) });
     assert.match(await errorOf(extend({ progress: 'ñ'.repeat(512) })), 'progress has more than 1024 bytes');
     assert.match(await errorOf(extend({})), 'leaseMs is required');
-    assert.throws(() => message!.progress('ñ'.repeat(512)), /more than 1024 bytes/);
-    assert.throws(() => message!.progress(Number.NaN), /progress is NaN/);
+    const warnings = await warningsOf(() => [0 / 0, 'ñ'.repeat(512), 1n].map((value) => message!.progress(value)));
+    assert.is(warnings.length, 1);
+    assert.match(warnings[0]!, /jobs: a progress was dropped.*progress is NaN/);
   }));
 
 test('a sender who has lost the right to a private queue sees the state of the message, but not its progress', () =>

@@ -1,10 +1,15 @@
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { promisify } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { freePorts } from '../../../broker/test/rig/free-ports.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../../broker/test/rig/with-proxy.ts';
 import { connect } from '../connect.ts';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';
+import { problem } from '../test/scripted-node.ts';
 import { ScriptedQueue } from '../test/scripted-queue.ts';
 import { withClient } from '../test/with-client.ts';
 import { withNodeAndClient } from '../test/with-node.ts';
@@ -145,6 +150,71 @@ test('a job runs in the handler of its name, and an unknown name makes a dead le
       'The job has no name: send it with a name, or with the header chasqui-name. This worker handles: resize, mail.',
       'There is no handler for the job "toString". This worker handles: resize, mail.',
     ]);
+  }));
+
+test('stop() waits for the running job and its ack, aborts nothing, and takes no further message', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'jobs' });
+    const jobs = client.queue('jobs');
+    await jobs.send([{ payload: 1 }, { payload: 2 }]);
+    const end = gate();
+    const signals: AbortSignal[] = [];
+    const worker = jobs.work((_, { signal }) => signals.push(signal) && end.opened);
+    await waitUntil('a job runs', () => worker.running === 1);
+    const stopped = worker.stop().then(() => jobs.info());
+    await jobs.info();
+    end.open();
+    const { acked, ready } = (await stopped).counts;
+    assert.equal([acked, ready, signals.map(({ aborted }) => aborted), await worker], [1, 1, [false], undefined]);
+  }));
+
+test('after stop(), a job is still aborted by the signal or by the grace time, and may itself call stop()', async () => {
+  for (const stopGraceMs of [undefined, 100]) {
+    await withWorker(async ({ queue, jobs, options, stop, pass }) => {
+      queue.push(1);
+      const handle = async (_: unknown, { signal }: { signal: AbortSignal }) => {
+        await worker.stop();
+        await once(signal, 'abort');
+      };
+      const worker = jobs.work(handle, { ...options, stopGraceMs });
+      await waitUntil('it stops', () => worker.state === 'stopped');
+      assert.is(worker.running, 1);
+      if (stopGraceMs === undefined) stop();
+      else await pass(stopGraceMs);
+      await worker.stop();
+    });
+  }
+});
+
+test('stop() ends a worker that has not reached a node yet', () =>
+  withClient(
+    () => problem('shutting_down'),
+    async ({ client, node }) => {
+      const worker = client.queue('jobs').work(() => {});
+      await waitUntil('it retries', () => node.asked.length > 1);
+      await worker.stop();
+      assert.is(await worker, undefined);
+    },
+  ));
+
+test('a paused worker keeps its process alive, and no failing callback ends it', () =>
+  withNodeAndClient(async (client, node) => {
+    await client.queues.create({ name: 'jobs' });
+    await client.queue('jobs').send({ payload: 1 });
+    const program = `const { connect } = await import('${import.meta.resolve('../client.js')}');
+      const fail = async () => { throw new Error('mine'); };
+      const nodes = ['${node.url}', 'http://127.0.0.1:${(await freePorts(1))[0]}'];
+      const client = await connect({ nodes, refreshToken: process.env.TOKEN, onTokens: fail, onRetry: fail });
+      const worker = client.queue('jobs').work(() => worker.pause(), { onDone: fail });
+      const stopWhenPaused = () => (worker.state === 'paused' && ++looks > 5 ? worker.stop() : undefined);
+      let looks = 0;
+      setInterval(stopWhenPaused, 100).unref();
+      await worker;
+      console.log(worker.state);`;
+    const env = { ...process.env, TOKEN: node.adminToken };
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, ['--eval', program], { env });
+    assert.is(stdout, 'stopped\n');
+    for (const name of ['onTokens', 'onRetry', 'onDone']) assert.match(stderr, `${name} threw`);
   }));
 
 test.run();

@@ -18,6 +18,11 @@ export interface WorkerControls {
   /** Takes no more messages until `resume()`. Running jobs and other workers continue. */
   pause(): void;
   resume(): void;
+  /**
+   * Takes no more messages, and resolves when the running jobs have ended and are acked. It aborts them only after
+   * `stopGraceMs`, if that option is set. Inside a handler of this worker, it resolves at once.
+   */
+  stop(): Promise<void>;
 }
 
 /** A running worker. As a promise, it resolves when the worker has stopped and its jobs have ended. */
@@ -25,7 +30,14 @@ export interface WorkerHandle extends Promise<void>, WorkerControls {}
 
 /** Creates a worker and runs it. If `create` throws, the handle rejects. */
 export function startWorker(create: () => WorkerControls & { run(): Promise<void> }): WorkerHandle {
-  let worker: WorkerControls = { state: 'stopped', running: 0, concurrency: 0, pause() {}, resume() {} };
+  let worker: WorkerControls = {
+    state: 'stopped',
+    running: 0,
+    concurrency: 0,
+    pause() {},
+    resume() {},
+    async stop() {},
+  };
   const run = async () => {
     const created = create();
     worker = created;
@@ -36,6 +48,7 @@ export function startWorker(create: () => WorkerControls & { run(): Promise<void
     running: { get: () => worker.running },
     concurrency: { get: () => worker.concurrency, set: (value: number) => (worker.concurrency = value) },
     pause: { value: () => worker.pause() },
+    stop: { value: () => worker.stop() },
     resume: { value: () => worker.resume() },
   }) as WorkerHandle;
 }

@@ -7,7 +7,7 @@ import { wrongField } from '../send/encode-json.ts';
 import { traceJob } from '../tracing.ts';
 import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
-import { after, onAbort, sleep, soon } from '../transport/timers.ts';
+import { after, eitherSignal, holdProcess, onAbort, sleep, soon } from '../transport/timers.ts';
 import { failureText } from './failure-text.ts';
 import { interruption, Job, JobContext, type JobEnd } from './job.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
@@ -58,7 +58,7 @@ export interface WorkerOptions extends CheckedOptions {
   /** Closing the client calls each of these functions, and waits for it. */
   readonly leaving: Set<() => Promise<void>>;
   /** Prepares the worker's calls. Resolves with undefined if `signal` aborts first. */
-  readonly open: () => Promise<WorkerParts | undefined>;
+  readonly open: (signal: AbortSignal) => Promise<WorkerParts | undefined>;
   readonly isUnreachable: () => boolean;
   /** The most messages for one call of the handler, and how long the first waits for the others. */
   readonly batch: { readonly size: number; readonly waitMs: number };
@@ -93,6 +93,12 @@ export class Worker implements WorkerControls {
   #abandoned = 0;
   #isPausedByProgram = false;
   #stopping = false;
+  /** Aborts when the worker stops taking messages. */
+  readonly #taking = new AbortController();
+  /** Whether a stop has begun that will abort the running jobs. */
+  #willInterrupt = false;
+  /** Resolves when the worker has stopped and its jobs have ended. */
+  #ended: Promise<void> | undefined;
   /** Ends the open poll. */
   #poll = new Aborter();
   /** Whether the stop has reached the handlers, which it does after the grace time. */
@@ -145,40 +151,60 @@ export class Worker implements WorkerControls {
     this.#goOn();
   }
 
+  async stop(): Promise<void> {
+    if (this.#options.stopGraceMs === undefined) this.#stopTaking();
+    else if (!this.#stopping) this.#stop(undefined);
+    // A handler would wait for itself.
+    if (![...this.#jobs.values()].some(({ isCaller }) => isCaller)) await this.#ended;
+  }
+
   /**
-   * Works until the signal aborts. Then releases prefetched messages and waits for the running handlers and their acks.
+   * Works until it is stopped. Then releases prefetched messages and waits for the running handlers and their acks.
    * @throws ChasquiError
    */
   run(): Promise<void> {
     const { leaving } = this.#options;
-    // The caller of `work` gets the error. `close()` only waits for the end.
-    const leave = () => work.catch(() => {});
+    const leave = () => this.#ended!;
     leaving.add(leave);
-    const work = this.#work().finally(() => leaving.delete(leave));
+    // A paused worker has no open call that would keep the process alive.
+    const releaseProcess = holdProcess();
+    const work = this.#work().finally(() => {
+      leaving.delete(leave);
+      releaseProcess();
+    });
+    // The caller of `work` gets the error. `stop()` and `close()` only wait for the end.
+    this.#ended = work.catch(() => {});
     return work;
   }
 
   async #work(): Promise<void> {
     const { signal, open } = this.#options;
-    const stop = () => this.#stop(signal.reason);
-    const stopListening = onAbort(signal, stop);
+    const stopListening = onAbort(signal, () => this.#stop(signal.reason));
     try {
-      this.#parts = await open();
+      this.#parts = await open(eitherSignal(signal, this.#taking.signal));
       while (this.#parts !== undefined && !this.#stopping) await this.#round(this.#parts);
     } finally {
-      stopListening();
-      this.#stop(signal.reason);
+      if (!this.#stopping) this.#stop(signal.reason);
       await this.#releaseWaiting();
       while (this.#taken > 0) await this.#untilWoken();
       await this.#parts?.settler.idle();
+      stopListening();
       this.#cancelGrace?.();
     }
   }
 
-  #stop(cause: unknown): void {
-    if (this.#stopping) return;
+  #stopTaking(): void {
     this.#stopping = true;
+    this.#taking.abort();
     this.#cancelBatchWait?.();
+    this.#replan();
+  }
+
+  /** Stops taking messages, and aborts the running jobs after the grace time. */
+  #stop(cause: unknown): void {
+    if (this.#willInterrupt) return;
+    this.#willInterrupt = true;
+    this.#stopTaking();
     const { stopGraceMs, timeoutMs } = this.#options;
     const reason = interruption('stop', 'The worker stopped before the job was done.', cause);
     const interrupt = () => {
@@ -191,7 +217,6 @@ export class Worker implements WorkerControls {
     this.#parts?.settler.hurry();
     if (stopGraceMs === undefined) interrupt();
     else this.#cancelGrace = after(stopGraceMs, interrupt);
-    this.#replan();
   }
 
   /** Ends the open poll, which asks for a number of messages that no longer fits. */

@@ -174,12 +174,12 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   #worker(handler: BatchHandler, options: CheckedOptions, batch: WorkerOptions['batch']): Worker {
     const { closing, leaving, isUnreachable } = this.#receiving;
     const signal = eitherSignal(options.signal, closing);
-    const open = async () => {
-      const group = await this.#optionsUntil(signal, options);
+    const open = async (taking: AbortSignal) => {
+      const group = await this.#optionsUntil(taking, options);
       if (group === undefined) return undefined;
       const { leaseMs = group.leaseMs } = options;
       const settler = this.#settlers.ofWorker(this.name, leaseMs);
-      const prefetcher = this.#prefetcher({ ...options, leaseMs }, signal, settler);
+      const prefetcher = this.#prefetcher({ ...options, leaseMs }, taking, settler);
       // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
       const prefetch = group.maxAttempts === 1 ? 0 : (options.prefetch ?? 0);
       return { prefetcher, keeper: new LeaseKeeper(leaseMs), settler, prefetch };

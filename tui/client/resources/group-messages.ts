@@ -15,6 +15,7 @@ import type {
 } from '../../../proto/http/messages.ts';
 import { type GroupPaths, messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
+import { printRejection } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
@@ -139,7 +140,7 @@ export class GroupMessages {
     do {
       const page = await this.browse(group, { ...query, ...(cursor === undefined ? {} : { cursor }) }, call);
       looked += page.looked ?? page.messages.length;
-      onLooked?.(looked);
+      printRejection('onLooked', onLooked?.(looked));
       yield* page.messages;
       cursor = page.cursor;
     } while (cursor !== undefined);

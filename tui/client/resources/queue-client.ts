@@ -59,8 +59,9 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
     const options = given && knownOptions(given, sendUsage);
     const { sender, messages } = this.#parts;
     const send = (message: OutgoingMessage) => sender.send(this.name, message, options);
-    const sending = sendAll(sender, one, this.#check?.before(send) ?? send);
-    return (options as SendAndWaitOptions | undefined)?.wait ? withEnds(messages, sending, options!) : sending;
+    const checked = this.#check?.before(send) ?? send;
+    if (!(options as SendAndWaitOptions | undefined)?.wait) return sendAll(sender, one, checked);
+    return withEnds(messages, (onReceipt) => sendAll(sender, one, (each) => checked(each).then(onReceipt)), options!);
   }
 
   /**

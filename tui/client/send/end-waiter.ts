@@ -14,7 +14,7 @@ export interface WaitOptions {
   readonly signal?: AbortSignal | undefined;
   /** How long to wait, in ms. Default: for ever. */
   readonly timeoutMs?: number | undefined;
-  /** Called with each new progress that the wait sees, and the message's id. If it throws, the wait rejects. */
+  /** Called with each new progress that the wait sees, and the message's id. If it fails, the wait rejects. */
   readonly onProgress?: ((progress: unknown, id: string) => void) | undefined;
 }
 
@@ -37,7 +37,7 @@ interface Caller extends Pick<WaitOptions, 'onProgress'> {
   /** The digest of the awaited message, from its sender or else from the first answer. Nodes before 0.3.0 give none. */
   digest: string | undefined;
   resolve(end: MessageEnd): void;
-  reject(error: unknown): void;
+  reject(this: void, error: unknown): void;
 }
 
 /** Waits until messages are acked, dead, expired or dropped. Concurrent waits share long-polls, which survive outages. */
@@ -142,8 +142,8 @@ class SharedPoll {
 
   remove(id: string, caller: Caller): void {
     const callers = this.#callers.get(id);
-    callers?.delete(caller);
-    if (callers?.size === 0) this.#callers.delete(id);
+    if (!callers?.delete(caller)) return;
+    if (callers.size === 0) this.#callers.delete(id);
     if (this.#callers.size === 0) this.#cancelStop = after(idleMs, () => this.stop(undefined));
   }
 
@@ -198,12 +198,9 @@ class SharedPoll {
   #showProgress(id: string, value: unknown): void {
     const json = JSON.stringify(value);
     for (const caller of this.#callers.get(id) ?? []) {
-      try {
-        if (caller.progress !== json) caller.onProgress?.(value, id);
-        caller.progress = json;
-      } catch (error) {
-        caller.reject(error);
-      }
+      const show = async () => caller.onProgress?.(value, id);
+      if (caller.progress !== json) show().catch(caller.reject);
+      caller.progress = json;
     }
   }
 

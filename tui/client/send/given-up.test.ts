@@ -2,10 +2,13 @@ import { getEventListeners } from 'node:events';
 import { runInNewContext } from 'node:vm';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { ChasquiError } from '../chasqui-error.ts';
 import { rejection } from '../test/rejection.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
+import { problem } from '../test/scripted-node.ts';
 import { withClient } from '../test/with-client.ts';
+import { withClock } from '../test/with-clock.ts';
 
 test('a message that the program gave up on while no node was up is never sent', async () => {
   const log = new ScriptedLog();
@@ -112,6 +115,27 @@ test('a list listens to its signal once, and no longer than it is being sent', a
       assert.is(getEventListeners(signal, 'abort').length, 0);
     },
   );
+});
+
+test("a send's own timeout names the refusal that has delayed it", async () => {
+  const error = { code: 'storage_full', retryAfterMs: 1_000 };
+  for (const refusal of [problem('storage_full', error), { status: 207, body: { results: [{ error }] } }]) {
+    await withClock((pass) =>
+      withClient(
+        () => refusal,
+        async ({ client, sends }) => {
+          const failed = client
+            .queue('q')
+            .send({ payload: 1 }, { timeoutMs: 10_000 })
+            .catch((failure) => failure);
+          await waitUntil('it is repeated', () => pass(10).then(() => sends().length > 1));
+          await pass(10_000);
+          const { message, cause } = await failed;
+          assert.equal([cause.code, message], ['storage_full', `Not confirmed within 10000 ms (${cause.message})`]);
+        },
+      ),
+    );
+  }
 });
 
 test.run();

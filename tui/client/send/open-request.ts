@@ -27,3 +27,16 @@ export function findFirsts({ items, firsts }: OpenRequest): void {
   firsts.clear();
   for (const { partition, sequence } of items) if (!firsts.has(partition)) firsts.set(partition, sequence);
 }
+
+/** The lowest undecided sequence number of a request's producer, for each partition of the request. */
+export function decidedBelow(
+  { producerId, firsts }: OpenRequest,
+  open: readonly OpenRequest[],
+): (readonly [partition: number, sequence: number])[] {
+  const below: [number, number][] = [];
+  for (const partition of firsts.keys()) {
+    const oldest = open.find((one) => one.producerId === producerId && one.firsts.has(partition))!;
+    below.push([partition, oldest.firsts.get(partition)!]);
+  }
+  return below;
+}

@@ -3,6 +3,7 @@ import { limits } from '../../../proto/limits.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { Messages } from '../resources/messages.ts';
 import { type EndedMessage, endText } from '../resources/results.ts';
+import { onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import type { DigestWait, WaitOptions } from './end-waiter.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
@@ -18,20 +19,37 @@ export interface SendAndWaitOptions extends CallOptions, Pick<WaitOptions, 'onPr
 /** A sent message that is finished: acked, dead, expired or dropped. */
 export type EndedReceipt<Result = unknown> = Receipt & EndedMessage<Result>;
 
-/** Waits for the end of each message that `sending` accepts. */
+/**
+ * Sends messages, and waits for the end of each. A wait starts with its receipt, because the later payloads of a long
+ * list may push the first results out of the history. `sendAll` must pass each receipt to its argument.
+ */
 export async function withEnds(
   messages: Messages,
-  sending: Promise<Receipt | Receipt[]>,
+  sendAll: (onReceipt: (receipt: Receipt) => Receipt) => Promise<Receipt | Receipt[]>,
   { signal, timeoutMs = Number.POSITIVE_INFINITY, onProgress }: WaitOptions,
 ): Promise<EndedReceipt | EndedReceipt[]> {
   const until = performance.now() + timeoutMs;
-  const sent = await sending;
-  const options = { signal, onProgress, timeoutMs: until - performance.now() };
-  const withEnd = async (receipt: Receipt) => {
-    const wait: DigestWait = { ...options, digest: digests.get(receipt) };
-    return { ...receipt, ...(await messages.ended(receipt.id, wait)) };
+  const over = new AbortController();
+  const stopListening = signal && onAbort(signal, () => over.abort(signal.reason));
+  const ends = new Map<Receipt, Promise<EndedReceipt>>();
+  const startWaiting = (receipt: Receipt) => {
+    const digest = digests.get(receipt);
+    const wait: DigestWait = { signal: over.signal, onProgress, timeoutMs: until - performance.now(), digest };
+    const end = messages.ended(receipt.id, wait).then((ended) => ({ ...receipt, ...ended }));
+    // It is awaited below. Until then a rejection must not count as unhandled.
+    end.catch(() => {});
+    ends.set(receipt, end);
+    return receipt;
   };
-  return Array.isArray(sent) ? Promise.all(sent.map(withEnd)) : withEnd(sent);
+  try {
+    const sent = await sendAll(startWaiting);
+    return await (Array.isArray(sent) ? Promise.all(sent.map((receipt) => ends.get(receipt)!)) : ends.get(sent)!);
+  } catch (error) {
+    over.abort(error);
+    throw error;
+  } finally {
+    stopListening?.();
+  }
 }
 
 /** Gives a request a time to live, so that no worker starts on it after its caller has given up or died. */

@@ -69,6 +69,8 @@ export function waitedTooLong(): ChasquiError {
   return new ChasquiError('timed_out', { detail: 'The message waited too long and was not sent.' });
 }
 
-export function notConfirmed({ sent }: { readonly sent: boolean }, timeoutMs: number): ChasquiError {
-  return new ChasquiError(sent ? 'outcome_unknown' : 'timed_out', { detail: `Not confirmed within ${timeoutMs} ms.` });
+/** The error of a send that has timed out. `cause` is the last error that its lane has met. */
+export function notConfirmed({ sent }: { readonly sent: boolean }, timeoutMs: number, cause?: Error): ChasquiError {
+  const detail = `Not confirmed within ${timeoutMs} ms${cause === undefined ? '.' : ` (${cause.message})`}`;
+  return new ChasquiError(sent ? 'outcome_unknown' : 'timed_out', { detail, cause });
 }

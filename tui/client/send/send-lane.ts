@@ -12,7 +12,7 @@ import type { MessageAnswer } from '../transport/message-call.ts';
 import { mayHaveHappened, pointsElsewhere } from '../transport/retry-rules.ts';
 import { sleep, soon, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { findFirsts, type OpenRequest } from './open-request.ts';
+import { decidedBelow, findFirsts, type OpenRequest } from './open-request.ts';
 import { expandRuns, jsonBody, packedBody, type SendAnswer, sendAnswerOf } from './send-body.ts';
 import {
   isNumberLost,
@@ -24,7 +24,7 @@ import {
   unknownOutcome,
   waitedTooLong,
 } from './send-errors.ts';
-import { batchSize, digests, forgetPlace, partitionOf, type SendRoute, type Unsent } from './unsent.ts';
+import { batchSize, digests, forgetPlace, msLeft, partitionOf, type SendRoute, type Unsent } from './unsent.ts';
 
 export type Carrier = Pick<AuthorizedCalls, 'carry' | 'refusedBy'>;
 
@@ -71,6 +71,8 @@ const withdrawn = new Error('The request was withdrawn.');
  *        └───── returned ◀────┘
  */
 export class SendLane {
+  /** The last error that has made the oldest request wait. */
+  trouble: Error | undefined;
   readonly #calls: Carrier;
   readonly #options: SendLaneOptions;
   readonly #facts: ClusterFacts;
@@ -259,6 +261,7 @@ export class SendLane {
   /** Ends the oldest request, which began with `batch`. */
   #end(request: OpenRequest, batch: readonly Unsent[]): void {
     this.#open.shift();
+    if (!request.aborter.aborted) this.trouble = undefined;
     this.#open[0]?.onOldest?.();
     this.#wake();
     if (request.returned.length + this.#returned.length === 0) {
@@ -346,6 +349,7 @@ export class SendLane {
       this.#reject(item, verdict);
       return 0;
     }
+    this.trouble = error;
     (verdict === 'repeat' ? request.items : request.returned).push(item);
     if (isPlaceLost(item, error)) this.#missedTopic.set(item, error);
     return error.retryAfterMs ?? 0;
@@ -369,7 +373,7 @@ export class SendLane {
       if (this.#facts.partitionCount === undefined) {
         const asked = this.#options.cluster({
           signal,
-          timeoutMs: Math.max(this.#options.timeoutMs, this.#msLeft(batch)),
+          timeoutMs: Math.max(this.#options.timeoutMs, msLeft(batch)),
         });
         const { partitionCount, featureLevel = 1 } = await unlessAborted(asked, signal);
         this.#facts.partitionCount = partitionCount;
@@ -386,7 +390,7 @@ export class SendLane {
 
   async #learnSpread(route: SendRoute, batch: readonly Unsent[], signal: AbortSignal): Promise<void> {
     try {
-      const asked = this.#options.spreadOf(route.name, { timeoutMs: this.#msLeft(batch), signal });
+      const asked = this.#options.spreadOf(route.name, { timeoutMs: msLeft(batch), signal });
       route.spread = await unlessAborted(asked, signal);
     } catch (error) {
       for (const item of batch) if (item.route === route) this.#reject(item, error);
@@ -405,35 +409,21 @@ export class SendLane {
     findFirsts(request);
   }
 
-  /** The lowest undecided sequence number of the request's producer, for each partition of the request. */
-  #decidedBelow({ producerId, firsts }: OpenRequest): (readonly [partition: number, sequence: number])[] {
-    const below: [number, number][] = [];
-    for (const partition of firsts.keys()) {
-      const oldest = this.#open.find((open) => open.producerId === producerId && open.firsts.has(partition))!;
-      below.push([partition, oldest.firsts.get(partition)!]);
-    }
-    return below;
-  }
-
-  /** Time until the last message of the batch times out. */
-  #msLeft(batch: readonly Unsent[]): number {
-    return Math.max(1, batch.reduce((last, { until }) => Math.max(last, until), 0) - performance.now());
-  }
-
   #call(request: OpenRequest): Promise<MessageAnswer> {
     const { items, producerId, firsts } = request;
     return this.#calls.carry({
       kind: this.#facts.isPacked ? 'send' : 'sendJson',
       body: this.#facts.isPacked
-        ? packedBody(producerId, items, this.#decidedBelow(request))
+        ? packedBody(producerId, items, decidedBelow(request, this.#open))
         : jsonBody(producerId, items),
       repeatable: true,
-      timeoutMs: this.#msLeft(items),
+      timeoutMs: msLeft(items),
       // A batch for one partition goes straight to its leader.
       place: firsts.size === 1 ? { partition: items[0]!.partition } : undefined,
       // A request has one id, even if it carries the messages of several calls.
       requestId: items.find((item) => item.requestId !== undefined)?.requestId,
       signal: request.aborter.signal,
+      onRetry: (error) => (this.trouble = error),
       onSent: () => {
         for (const item of items) item.sent = true;
       },

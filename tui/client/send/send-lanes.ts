@@ -1,5 +1,4 @@
 import { partitionOfQueue } from '../../../proto/partition-hash.ts';
-import { after } from '../transport/timers.ts';
 import { notConfirmed } from './send-errors.ts';
 import { type Carrier, type ClusterFacts, SendLane, type SendLaneOptions } from './send-lane.ts';
 import type { Unsent } from './unsent.ts';
@@ -33,7 +32,7 @@ export class SendLanes {
   /** The unconfirmed messages whose timeout is longer than the client's. */
   readonly #patient = new Set<Unsent>();
   #unconfirmed = 0;
-  #cancelSweep: (() => void) | undefined;
+  #sweepTimer: NodeJS.Timeout | undefined;
 
   constructor(calls: Carrier, options: SendLanesOptions) {
     this.#calls = calls;
@@ -44,7 +43,7 @@ export class SendLanes {
   add(item: Unsent): void {
     this.#laneOf(item).add(item);
     // A single message cannot wait behind another, so it needs no timer.
-    if (++this.#unconfirmed > 1) this.#cancelSweep ??= after(sweepMs, this.#sweep);
+    if (++this.#unconfirmed > 1 && this.#sweepTimer === undefined) this.#planSweep();
   }
 
   /** Resolves when no message is waiting or being sent. */
@@ -56,6 +55,11 @@ export class SendLanes {
   /** Cancels the send of a message and rejects its promise with `error`. If it was not sent yet, it never will be. */
   giveUp(item: Unsent, error: unknown): void {
     this.#laneOf(item).giveUp(item, error);
+  }
+
+  /** Gives up a message at its timeout. */
+  timeOut(item: Unsent, timeoutMs: number): void {
+    this.giveUp(item, notConfirmed(item, timeoutMs, this.#laneOf(item).trouble));
   }
 
   /** Lets other messages time out while a request goes on for this one, whose timeout is longer than the client's. */
@@ -81,8 +85,14 @@ export class SendLanes {
     return this.#lanes.at(-1)!;
   }
 
+  #planSweep(): void {
+    this.#sweepTimer = setTimeout(this.#sweep, sweepMs);
+    // A browser's timer has no `unref`.
+    this.#sweepTimer.unref?.();
+  }
+
   readonly #sweep = (): void => {
-    this.#cancelSweep = after(sweepMs, this.#sweep);
+    this.#planSweep();
     const now = performance.now();
     if (this.#patient.size > 0) this.#giveUpOverdue(now);
     // While no node answers, further lanes would only open further connections.
@@ -93,7 +103,7 @@ export class SendLanes {
   #giveUpOverdue(now: number): void {
     for (const item of this.#lanes.flatMap(({ underway, waiting }) => underway.concat(waiting))) {
       const isOverdue = !item.done && item.until <= now && !this.#patient.has(item);
-      if (isOverdue) this.giveUp(item, notConfirmed(item, this.#options.timeoutMs));
+      if (isOverdue) this.timeOut(item, this.#options.timeoutMs);
     }
   }
 
@@ -118,9 +128,9 @@ export class SendLanes {
   readonly #onDone = (item: Unsent, isConfirmed: boolean): void => {
     if (isConfirmed && this.#apart.size > 0 && this.#laneOf(item).isEmpty) this.#apart.delete(this.#homeOf(item));
     if (this.#patient.size > 0) this.#patient.delete(item);
-    if (--this.#unconfirmed === 0) {
-      this.#cancelSweep?.();
-      this.#cancelSweep = undefined;
+    if (--this.#unconfirmed === 0 && this.#sweepTimer !== undefined) {
+      clearTimeout(this.#sweepTimer);
+      this.#sweepTimer = undefined;
     }
     this.#options.onDone(item, isConfirmed);
   };

@@ -7,7 +7,6 @@ import { markRequest } from '../transport/cloudflare-request.ts';
 import { after, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type EncodedMessage, encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';
-import { notConfirmed } from './send-errors.ts';
 import type { Carrier } from './send-lane.ts';
 import { SendLanes, type SendLanesOptions } from './send-lanes.ts';
 import type { SendRoute, Unsent } from './unsent.ts';
@@ -153,7 +152,7 @@ export class Sender {
   async #watch(item: Unsent, promise: Promise<Receipt>, { signal, timeoutMs }: CallOptions): Promise<Receipt> {
     const lanes = this.#lanes!;
     const abort = () => lanes.giveUp(item, signal!.reason);
-    const timeOut = () => lanes.giveUp(item, notConfirmed(item, timeoutMs!));
+    const timeOut = () => lanes.timeOut(item, timeoutMs!);
     if (timeoutMs! > this.#options.timeoutMs) lanes.watchDeadlines(item);
     const cancel = timeoutMs === undefined ? undefined : after(timeoutMs, timeOut);
     const stopListening = signal && onAbort(signal, abort);

@@ -69,3 +69,8 @@ export function batchSize(waiting: readonly Unsent[], max: number): number {
   }
   return size;
 }
+
+/** The time until the last message of a batch times out, in ms. */
+export function msLeft(batch: readonly Unsent[]): number {
+  return Math.max(1, batch.reduce((last, { until }) => Math.max(last, until), 0) - performance.now());
+}

@@ -38,6 +38,8 @@ export interface RestCall extends OwnCallOptions {
   readonly place?: Place | undefined;
   /** Called at each try when the request begins to leave this machine. */
   readonly onSent?: (() => void) | undefined;
+  /** Called with the error of each try that is repeated. */
+  readonly onRetry?: ((error: Error) => void) | undefined;
   /** A field that every result of a node has. A response without it comes from another server. */
   readonly resultField?: string | undefined;
   /** Accepts a response as a result although its status is not 2xx. */
@@ -56,6 +58,7 @@ export const callFields: Record<keyof RestCall, true> = {
   leases: true,
   place: true,
   onSent: true,
+  onRetry: true,
   resultField: true,
   isAnswer: true,
 };

@@ -42,7 +42,8 @@ function requiredProtection(given: readonly NodeAddress[]): number {
   return levels.includes(2) ? 2 : Math.min(...levels);
 }
 
-function isLoopback({ origin }: NodeAddress): boolean {
+/** Whether the address is one of this machine. */
+export function isLoopback({ origin }: Pick<NodeAddress, 'origin'>): boolean {
   const { hostname } = new URL(origin);
   return hostname === 'localhost' || hostname === '[::1]' || /^127\.\d+\.\d+\.\d+$/.test(hostname);
 }

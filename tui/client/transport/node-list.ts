@@ -147,7 +147,7 @@ export class NodeList {
 
   /** Lists each node with its last failure, for an error message. */
   troubles(): string {
-    return this.#nodes.map(({ url, health }) => `${url}: ${health.trouble ?? 'not tried'}`).join('; ');
+    return this.#nodes.map(({ route, health }) => `${route}: ${health.trouble ?? 'not tried'}`).join('; ');
   }
 
   /** Ends idle connections at once and running calls with an error. */

@@ -37,6 +37,11 @@ export class Node {
     return this.address.url;
   }
 
+  /** The way to the node, for error messages. */
+  get route(): string {
+    return this.pool.proxy === undefined ? this.url : `${this.url} through the proxy ${this.pool.proxy}`;
+  }
+
   get isDown(): boolean {
     return this.health.isDown;
   }

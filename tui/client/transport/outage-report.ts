@@ -1,3 +1,4 @@
+import { callSafely } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 
 /** A time in which no node answers. */
@@ -40,8 +41,7 @@ export class OutageReport {
   }
 
   #tell(outage: Outage): void {
-    const tell = async () => this.#onOutage(outage);
-    tell().catch((error) => console.error('chasqui: onOutage threw', error));
+    void callSafely('onOutage', () => this.#onOutage(outage));
   }
 }
 

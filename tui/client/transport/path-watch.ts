@@ -13,6 +13,8 @@ export interface WatchedPath {
   onHeard(): void;
   /** Called when a new connection gets no answer either. */
   onSilent(): void;
+  /** Called when the last long-poll has ended. */
+  onIdle?(): void;
 }
 
 /** The times of a watch, in steps. A step is a second, and a node's heartbeat comes every three. */
@@ -43,7 +45,9 @@ export class PathWatch {
     const poll = {};
     this.#polls.add(poll);
     if (!this.#isWatchingPolls) void this.#watchPolls();
-    return () => this.#polls.delete(poll);
+    return () => {
+      if (this.#polls.delete(poll) && !this.hasPolls) this.#path.onIdle?.();
+    };
   }
 
   /** Resolves with true when a socket with open calls has lost its heartbeats, and with false when it has closed. */

@@ -11,6 +11,7 @@ export const hasFakeTimers = (): boolean => 'clock' in (globalThis.setImmediate 
 
 /** The REST connections to one node. When one of them turns out to be dead, all are replaced. */
 export class RestPool implements Pool {
+  proxy: string | undefined;
   readonly watch: PathWatch;
   readonly #path: NodePath;
   readonly #open: OpenConnections;
@@ -19,6 +20,8 @@ export class RestPool implements Pool {
   #probing: Dispatcher;
   /** Replaced connections that still have open calls. */
   readonly #leaving = new Set<Dispatcher>();
+  /** Whether `#probing` is to be replaced when the long-polls have ended. */
+  #isProbingOld = false;
   #isEnded = false;
 
   /** `onDead` is called when the connections were given up. */
@@ -32,9 +35,9 @@ export class RestPool implements Pool {
       ...path,
       probeOld: (signal) => this.#probe(this.#probing, signal),
       probeNew: (signal) => this.#probe(this.#singleUse, signal),
+      onIdle: () => this.#isProbingOld && this.#renewProbing(),
       giveUp: () => {
-        this.#leave(this.#probing);
-        this.#probing = open();
+        this.#renewProbing();
         onDead();
         for (const old of this.#leaving) old.destroy(new Error('the connection has gone silent')).catch(() => {});
       },
@@ -52,7 +55,13 @@ export class RestPool implements Pool {
     this.#leave(this.#reusing);
     this.#reusing = this.#open();
     // The probed connection must be as old as the long-polls that it stands for.
-    if (this.watch.hasPolls) return;
+    if (this.watch.hasPolls) this.#isProbingOld = true;
+    else this.#renewProbing();
+  }
+
+  #renewProbing(): void {
+    if (this.#isEnded) return;
+    this.#isProbingOld = false;
     this.#leave(this.#probing);
     this.#probing = this.#open();
   }

@@ -1,3 +1,4 @@
+import { printRejection } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { type Backoff, backoffMs } from './backoff.ts';
 import { doubtsAddress } from './foreign-answer.ts';
@@ -48,7 +49,7 @@ export class RetryBudget {
     const delayMs = Math.max(backoffMs(backoff, this.#failures), error.retryAfterMs ?? 0);
     const { retryForMs = this.#answered ? Number.POSITIVE_INFINITY : timeoutMs } = this.#options;
     if (performance.now() + delayMs > Math.min(until, this.#triedSince + retryForMs)) throw error;
-    if (this.#failures === 1) onOutage?.(error);
+    if (this.#failures === 1) printRejection('onOutage', onOutage?.(error));
     await sleep(delayMs, signal).catch(() => {});
     this.#askedSince = performance.now();
   }

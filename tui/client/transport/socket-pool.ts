@@ -68,6 +68,8 @@ export class SocketPool implements NodePool {
     this.#sockets.add(opened);
     this.#current = opened;
     this.#upgradeAt = 0;
+    // The REST connections of the first calls would stay open for a minute, unused.
+    this.#rest.renew();
     void opened.closed.then((hasFailed) => {
       this.#sockets.delete(opened);
       if (hasFailed) this.#upgradeAt = performance.now() + refusedMs;

@@ -34,8 +34,15 @@ export function sleep(ms: number, signal?: Signal): Promise<void> {
   });
 }
 
-/** The real `setImmediate`, even if a test has fake timers. Browsers have none. */
-const immediate = (globalThis.process?.getBuiltinModule?.('node:timers') ?? globalThis).setImmediate;
+/** The real timers, even if a test has fake ones. Browsers have no `setImmediate`. */
+const realTimers = globalThis.process?.getBuiltinModule?.('node:timers') ?? globalThis;
+const { setImmediate: immediate, setInterval: repeat, clearInterval: stopRepeating } = realTimers;
+
+/** Keeps the process alive until the returned function is called. */
+export function holdProcess(): () => void {
+  const timer = repeat(() => {}, longestMs);
+  return () => stopRepeating(timer as NodeJS.Timeout);
+}
 
 /** Calls `action` at the end of this turn of the event loop. */
 export function soon(action: () => void): void {

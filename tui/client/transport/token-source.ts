@@ -1,4 +1,5 @@
 import type { Tokens } from '../../../proto/http/users.ts';
+import { callSafely } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { Answer } from './transport.ts';
 
@@ -123,7 +124,7 @@ export function refreshedToken(
   return new RefreshedToken({}, async () => {
     const tokens = await refresh(latest);
     latest = tokens.refreshToken ?? latest;
-    await onTokens?.(tokens);
+    await callSafely('onTokens', () => onTokens?.(tokens));
     return tokens;
   });
 }

@@ -1,5 +1,6 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
+import { callSafely } from '../callbacks.ts';
 import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
 import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
 import { type Answer, callFields, type RestCall } from './call.ts';
@@ -177,7 +178,8 @@ export class Transport {
       if (delayMs === undefined || performance.now() + delayMs >= retry.deadline)
         throw this.#finalError(call, error, before, repeated);
       before = error;
-      this.#options.onRetry?.({ node: node.url, error, failures, delayMs });
+      call.onRetry?.(error);
+      void callSafely('onRetry', () => this.#options.onRetry?.({ node: node.url, error, failures, delayMs }));
       if (delayMs > 0) await sleep(delayMs, call.signal);
     }
   }
@@ -307,7 +309,7 @@ export class Transport {
 
   #lost(node: Node, cause: unknown, timeoutMs: number): Failure {
     const lost = cause instanceof ExchangeError ? cause : new ExchangeError('failed', true, cause as Error);
-    const options = { detail: `${node.url}: ${lost.message}`, cause };
+    const options = { detail: `${node.route}: ${lost.message}`, cause };
     if (isRefusedByUndici(lost.cause)) return { error: new ChasquiError('invalid_request', options), rule: undefined };
     const code = lost.reason === 'timed out' && lost.wasSent ? 'timed_out' : 'unreachable';
     const error = new ChasquiError(code, options);

@@ -12,6 +12,7 @@ import { freePorts } from '../../../broker/test/rig/free-ports.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { withGateway } from '../test/with-gateway.ts';
 import { withNode } from '../test/with-node.ts';
+import { proxyFor } from './env-proxy.ts';
 
 /** Runs a program that has `connect`, and returns its output. `before` runs before the SDK is loaded. */
 async function outputOf(before: string, program: string, env: NodeJS.ProcessEnv): Promise<string> {
@@ -82,17 +83,31 @@ test('many workers and calls with one signal cause no warning of too many listen
   assert.is(await outputOf(limit, program, { CHASQUI_URL }), '12 stopped\n');
 });
 
-test("HTTP_PROXY and NO_PROXY count if Node's fetch obeys them", () =>
+test('a node on another machine is reached through HTTP_PROXY, a local one directly, and errors name the proxy', () =>
   withNode(({ url }) =>
     withGateway(url, async (gateway) => {
       gateway.answer = { status: 200, text: '{"status":"proxied"}' };
-      const program = `for (const own of [{}, { NODE_USE_ENV_PROXY: '1' }, { no_proxy: '127.0.0.1' }]) {
-        Object.assign(process.env, own);
-        console.log((await (await connect()).ready()).status);
-      }`;
-      const env = { CHASQUI_URL: url, http_proxy: gateway.url, no_proxy: '', NODE_USE_ENV_PROXY: '' };
-      assert.is(await outputOf('', program, env), 'ok\nproxied\nok\n');
+      const closed = `127.0.0.1:${(await freePorts(1))[0]}`;
+      const program = `const ask = async (nodes, options) => (await connect({ nodes })).ready(options);
+        for (const nodes of ['${url}', 'http://node.invalid']) console.log((await ask(nodes)).status);
+        process.env.http_proxy = 'http://ana:secret@${closed}';
+        await ask('http://node.invalid', { timeoutMs: 1500 }).catch(({ message }) => console.log(message));`;
+      const env = { http_proxy: gateway.url, no_proxy: '', NODE_USE_ENV_PROXY: '1' };
+      const [local, remote, error] = (await outputOf('', program, env)).split('\n');
+      assert.equal([local, remote], ['ok', 'proxied']);
+      assert.match(error!, `http://node.invalid through the proxy ${closed}: connection refused`);
     }),
   ));
+
+test('the proxy of a node follows HTTP_PROXY, HTTPS_PROXY and NO_PROXY, if Node is told to use them', () => {
+  const env = { NODE_USE_ENV_PROXY: '1', HTTP_PROXY: 'plain', HTTPS_PROXY: 'secure' };
+  const origin = 'https://mq.example.org';
+  assert.equal([proxyFor(origin, env), proxyFor('http://mq.example.org', env)], ['secure', 'plain']);
+  assert.is(proxyFor(origin, { ...env, NODE_USE_ENV_PROXY: '' }), undefined);
+  for (const NO_PROXY of ['*', 'a, MQ.example.org', '.example.org', '*.example.org', 'example.org:443'])
+    assert.is(proxyFor(origin, { ...env, NO_PROXY }), undefined, NO_PROXY);
+  for (const NO_PROXY of ['ample.org', 'example.org:80', ','])
+    assert.is(proxyFor(origin, { ...env, NO_PROXY }), 'secure', NO_PROXY);
+});
 
 test.run();

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import * as tls from 'node:tls';
 // Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
-import { EnvHttpProxyAgent, Pool } from 'undici/index.js';
+import { Pool, ProxyAgent } from 'undici/index.js';
 import { callSocket } from '../../../proto/call-socket.ts';
+import { proxyFor } from './env-proxy.ts';
 import type { OpenPool } from './pool.ts';
 import { type OpenConnections, RestPool } from './rest-pool.ts';
 import { SocketPool } from './socket-pool.ts';
@@ -16,26 +17,20 @@ export function undiciPools(ca?: string, transport: 'auto' | 'rest' = 'auto'): O
   // undici's timeouts are off because long-polls are silent for up to a minute. The transport sets its own deadlines.
   const options = { connect, headersTimeout: 0, bodyTimeout: 0 };
   const proxied = { ...options, requestTls: connect, proxyTls: { timeout: connectTimeoutMs }, proxyTunnel: false };
-  const isProxied = usesEnvProxy();
   return (path) => {
+    const uri = proxyFor(path.origin);
     const open: OpenConnections = (own) =>
-      isProxied ? new EnvHttpProxyAgent({ ...proxied, ...own }) : new Pool(path.origin, { ...options, ...own });
+      uri ? new ProxyAgent({ ...proxied, ...own, uri }) : new Pool(path.origin, { ...options, ...own });
     const rest = new RestPool(path, open, () => pool.renew());
+    rest.proxy = uri && new URL(uri).host;
     const openSocket = (token: string) => upgrade(new URL(path.origin + path.prefix + callSocket.path), connect, token);
-    const pool: RestPool | SocketPool = transport === 'rest' || isProxied ? rest : new SocketPool(rest, openSocket);
+    const pool: RestPool | SocketPool = transport === 'rest' || uri ? rest : new SocketPool(rest, openSocket);
     return pool;
   };
 }
 
 /** The TLS options for these CAs. Without one secure context, each new connection would parse them all, for up to 60 ms. */
 const trusting = (ca: string[]) => ({ ca, secureContext: tls.createSecureContext({ ca }) });
-
-/** Whether Node was told to let `fetch` obey `HTTP_PROXY`, `HTTPS_PROXY` and `NO_PROXY`. The last word counts. */
-function usesEnvProxy(): boolean {
-  const { NODE_USE_ENV_PROXY, NODE_OPTIONS = '' } = process.env;
-  const flag = [...NODE_OPTIONS.split(' '), ...process.execArgv].findLast((one) => /^--(no-)?use-env-proxy$/.test(one));
-  return flag === undefined ? NODE_USE_ENV_PROXY === '1' : flag === '--use-env-proxy';
-}
 
 /** The CAs that Node trusts without the option `ca`. Node 20 cannot list those of `NODE_EXTRA_CA_CERTS`. */
 function defaultAuthorities(): readonly string[] {

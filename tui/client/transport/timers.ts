@@ -36,7 +36,8 @@ export function sleep(ms: number, signal?: Signal): Promise<void> {
 
 /** The real timers, even if a test has fake ones. Browsers have no `setImmediate`. */
 const realTimers = globalThis.process?.getBuiltinModule?.('node:timers') ?? globalThis;
-const { setImmediate: immediate, setInterval: repeat, clearInterval: stopRepeating } = realTimers;
+const immediate = realTimers.setImmediate;
+const { setInterval: repeat, clearInterval: stopRepeating } = realTimers;
 
 /** Keeps the process alive until the returned function is called. */
 export function holdProcess(): () => void {

@@ -1,3 +1,5 @@
+import type { Chasqui } from '../../../tui/client/client.ts';
+
 /** The clients of a row. They tell the cell about each message that arrives. */
 export interface Clients {
   /** Sends messages, and resolves when they are confirmed. Returns their plain ids, such as `3-2`. */
@@ -6,6 +8,8 @@ export interface Clients {
   hold?(): Promise<unknown>;
   /** Settles the held messages after the mishap, and takes all further ones. */
   letGo?(): Promise<unknown>;
+  /** Starts the program once more with a new token, while the old one is still valid. It only declares what it needs. */
+  deploy?(client: Chasqui): Promise<unknown>;
   /** Repeats the steps that depend on the program's token, after it was replaced. */
   renew?(): Promise<unknown>;
   /** Checks the row's own promises, after all messages have arrived. */

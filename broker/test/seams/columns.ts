@@ -2,11 +2,12 @@ import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { onOneNode, onTwoNodes, partitionsLedBy } from './brokers.ts';
 import type { Kept } from './cell.ts';
 import type { RunningRows } from './running-rows.ts';
-import { runCommand } from './stage.ts';
+import { runCommand, urlOf } from './stage.ts';
 
 /** A mishap that all rows go through. */
 interface Column {
@@ -25,6 +26,8 @@ export const columns = {
   revival: { keeps: 'nothing', run: revive },
   'full quota': { keeps: 'leases', run: fillQuota },
   'ended token': { keeps: 'messages', run: endToken },
+  'replaced token': { keeps: 'messages', run: replaceToken },
+  'deleted user': { keeps: 'messages', run: deleteUser },
 } as const satisfies Record<string, Column>;
 
 export type ColumnName = keyof typeof columns;
@@ -141,6 +144,37 @@ function fillQuota(rows: RunningRows): Promise<void> {
     await admin.users.update('ana', { maxBytes: 0 });
     await waitUntil('the quota is removed', async () => (await refusal()) === undefined);
     await rows.sendMore('after the quota was removed');
+  });
+}
+
+/** Follows the manual: the programs start with a new token, and then the old one is revoked. Nobody repairs anything. */
+function replaceToken(rows: RunningRows): Promise<void> {
+  return onOneNode(rows, async ({ stage }) => {
+    await rows.hold();
+    await stage.replaceToken(async () => {
+      await using client = await stage.connect();
+      await rows.each('with both tokens', (_, clients) => clients.deploy?.(client));
+    });
+    await rows.goOn();
+  });
+}
+
+/** The owner leaves. A successor takes everything over and starts the programs, and a stranger takes the freed name. */
+function deleteUser(rows: RunningRows): Promise<void> {
+  return onOneNode(rows, async ({ stage, node }) => {
+    await using admin = await stage.connect({ token: node.adminToken });
+    const address = urlOf(stage.ports, 'http');
+    await rows.hold();
+    stage.passTo('ben', await registerUser(address, 'ben'));
+    await admin.users.handOver('ana', { to: 'ben' });
+    await stage.replaceToken();
+    await using client = await stage.connect();
+    await rows.each('with both users', (_, clients) => clients.deploy?.(client));
+    await admin.users.delete('ana');
+    await rows.each('as the successor', (_, clients) => clients.renew?.());
+    await admin.users.freeName('ana');
+    await registerUser(address);
+    await rows.goOn();
   });
 }
 

@@ -3,11 +3,11 @@ import type { Row } from './row.ts';
 import { deadTo, queueMove } from './rows/dead-letters.ts';
 import { feed } from './rows/feeds.ts';
 import { namedJobs, uniqueIds } from './rows/jobs.ts';
-import { mqttSession, mqttShare } from './rows/mqtt.ts';
+import { mqttSession, mqttShare, wildcardShare } from './rows/mqtt.ts';
 import { orderedQueue, plainQueue, subscription } from './rows/queues.ts';
 import { results } from './rows/results.ts';
 import { schedule } from './rows/schedules.ts';
-import { sqs } from './rows/sqs.ts';
+import { sqs, sqsSubscription } from './rows/sqs.ts';
 import { webhook } from './rows/webhooks.ts';
 
 export const rows: readonly Row[] = [
@@ -24,7 +24,9 @@ export const rows: readonly Row[] = [
   feed,
   mqttSession,
   mqttShare,
+  wildcardShare,
   sqs,
+  sqsSubscription,
 ];
 
 /** A cell that does not run, because the mishap cannot touch the row. */
@@ -34,4 +36,6 @@ interface SkippedCell {
   readonly doesNotApply: string;
 }
 
-export const skippedCells: readonly SkippedCell[] = [];
+export const skippedCells: readonly SkippedCell[] = [
+  { row: mqttSession, column: 'deleted user', doesNotApply: 'A session is deleted with its user.' },
+];

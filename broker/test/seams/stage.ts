@@ -32,9 +32,11 @@ export function runCommand(args: readonly string[], variables: NodeJS.ProcessEnv
 /** A running broker as the rows see it: its addresses, the token of their programs, and its unused partitions. */
 export class Stage {
   readonly ports: Ports;
-  readonly #session: string;
+  /** The user who owns everything. */
+  user = 'ana';
+  #session: string;
   readonly #unused: Record<'struck' | 'spared', Set<number>>;
-  #token: NewServiceToken | undefined;
+  #token: (NewServiceToken & { readonly user: string }) | undefined;
 
   /** `session` is the access token of the user who owns everything. The mishap hits the partitions in `struck`. */
   constructor(ports: Ports, session: string, struck: readonly number[], spared: readonly number[]) {
@@ -48,12 +50,20 @@ export class Stage {
     return this.#token!;
   }
 
-  /** Gives the programs a new token, and removes their previous one. */
-  async replaceToken(): Promise<void> {
+  /** Lets another user create the next token of the programs. */
+  passTo(user: string, session: string): void {
+    this.user = user;
+    this.#session = session;
+  }
+
+  /** Gives the programs a new token, and then calls `between`. After that, it removes the user's previous token. */
+  async replaceToken(between?: () => Promise<void>): Promise<void> {
     await using user = await this.connectAsUser();
     const previous = this.#token;
-    this.#token = await user.tokens.create({ name: 'programs', rights: ['publish', 'consume', 'admin'], sqs: true });
-    if (previous !== undefined) await user.tokens.remove(previous.id);
+    const token = await user.tokens.create({ name: 'programs', rights: ['publish', 'consume', 'admin'], sqs: true });
+    this.#token = { ...token, user: this.user };
+    await between?.();
+    if (previous?.user === this.user) await user.tokens.remove(previous.id);
   }
 
   /** Connects an SDK client. It asks for the current token when its own is refused. */

@@ -16,7 +16,8 @@ export const schedule: Row = {
     const names = Array.from({ length: roundSize }, (_, index) => `by-hand-${index}`);
     const yearly = { queue: jobs.name, cron: '@yearly', paused: true, message: { payload: 0 } };
     await Promise.all(names.map((name) => schedules.create(name, yearly)));
-    await schedules.create('timed', { queue: ticks.name, everyMs: 1_000, overlap: 'skip', message: { payload: 0 } });
+    const timed = { queue: ticks.name, everyMs: 1_000, overlap: 'skip', message: { payload: 0 } } as const;
+    await schedules.create('timed', timed);
     /** Due time → the publish times of the messages that were sent for it. */
     const runs = new Map<string, Set<number>>();
     const working = ticks.work(
@@ -40,6 +41,7 @@ export const schedule: Row = {
       },
       hold: () => Promise.all([worker.hold(), nextRun()]),
       letGo: worker.letGo,
+      deploy: (client) => client.schedules.create('timed', timed, { ifNotExists: true }),
       renew: () => schedules.update('timed', { paused: false }),
       async check() {
         await nextRun();

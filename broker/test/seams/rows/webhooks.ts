@@ -26,6 +26,8 @@ export const webhook: Row = {
       async letGo() {
         for (const { response } of target.open) response.writeHead(204).end();
       },
+      deploy: ({ queues }) =>
+        queues.create({ name: queue.name, webhook: target.url, webhookSecret: secret }, { ifNotExists: true }),
       renew: () => queue.update({ webhook: target.url }),
       check: () =>
         waitUntil('all messages are acked', async () => {

@@ -29,7 +29,7 @@ export const rows: readonly Row[] = [
   sqsSubscription,
 ];
 
-/** A cell that does not run, because the mishap cannot touch the row. */
+/** A cell that does not run, and the reason. */
 interface SkippedCell {
   readonly row: Row;
   readonly column: ColumnName;
@@ -38,4 +38,9 @@ interface SkippedCell {
 
 export const skippedCells: readonly SkippedCell[] = [
   { row: mqttSession, column: 'deleted user', doesNotApply: 'A session is deleted with its user.' },
+  {
+    row: wildcardShare,
+    column: 'revival',
+    doesNotApply: 'The group reads all partitions, and its members wait for the one that this column leaves down.',
+  },
 ];

@@ -24,7 +24,7 @@ export const accessTable = {
   pause: { title: 'pause and resume', who: 'owner', right: 'admin' },
   purge: { title: 'purge messages', who: 'owner', right: 'admin' },
   seek: { title: 'move a subscription to another position in its topic', who: 'owner', right: 'admin' },
-  redrive: { title: 'redrive dead letters; retry messages', who: 'owner', right: 'admin' },
+  redrive: { title: 'redrive dead letters; retry messages, or take them back', who: 'owner', right: 'admin' },
   deleteMessage: { title: 'delete a message', who: 'owner', right: 'admin' },
   delete: { title: 'delete the queue, topic or subscription', who: 'owner', right: 'admin' },
   changePrivate: { title: 'make a queue, topic or subscription private or public', who: 'owner' },

@@ -102,6 +102,7 @@ export const errorCatalogue = {
     6,
     'The lease is no longer valid: it has expired, or the message was settled or delivered again.',
   ),
+  not_leased: kind(409, 6, 'No consumer holds the message, or not in this attempt.'),
   not_dead: kind(409, 6, 'The message is not a dead letter.'),
   not_acked: kind(409, 6, 'The message was not acked: it became a dead letter, expired or was dropped.'),
   idempotency_key_reused: kind(409, 6, 'The Idempotency-Key was used before for another message.'),

@@ -55,6 +55,10 @@ export const quotaRefusalFeatureLevel = 6;
 /** The feature level from which a token records that it was made as an SQS key. */
 export const sqsFormFeatureLevel = 6;
 
+/** The feature level from which a message can be taken back from its worker. */
+export const takeBackFeatureLevel = 7;
+/** The feature level from which every leader lists finished messages. */
+export const finishedFeatureLevel = 7;
 /** The feature level from which every node accepts an SQS receipt handle that ends with the offset of a redrive. */
 export const longHandlesFeatureLevel = 7;
 /** The feature level from which a `$share` group takes the topics that only some of its members may read. */

@@ -82,6 +82,8 @@ export const limits = {
   browsePayloadsMax: 100,
   /** The most values of one address that the address tree shows. */
   addressValuesMax: 40,
+  /** Stored messages of one group in one partition that were taken back from a worker. */
+  takenBackMax: 10_000,
   /** Characters in a search text. */
   searchLengthMax: 1024,
   searchTermsMax: 16,

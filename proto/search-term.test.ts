@@ -5,8 +5,7 @@ import { parseSearch } from '../broker/core/search/parse-search.ts';
 import type { IMessage } from './log-messages.ts';
 import { meantJsonTerm, searchTerm } from './search-term.ts';
 
-const finds = (term: string, message: IMessage, error = '') =>
-  parseSearch(term, 0)({ id: '1-1', timestamp: 0, message, error });
+const finds = (term: string, message: IMessage) => parseSearch(term, 0)({ id: '1-1', timestamp: 0, message });
 
 const jsonMessage = (value: unknown) => ({ payload: Buffer.from(JSON.stringify(value)) });
 
@@ -25,7 +24,7 @@ test('a term is as plain as its value allows', () => {
   assert.is(searchTerm({ json: ['first name', 'a.b'] }, '"A\\nB"'), 'json.first%20name.a%2Eb:"A\\u000aB"');
   assert.is(searchTerm('name', 'resize'), 'name:resize');
   assert.is(searchTerm({ header: 'type' }, 'a*'), 'header.type:"a*"');
-  assert.is(searchTerm('cause', 'smtp 421 try later'), 'cause:"smtp 421 try later"');
+  assert.is(searchTerm('error', 'smtp 421 try later'), 'error:"smtp 421 try later"');
 });
 
 test('the term for a missing field finds only messages without it', () => {
@@ -55,12 +54,11 @@ test('a json term finds its own value and no other, and an older release refuses
   fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 1_000 });
 });
 
-test('the terms for a key, a sender and a cause find their own value', () => {
+test('the terms for a key and a sender find their own value', () => {
   const property = fc.property(oddText, oddText, (value, other) => {
     const byKey = searchTerm('key', value);
     if (byKey !== undefined) assert.is(finds(byKey, { key: other }), other === value, byKey);
     assert.ok(finds(searchTerm('sender', value)!, { publishedBy: value }));
-    assert.ok(finds(searchTerm('cause', value)!, {}, value));
   });
   fc.assert(property, { seed: Number(process.env.SEED ?? 1), numRuns: 500 });
 });

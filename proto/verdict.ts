@@ -388,6 +388,7 @@ export function troubleScore(health: Health, backlog: number): number {
 const reasonWords = new Map([
   ['attempts_exhausted', 'no attempts left'],
   ['lease_expired', 'the lease ran out'],
+  ['taken_back', 'taken back from a worker'],
   ['nacked', 'nacked without an error'],
   ['rejected', 'rejected without a reason'],
 ]);

@@ -315,6 +315,12 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
   redrive: { group: isNatural, offsets: areOffsets, by: isText, keepsAttempts: isMaybeTrue },
   retry: { group: isNatural, offsets: areOffsets, delayed: (value) => typeof value === 'boolean', by: isText },
   seek: { group: isNatural, from: isNatural, time: isNumber, by: isText },
+  takeBack: {
+    group: isNatural,
+    offset: isNatural,
+    attempt: (value) => value === undefined || isNatural(value),
+    by: isText,
+  },
   deleteMessage: {
     group: isNatural,
     offset: isNatural,

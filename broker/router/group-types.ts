@@ -1,6 +1,7 @@
 import type { RetryRequest } from '../../proto/http/messages.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
+import type { TakenBack } from '../core/partition/partition-input.ts';
 import type { ListPage, ListRequest, SearchedPage } from './lists/list-types.ts';
 import type { ConsumerView, SubscriptionStart, SubscriptionView } from './lists/view-types.ts';
 import type {
@@ -11,6 +12,7 @@ import type {
   SettleRequest,
   SettleResult,
 } from './messages/message-types.ts';
+import type { FinishedPage, FinishedQuery } from './messages/read-finished.ts';
 
 export type PurgeScope = 'waiting' | 'dead' | 'all';
 
@@ -24,6 +26,10 @@ export interface GroupCalls {
   /** Settles leased messages. Returns one result per lease, in the order ack, nack, reject, extend, release. */
   settle(actor: Actor, name: string, request: SettleRequest): Promise<readonly SettleResult[]>;
   browse(actor: Actor, name: string, query: BrowseMessages): Promise<SearchedPage<BrowsedMessage>>;
+  /** Lists the acked, expired and dropped messages that the history still has, newest first. */
+  finished(actor: Actor, name: string, query: FinishedQuery): Promise<FinishedPage>;
+  /** Ends the lease of a message as a failed attempt. With `attempt`, only the lease of that attempt. */
+  takeBack(actor: Actor, name: string, id: string, attempt: number | undefined): Promise<TakenBack>;
   deleteMessage(actor: Actor, name: string, id: string): Promise<void>;
   /** Makes dead letters ready again: all of them if `ids` is undefined. */
   redrive(actor: Actor, name: string, ids: readonly string[] | undefined): Promise<{ redriven: number }>;

@@ -1,9 +1,11 @@
 import { createHmac } from 'node:crypto';
 import {
+  finishedFeatureLevel,
   leasesFeatureLevel,
   longHandlesFeatureLevel,
   progressFeatureLevel,
   retryFeatureLevel,
+  takeBackFeatureLevel,
 } from '../../proto/feature-level.ts';
 import { RedriveRequest, type RetryRequest } from '../../proto/http/messages.ts';
 import { PurgeRequest } from '../../proto/http/queues.ts';
@@ -16,7 +18,7 @@ import { formatLease, parseLease } from '../core/dispatch/lease-token.ts';
 import { retryPauseMs } from '../core/dispatch/retry-policy.ts';
 import type { SipKey } from '../core/dispatch/sip-hash.ts';
 import type { GroupOptions as LoggedOptions } from '../core/group/group-options.ts';
-import type { SettleAction, SettleItem } from '../core/partition/partition-input.ts';
+import type { SettleAction, SettleItem, TakenBack } from '../core/partition/partition-input.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
 import { pause } from '../runtime/time/clock.ts';
 import type { Directory, Target } from './directory.ts';
@@ -34,6 +36,7 @@ import type {
   SettleRequest,
   SettleResult,
 } from './messages/message-types.ts';
+import { type FinishedPage, type FinishedQuery, readFinished } from './messages/read-finished.ts';
 import { browseMessages, storedMessage } from './messages/read-messages.ts';
 import { type Granted, receiveMessages } from './messages/receive-messages.ts';
 import { refusal } from './messages/send-messages.ts';
@@ -103,14 +106,35 @@ export class RoutedGroups implements GroupCalls {
     });
   }
 
+  finished(actor: Actor, name: string, query: FinishedQuery): Promise<FinishedPage> {
+    return this.#use(actor, 'browse', name, async (target) => {
+      await this.#directory.runtime.featureLevel.ensure(finishedFeatureLevel);
+      return readFinished(target, query);
+    });
+  }
+
+  takeBack(actor: Actor, name: string, id: string, attempt: number | undefined): Promise<TakenBack> {
+    return this.#use(actor, 'redrive', name, async (target) => {
+      await this.#directory.runtime.featureLevel.ensure(takeBackFeatureLevel);
+      const { port, offset } = await this.#placeOf(target, id);
+      const reply = await port.request({ type: 'takeBack', group: target.record.id, offset, attempt, by: actor.user });
+      const { type: _type, ...taken } = expectReply('takenBack', reply);
+      return taken;
+    });
+  }
+
+  /** The partition and offset of a message. Throws `message_not_found` if the group does not use that partition. */
+  async #placeOf(target: Target, id: string) {
+    const place = this.#directory.ports.ofMessage(id);
+    if (target.port(place.port.partition) !== undefined) return place;
+    await target.mustExist();
+    throw new BrokerError('message_not_found');
+  }
+
   deleteMessage(actor: Actor, name: string, id: string): Promise<void> {
     return this.#use(actor, 'deleteMessage', name, async (target) => {
       const group = target.record.id;
-      const { port, offset } = this.#directory.ports.ofMessage(id);
-      if (target.port(port.partition) === undefined) {
-        await target.mustExist();
-        throw new BrokerError('message_not_found');
-      }
+      const { port, offset } = await this.#placeOf(target, id);
       const location = await port.query({ type: 'locate', group, offset });
       expectReply('done', await port.request({ type: 'deleteMessage', group, offset, ...location, by: actor.user }));
       this.#directory.noteLoss('message_deleted', actor, target.record);

@@ -279,6 +279,17 @@ export const RetryRequest = component('RetryRequest', {
 export type RetryRequest = { readonly ids?: readonly string[] | undefined; readonly delayed?: boolean | undefined };
 export const RetryResult = component('RetryResult', { retried: Counter });
 
+export const TakeBackRequest = component('TakeBackRequest', {
+  attempt: optionalInteger({ minimum: 1, description: 'Takes the message back only if this attempt still runs' }),
+});
+export const TakeBackResult = component('TakeBackResult', {
+  consumer: Type.String({ description: 'The consumer that held the message. It may still finish its work' }),
+  attempt: Type.Integer({ minimum: 1, description: 'The attempt that counts as failed' }),
+  state: oneOf(['ready', 'scheduled', 'dead'], 'The state of the message now'),
+  dueAt: Type.Optional(Instant),
+});
+export type TakeBackResult = Static<typeof TakeBackResult>;
+
 /** One event in a message's history in one group. */
 const event = exact({
   at: Instant,
@@ -319,6 +330,7 @@ export const MessageStatus = component('MessageStatus', {
       expiresAt: optionalString({ format: 'date-time', description: 'When the waiting message expires' }),
       leaseUntil: Type.Optional(Instant),
       consumer: optionalString({ description: 'The consumer that holds the lease' }),
+      lastAttempt: optionalBoolean({ description: 'If this lease fails, the message becomes a dead letter' }),
       progress: Type.Optional(Type.Unknown({ description: 'The progress that this consumer reported last' })),
       ...keyOrder,
       events: Type.Optional(

@@ -36,6 +36,8 @@ function groupPaths(root: string) {
     consumers: (name: string) => `${one(name)}/consumers`,
     messages: (name: string) => `${one(name)}/messages`,
     message: (name: string, id: string) => `${one(name)}/messages/${segment(id)}`,
+    takeBack: (name: string, id: string) => `${one(name)}/messages/${segment(id)}/take-back`,
+    finished: (name: string) => `${one(name)}/finished`,
     receive: (name: string) => `${one(name)}/receive`,
     settle: (name: string) => `${one(name)}/settle`,
     events: (name: string) => `${one(name)}/events`,

@@ -30,6 +30,7 @@ export type {
   LatestMessages,
   LatestQuery,
 } from '../../proto/http/feeds.ts';
+export type { FinishedMessage, FinishedPage, FinishedQuery } from '../../proto/http/finished.ts';
 export type { History, HistoryQuery } from '../../proto/http/history.ts';
 export type {
   BrowsedMessage,
@@ -46,6 +47,7 @@ export type {
   Settled,
   SettleRefused,
   SettleRequest,
+  TakeBackResult,
 } from '../../proto/http/messages.ts';
 export type {
   Consumer,

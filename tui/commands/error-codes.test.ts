@@ -85,6 +85,7 @@ const provoked: Partial<Record<ErrorCode, Provoke>> = {
   queue_not_empty: withQueue(({ run }) => run('queue rm q --yes --if-empty --json')),
   user_exists: ({ run, url }) => run(`register ana --password-stdin --url ${url} --json`, { stdin: password }),
   stale_lease: withQueue(({ run }) => run('queue ack q nonsense --json')),
+  not_leased: withQueue(async (rig) => rig.run(`queue take-back q ${await idOfFirst(rig)} --json`)),
   not_dead: withQueue(async (rig) => rig.run(`queue redrive q ${await idOfFirst(rig)} --json`)),
   idempotency_key_reused: withQueue(async ({ run }) => {
     await run('queue send q 1 --idempotency-key k');

@@ -19,7 +19,7 @@ export const verbGroups: Groups = {
   'Send and receive': /^(send|publish|receive|work)$/,
   Inspect: /^(ls|info|why|history|consumers|browse|read|latest|tree|tail)$/,
   Settle: /^(ack|nack|reject|extend|release)$/,
-  Repair: /^(retry|redrive|resend|move|seek)$/,
+  Repair: /^(retry|redrive|take-back|resend|move|seek)$/,
   Delete: /^(delete|clear|purge|rm)$/,
   More: /./,
 };

@@ -24,6 +24,7 @@ function sharedWith<Kind>(noun: string, kind: () => Promise<Kind>) {
 
 const resources = () => import('./resource-commands.ts');
 const histories = () => import('./stats/history.ts');
+const takingBack = () => import('./group/take-back.ts');
 const queues = () => import('./queue/queue-commands.ts');
 const topics = () => import('./topic/topic-commands.ts');
 const subs = () => import('./sub/sub-commands.ts');
@@ -44,6 +45,7 @@ function groupCommands(noun: string, kind: () => Promise<GroupKind>): Loaders {
     ...shared(() => import('./group/browse.ts'), 'browse'),
     [`${noun} delete`]: async () => (await manage()).deleteMessages(await kind()),
     ...shared(() => import('./group/redrive.ts'), 'redrive', 'retry'),
+    [`${noun} take-back`]: async () => (await takingBack()).takeBack(await kind()),
     ...shared(() => import('./group/resend.ts'), 'resend'),
     ...shared(() => import('./feed/tail-command.ts'), 'tail'),
     ...shared(() => import('./group/work.ts'), 'work'),

@@ -48,4 +48,42 @@ test('a topic is searched in the same words, and one that cannot be read is refu
     assert.is((await run('topic read orders --newest --search x')).exitCode, 2);
   }));
 
+test('a search that finds nothing suggests the json term, or says that no message has the field', () =>
+  withCommands(async ({ run }) => {
+    succeeded(await run('queue create q'));
+    const advice = async (search: string, command = 'queue browse q') =>
+      succeeded(await run([...command.split(' '), '--search', search])).err;
+    assert.is(await advice('a=b'), '', 'an empty queue has no fields to name');
+    succeeded(await run('queue send q {"order_id":42,"name":"Ana","customer":{"id":4711}}'));
+    assert.match(await advice('customer.id=4711'), 'write json.customer.id:4711\n');
+    assert.match(await advice('Ana order_id:42'), 'write json.order_id:42\n');
+    assert.match(await advice('name:Ana'), 'write json.name:Ana\n');
+    assert.is(
+      await advice('json.id:4711'),
+      'No message has the field json.id. The first one has json.order_id, json.name, json.customer.id.\n',
+    );
+    for (const search of ['json.order_id:43', 'key:a', 'lima']) assert.is(await advice(search), '', search);
+    const [{ lease }] = succeeded(await run('queue receive q --json')).rows;
+    succeeded(await run(`queue reject q ${lease}`));
+    assert.match(await advice('order_id:42', 'queue redrive q'), 'write json.order_id:42\n');
+    assert.is(succeeded(await run('queue redrive q --search json.order_id:42')).rows[0].redriven, 1);
+  }));
+
+test('a finished message is found by a field, with its end and its result', () =>
+  withCommands(async ({ run }) => {
+    succeeded(await run('queue create q'));
+    for (const n of [1, 2, 3]) succeeded(await run(`queue send q {"order":${n}}`));
+    const [{ lease }] = succeeded(await run('queue receive q --json')).rows;
+    succeeded(await run(`queue ack q ${lease} --result {"invoice":9007199254740993}`));
+    const found = succeeded(await run('queue browse q --state finished --search json.order:1'));
+    assert.match(found.out, /^\{[^\n]*"state":"acked"[^\n]*"result":\{"invoice":9007199254740993\}[^\n]*\n$/);
+    assert.match(found.err, /The history has the messages sent since \d{4}-/);
+    succeeded(await run('queue purge q --yes'));
+    const { out } = await run('queue browse q --state finished', { terminal: { stdout: true, columns: 200 } });
+    assert.match(
+      out,
+      /dropped: purged +\{"order":3\}\n.*\n.*acked +\d+s ago +\{"invoice":9007199254740993\} +\{"order":1\}/,
+    );
+  }));
+
 test.run();

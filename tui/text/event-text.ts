@@ -15,8 +15,7 @@ function happened({ attempts = 0, by, reason, type }: EventFacts): string {
   const whose = by === undefined ? '' : ` by ${by}`;
   switch (type) {
     case 'returned':
-      if (reason === 'resumed') return `attempt ${attempts + 1} resumed late${whose}`;
-      return `attempt ${attempts} failed, ${reason === 'lease_expired' ? 'its lease ran out' : `given back${whose}`}`;
+      return returnText(reason, attempts, whose);
     case 'due':
       return by === undefined ? 'due, ready again' : `made ready early${whose}`;
     case 'again':
@@ -35,8 +34,15 @@ function happened({ attempts = 0, by, reason, type }: EventFacts): string {
   }
 }
 
+function returnText(reason: string | undefined, attempts: number, whose: string): string {
+  if (reason === 'resumed') return `attempt ${attempts + 1} resumed late${whose}`;
+  if (reason === 'taken_back') return `attempt ${attempts} taken back${whose}`;
+  return `attempt ${attempts} failed, ${reason === 'lease_expired' ? 'its lease ran out' : `given back${whose}`}`;
+}
+
 /** Describes why a message became a dead letter. A consumer's own reason is shown unchanged. */
 export function reasonText(reason: string | undefined): string {
+  if (reason === 'taken_back') return 'taken back';
   return reason === 'attempts_exhausted' ? 'no attempts left' : (reason ?? '');
 }
 

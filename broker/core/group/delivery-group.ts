@@ -26,6 +26,7 @@ import {
   liveAmountOf,
   openParts,
 } from './miscounts.ts';
+import { noneTakenBack, withTakeBack } from './taken-back.ts';
 import type { UniqueIds } from './unique-ids.ts';
 
 /**
@@ -98,6 +99,7 @@ export class DeliveryGroup {
   movedAt = 0;
   /** The log offset of the last redrive of dead letters. Used to refuse lease tokens that may predate it. */
   redrivenAt = 0;
+  takenBack = noneTakenBack;
   /** The offset of the entry that contradicted this state (miscounts.ts), or 0 if the counts are exact. */
   miscountedAt = 0;
   readonly handOver = new GroupHandOver();
@@ -306,6 +308,7 @@ export class DeliveryGroup {
       this.#sets.add(at > 0 ? 'scheduled' : 'returned', offset, details, entryOffset);
       this.index?.setState([offset], at > 0 ? 'retrying' : 'ready');
     }
+    this.takenBack = withTakeBack(this.takenBack, entry.messages, this);
   }
 
   /** Forgets a message's earlier return. Only a resumed lease may end a retry pause. */
@@ -456,6 +459,7 @@ export class DeliveryGroup {
       this.#sets.add('dead', offset ?? 0, { attempts: attempts ?? 0, size: size ?? 0, at: entryOffset });
       this.#observer.deadLetters(entryOffset, 1);
     }
+    this.takenBack = withTakeBack(this.takenBack, entry.dead, this);
   }
 
   #removeLive({ count, bytes }: Amount, entryOffset: number): void {

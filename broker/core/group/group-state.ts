@@ -28,6 +28,7 @@ export function encodeGroupState(group: DeliveryGroup, storedUntil: number, isHa
     handedOver: [...group.handOver.handedOver],
     adopted: [...group.handOver.adopted],
     recentDeliveries: [...group.handOver.recentDeliveries],
+    takenBack: [...group.takenBack],
     miscountedAt: group.miscountedAt || null,
     sealDefinedAt: group.seal?.definedAt ?? null,
     sealedAt: group.seal?.at ?? null,
@@ -46,6 +47,7 @@ export function decodeGroupState(
   group.seek = seekOf(state);
   group.movedAt = state.seekUntil;
   group.miscountedAt = state.miscountedAt;
+  if (state.takenBack.length > 0) group.takenBack = state.takenBack;
   group.handOver.handedOver = state.handedOver;
   group.handOver.adopted = state.adopted;
   group.handOver.recentDeliveries = state.recentDeliveries;

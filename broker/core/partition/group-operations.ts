@@ -4,6 +4,7 @@ import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { Exception } from '../group/exception-set.ts';
+import { lastTakenBack } from '../group/taken-back.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -183,6 +184,7 @@ export class GroupOperations extends PartitionPart {
   #mayAckLate({ group, leases }: GroupDispatcher, input: InputOf<'deleteMessage'>): boolean {
     const { offset, ackedAttempt = 0, revivedAt } = input;
     if (revivedAt !== undefined && revivedAt !== group.revivedAt(offset)) return false;
+    if (ackedAttempt <= lastTakenBack(group.takenBack, offset)) return false;
     const letter = group.dead.get(offset);
     if (letter !== undefined && this.#mayBeCopied(group, letter)) return false;
     // With key order, the ack would free the key's next message while a later delivery still runs.

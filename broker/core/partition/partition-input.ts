@@ -150,6 +150,8 @@ interface Requests {
     ackedAttempt?: number;
     revivedAt?: number;
   };
+  /** Ends the lease of a message as a failed attempt. With `attempt`, only the lease of that attempt. */
+  takeBack: { group: number; offset: number; attempt: number | undefined; by: string };
   /** Deletes dead letters whose copies are in another queue. */
   dropMoved: { group: number; letters: readonly CopiedLetter[] };
   /** Records that the moved letters of the history were sent again, after a restore or a recovery. */
@@ -202,6 +204,14 @@ export interface Moved {
   readonly seeking: boolean;
 }
 
+/** The lease that a take-back has ended, and the state of its message afterwards. */
+export interface TakenBack {
+  readonly consumer: string;
+  readonly attempt: number;
+  readonly state: 'ready' | 'scheduled' | 'dead';
+  readonly dueAt?: number;
+}
+
 export type ReplyValue =
   | { readonly type: 'published'; readonly outcomes: readonly PublishOutcome[]; readonly copies: number }
   | { readonly type: 'received'; readonly grants: readonly Grant[] }
@@ -209,6 +219,7 @@ export type ReplyValue =
   | { readonly type: 'inboxesChanged'; readonly inboxes: readonly ChangedInbox[] }
   | { readonly type: 'arrivals'; readonly sessions: readonly number[]; readonly end: number }
   | { readonly type: 'done'; readonly count: number }
+  | ({ readonly type: 'takenBack' } & TakenBack)
   | ({ readonly type: 'sought' } & Moved)
   | ({ readonly type: 'refused' } & Refused);
 

@@ -32,7 +32,7 @@ import type { PartitionPart } from './partition-part.ts';
 import { Publishing } from './publishing.ts';
 import { Receiving } from './receiving.ts';
 import { Seeking } from './seeking.ts';
-import { endLeases, LeaseExpiry, settle } from './settling.ts';
+import { endLeases, LeaseExpiry, settle, takeBack } from './settling.ts';
 import { TopicOperations } from './topic-operations.ts';
 
 /** Counts of dead-lettered, expired and dropped messages. Excludes moves, purges, seeks and deletions of queues. */
@@ -190,6 +190,7 @@ export class QueuePartition {
       this.#parts.tokens.adoptAndSettle(input);
     },
     endLeases: (input) => endLeases(this.#leader, input),
+    takeBack: (input) => takeBack(this.#leader, input),
     handOver: (input) => this.#parts.handOver.begin(input),
     applyDefinitions: (input) => applyDefinitions(this.#leader, this.#parts.runs, input),
     runSchedule: (input) => this.#parts.runs.run(input),

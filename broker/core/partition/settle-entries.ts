@@ -9,7 +9,7 @@ export interface FailedLease {
   readonly lease: Lease;
   /** The date at which the message is ready again, in ms. 0 means at once. */
   readonly dueAt: number;
-  readonly reason: 'nacked' | 'lease_expired' | 'rejected' | 'resumed';
+  readonly reason: 'nacked' | 'lease_expired' | 'rejected' | 'resumed' | 'taken_back';
   readonly error: string;
   /** Whether this failed delivery is exempt from the message's limit of attempts. */
   readonly isFree?: boolean;
@@ -86,7 +86,7 @@ export function deadEntry(group: number, failed: readonly FailedLease[], by: str
     offset: lease.offset,
     attempts: lease.attempt,
     size: lease.size,
-    reason: reason === 'rejected' ? 'rejected' : 'attempts_exhausted',
+    reason: reason === 'rejected' || reason === 'taken_back' ? reason : 'attempts_exhausted',
     error,
   }));
   return { settled: { ...settledOf(group, leases, by), outcome: Outcome.DEAD, dead } };

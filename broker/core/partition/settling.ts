@@ -1,4 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
+import { limits } from '../../../proto/limits.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { expiryErrorOf, isSqsConsumer } from '../../../proto/sqs-workers.ts';
 import { backoffMs } from '../backoff.ts';
@@ -7,6 +8,7 @@ import type { Lease } from '../dispatch/lease.ts';
 import { isSameLease } from '../dispatch/lease-nonce.ts';
 import { retryPauseMs } from '../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
+import { takenBackReason } from '../group/taken-back.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf, SettleAction, SettleItem, SettleOutcome } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -135,6 +137,32 @@ export function endLeases(leader: LeaderState, { group, user, token }: InputOf<'
   dispatcher.pump(leader);
   leader.dropIfIdle(dispatcher);
 }
+
+/** Ends a lease for the group's owner, as a failed attempt. Nothing remembers the lease for a late ack. */
+export function takeBack(leader: LeaderState, { id, group: groupId, offset, attempt, by }: InputOf<'takeBack'>): void {
+  const group = leader.liveGroup(groupId);
+  if (group === undefined) return void leader.refuse(id, 'queue_not_found');
+  const lease = leader.dispatchers.get(groupId)?.leases.get(offset);
+  if (lease === undefined || lease.settling !== undefined) return void leader.refuse(id, 'not_leased');
+  if (attempt !== undefined && attempt !== lease.attempt) {
+    return void leader.refuse(id, 'not_leased', `Attempt ${attempt} is not running: attempt ${lease.attempt} is.`);
+  }
+  if (group.takenBack.filter((one) => group.isRetained(one.offset ?? 0)).length >= limits.takenBackMax) {
+    const detail = `${limits.takenBackMax} messages were taken back and have not ended. Stop the worker instead.`;
+    return void leader.refuse(id, 'limit_reached', detail);
+  }
+  leader.leaseDeadlines.remove(lease, lease.deadline);
+  lease.settling = { action: 'takeBack', entryOffset: leader.log.logEnd };
+  leader.lastEnds.forget(lease);
+  const failed = { lease, dueAt: retryTime(leader, lease, group), reason: takenBackReason, error: '' } as const;
+  const last = appendEndings(leader, group, new Acks(), [failed], by);
+  const next = isDead(failed, group) ? { state: 'dead' as const } : stateAfter(failed);
+  const taken = { type: 'takenBack', consumer: lease.consumer, attempt: lease.attempt, ...next } as const;
+  leader.afterCommit(id, last, () => leader.reply(id, taken));
+}
+
+const stateAfter = ({ dueAt }: FailedLease) =>
+  dueAt > 0 ? ({ state: 'scheduled', dueAt } as const) : ({ state: 'ready' } as const);
 
 /** Handles a temporary nack. The message returns at once the first time, then after a pause that doubles. */
 function postpone(

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { causeIdOf } from '../../../proto/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../broker-error.ts';
 import { parseSearch } from './parse-search.ts';
@@ -127,7 +128,7 @@ test('the name, sender, consumer, priority and attempts are searched by their co
     'name:resize | name:re* | sender:ana | consumer:web-* | priority:2 | attempts:>2 | key:""',
     'name:size | !name:* | sender:an | consumer:web | priority:>2 | attempts:<3',
   );
-  check(order, '!name:* | priority:0 | attempts:0', 'name:* | key:""');
+  check(order, '!name:* | priority:0', 'attempts:0 | name:* | key:""');
 });
 
 test('error finds a part of the error, and cause finds the errors that differ only in ids', () => {
@@ -135,10 +136,10 @@ test('error finds a part of the error, and cause finds the errors that differ on
   check({ ...order, reason: '', error: '' }, 'error:"" | !error:*', 'error:card');
   check(
     { ...order, error: 'order 1234567 failed with HTTP 502' },
-    'cause:"order 7654321 failed with HTTP 502" | cause:"order # failed with HTTP 502"',
-    'cause:"order # failed with HTTP 404" | cause:order | cause:rejected',
+    `cause:${causeIdOf('order 7654321 failed with HTTP 502')}`,
+    `cause:${causeIdOf('order 1234567 failed with HTTP 404')} | cause:${causeIdOf('rejected')}`,
   );
-  check({ ...order, error: undefined }, 'cause:rejected', 'cause:declined');
+  check({ ...order, error: undefined }, `cause:${causeIdOf('rejected')}`, `cause:${causeIdOf('declined')}`);
 });
 
 test('text that looks like a field stays text', () => {
@@ -176,6 +177,7 @@ test('an invalid search is refused with the position of the error', () => {
     'json.total:>1,000': 1,
     'json.total:>': 1,
     'attempts:many': 1,
+    'cause:timeout': 1,
     [Array.from({ length: limits.searchTermsMax + 1 }, () => 'x').join(' ')]: 2 * limits.searchTermsMax + 1,
   };
   for (const [search, character] of Object.entries(refused)) {

@@ -1,4 +1,4 @@
-import { errorPattern } from '../../../proto/error-pattern.ts';
+import { causeIdOf } from '../../../proto/error-pattern.ts';
 import { jobNameHeader } from '../../../proto/job-name.ts';
 import { limits } from '../../../proto/limits.ts';
 import { jsonPathOf, meantJsonTerm, type Term, termsOf } from '../../../proto/search-term.ts';
@@ -93,11 +93,11 @@ const byText =
   };
 
 const byNumber =
-  (read: (searched: SearchedMessage) => number | null | undefined): TestBuilder =>
+  (read: (searched: SearchedMessage) => number | undefined): TestBuilder =>
   (term) => {
     const fits = numberTest(term.value);
     if (fits === undefined) return `${term.value} is not a number, or a comparison such as >2.${suggestion(term.text)}`;
-    return (searched) => fits(String(read(searched) ?? 0));
+    return (searched) => fits(String(read(searched) ?? 'unknown'));
   };
 
 /** Header names ignore case, as in HTTP. */
@@ -133,8 +133,9 @@ const byError: TestBuilder = ({ value, isQuoted }) => {
 };
 
 const byCause: TestBuilder = ({ value }) => {
-  const wanted = errorPattern(value);
-  return ({ reason = '', error }) => errorPattern(error || reason) === wanted;
+  if (!/^[\da-f]{8}$/.test(value))
+    return `${value} is not the id of a cause, which \`why\` prints. To find a text, write error:TEXT`;
+  return ({ reason, error }) => Boolean(error || reason) && causeIdOf(error || reason || '') === value;
 };
 
 const builders: ReadonlyMap<string, TestBuilder> = new Map([
@@ -143,7 +144,7 @@ const builders: ReadonlyMap<string, TestBuilder> = new Map([
   ['address', byAddress],
   ['sender', byText(({ message }) => message.publishedBy)],
   ['consumer', byText(({ consumer }) => consumer)],
-  ['priority', byNumber(({ message }) => message.lane)],
+  ['priority', byNumber(({ message }) => message.lane ?? 0)],
   ['attempts', byNumber(({ attempts }) => attempts)],
   ['error', byError],
   ['cause', byCause],

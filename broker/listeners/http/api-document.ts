@@ -7,6 +7,7 @@ import * as clients from '../../../proto/http/clients.ts';
 import * as cluster from '../../../proto/http/cluster.ts';
 import * as explain from '../../../proto/http/explain.ts';
 import * as feeds from '../../../proto/http/feeds.ts';
+import * as finished from '../../../proto/http/finished.ts';
 import * as messages from '../../../proto/http/messages.ts';
 import * as queues from '../../../proto/http/queues.ts';
 import * as results from '../../../proto/http/results.ts';
@@ -88,6 +89,7 @@ export function describeApi(app: FastifyInstance, version: string): void {
     queues,
     schedules,
     results,
+    finished,
     shared,
     subscriptions,
     topics,

@@ -254,6 +254,12 @@ export const apiExamples = {
   RedriveRequest: { ids: ['7-1234'] },
   RetryRequest: { ids: ['7-1234'] },
   RetryResult: { retried: 1 },
+  TakeBackRequest: { attempt: 1 },
+  TakeBackResult: { consumer: 'mailer', attempt: 1, state: 'ready' } satisfies messages.TakeBackResult,
+  FinishedPage: {
+    messages: [{ ...message, payload: { n: 1 }, state: 'acked', endedAt: at('09:00:06') }],
+    since: at('08:00:00'),
+  },
   RedriveResult: { redriven: 1 } satisfies messages.RedriveResult,
   MessageStatus: {
     ...message,

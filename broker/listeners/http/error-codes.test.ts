@@ -109,6 +109,10 @@ const provocations: Partial<Record<ErrorCode, Provoke>> = {
     return alice('DELETE', '/v1/queues/orders?ifEmpty=true');
   },
   user_exists: post('/v1/users', { username: 'alice', password }),
+  not_leased: async ({ alice }) => {
+    const { body } = await send(alice, { messages: [{ payload: 1 }] });
+    return alice('POST', `/v1/queues/orders/messages/${body.results[0].id}/take-back`, { json: {} });
+  },
   not_dead: async ({ alice }) => {
     const { body } = await send(alice, { messages: [{ payload: 1 }] });
     return alice('POST', '/v1/queues/orders/redrive', { json: { ids: [body.results[0].id] } });

@@ -3,6 +3,7 @@ import { isJsonContent } from '../../../proto/json-text.ts';
 import type { SearchedPage } from '../../router/lists/list-types.ts';
 import type { FeedMessage, FeedView } from '../../router/messages/feed-types.ts';
 import type { BrowsedMessage, Delivery, MessageStatus, StoredMessage } from '../../router/messages/message-types.ts';
+import type { FinishedMessage, FinishedPage } from '../../router/messages/read-finished.ts';
 import type { TopicMessage } from '../../router/topics/topic-types.ts';
 import { instantFormatter, withInstants } from './instant.ts';
 
@@ -203,6 +204,18 @@ export function browsePageJson({ items, looked, cursor }: SearchedPage<BrowsedMe
   }: BrowsedMessage) =>
     optionalFields(withInstants({ state, attempts, dueAt, leaseUntil, consumer, reason, error, blocks, blockedBy }));
   return pageJson(items, asText, fieldsOf, optionalFields({ looked, cursor }));
+}
+
+export function finishedPageJson({ items, looked, cursor, since }: FinishedPage, asText?: AsText) {
+  const fieldsOf = ({ state, reason, endedAt, result }: FinishedMessage) =>
+    optionalFields({
+      state,
+      reason,
+      endedAt: endedAt && new Date(endedAt).toISOString(),
+      resultContentType: result?.contentType,
+      resultBase64: result && Buffer.from(result.payload).toString('base64'),
+    });
+  return pageJson(items, asText, fieldsOf, optionalFields({ looked, cursor, since: new Date(since).toISOString() }));
 }
 
 export function topicMessagesJson({ items, looked, cursor }: SearchedPage<TopicMessage>, asText?: AsText) {

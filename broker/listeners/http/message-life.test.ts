@@ -319,6 +319,7 @@ test('only the owner and admins change a queue', () =>
       ['POST', '/purge'],
       ['POST', '/redrive'],
       ['POST', '/retry'],
+      ['POST', '/messages/1-1/take-back'],
     ] as const) {
       assert.is((await bob(method, `/v1/queues/orders${path}`)).body.code, 'forbidden', `${method} ${path}`);
     }

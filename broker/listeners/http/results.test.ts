@@ -166,6 +166,22 @@ test('a result outlives its pruned message, and is gone when its ack leaves the 
     assert.is((await queue.end(id)).code, 'result_gone');
   }, shortHistory));
 
+test('the list of finished messages says how far back the history goes', () =>
+  withJobs(async (queue) => {
+    const finished = async () => (await queue.ann('GET', `${jobs}/finished`)).body;
+    const old = await queue.send();
+    await queue.ack({ result: 1 });
+    const before = await finished();
+    assert.equal([before.messages[0].id, before.messages[0].resultBase64], [old, btoa('1')]);
+    assert.ok(before.since <= before.messages[0].publishedAt);
+    await queue.outliveHistory(old);
+    const young = await queue.send();
+    await queue.ack({ result: 2 });
+    const { messages, since } = await finished();
+    assert.equal([messages.length, messages[0].id], [1, young]);
+    assert.ok(before.messages[0].publishedAt < since && since <= messages[0].publishedAt, since);
+  }, shortHistory));
+
 test('results are found far behind their messages, and large ones come in several answers', () =>
   withJobs(async (queue) => {
     const messages = Array.from({ length: 500 }, () => ({ payload: 1 }));

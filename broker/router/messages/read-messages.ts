@@ -69,10 +69,8 @@ export function messageOfRow(partition: number, { offset, bytes }: ReadRow): Sto
 }
 
 /** One page of a queue's or subscription's messages in one state, by partition and offset. Nothing is consumed. */
-export async function browseMessages(
-  target: Target,
-  { state, limit, search, cursor, withErrors }: BrowseMessages,
-): Promise<SearchedPage<BrowsedMessage>> {
+export async function browseMessages(target: Target, query: BrowseMessages): Promise<SearchedPage<BrowsedMessage>> {
+  const { state, search, withErrors } = query;
   // Report an invalid search even if there are no messages.
   if (search !== undefined) parseSearch(search, 0);
   checkFields(BrowseQuery, { state });
@@ -83,14 +81,25 @@ export async function browseMessages(
   }
   const kind = state === 'retrying' ? 's' : state[0]!;
   const { id: group } = target.record;
-  return pageOverPartitions(target, {
-    ports: target.ports.toSorted((a, b) => a.partition - b.partition).map((port) => [port.partition, port]),
-    start: cursor === undefined ? { partition: 0, offset: 0 } : parsePosition(kind, cursor),
-    rows: limit,
+  return pageOfGroup(target, query, {
     kind,
-    isSearch: search !== undefined,
     ask: (port, from, until) => port.query({ type: 'browse', group, state, from, until, search, withErrors }),
     toItem: (partition, row) => browsed(partition, row, row.state ?? (state as BrowseState)),
+  });
+}
+
+/** Fills a page of the messages of a queue or subscription, in the order of its partitions. */
+export function pageOfGroup<Row, Item>(
+  target: Target,
+  { limit, search, cursor }: Omit<BrowseMessages, 'state'>,
+  reading: Pick<PageQuery<Row, Item>, 'kind' | 'ask' | 'toItem'>,
+): Promise<SearchedPage<Item>> {
+  return pageOverPartitions(target, {
+    ...reading,
+    ports: target.ports.toSorted((a, b) => a.partition - b.partition).map((port) => [port.partition, port]),
+    start: cursor === undefined ? { partition: 0, offset: 0 } : parsePosition(reading.kind, cursor),
+    rows: limit,
+    isSearch: search !== undefined,
   });
 }
 

@@ -1,6 +1,7 @@
 import { scheduleParts } from '../schedules/schedule-parts.ts';
 import { addressAnswers } from './address-pages.ts';
 import { browseGroup } from './browse-group.ts';
+import { finishedMessages, historyStart } from './finished-messages.ts';
 import { readLatest } from './latest-messages.ts';
 import { readLive } from './live-pages.ts';
 import { messageEnds } from './message-ends.ts';
@@ -30,6 +31,8 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   consumers: consumersOf,
   oldest: oldestMessages,
   browse: browseGroup,
+  finished: finishedMessages,
+  historyStart,
   status: messageStatus,
   ends: messageEnds,
   locate: locateMessage,

@@ -16,7 +16,11 @@ interface WantedEnd {
 interface FoundEnd {
   readonly queue: number;
   readonly end: MessageEnd;
+  /** The date of the entry, in ms. */
+  readonly at: number;
 }
+
+type EndingEntry = { readonly settled: ISettled; readonly at: number };
 
 const blockEntries = 1_024;
 /** A search stops when its results are this large. */
@@ -66,15 +70,15 @@ export class EndSearch {
   }
 
   /** Reads the entries of [from, to) that ack, expire or drop messages. Remembers the span of a whole block. */
-  async *#read(source: QuerySource, from: number, to: number): AsyncGenerator<ISettled> {
+  async *#read(source: QuerySource, from: number, to: number): AsyncGenerator<EndingEntry> {
     const span = { lowest: Number.POSITIVE_INFINITY, highest: -1 };
-    for await (const { settled } of entriesWithoutMessages(source, from, to)) {
+    for await (const { settled, timestamp } of entriesWithoutMessages(source, from, to)) {
       if (!settled || settled.outcome === Outcome.DEAD) continue;
       for (const offset of [...(settled.intervals ?? []), ...(settled.exceptions ?? [])]) {
         span.lowest = Math.min(span.lowest, offset);
         span.highest = Math.max(span.highest, offset);
       }
-      yield settled;
+      yield { settled, at: timestamp ?? 0 };
     }
     if (to - from < blockEntries) return;
     const firstBlock = Math.floor(firstKept(source.log) / blockEntries);
@@ -100,7 +104,7 @@ async function* entriesWithoutMessages(source: QuerySource, from: number, to: nu
 }
 
 /** The wanted messages that an entry ends, by offset. */
-function endsIn(entry: ISettled, wanted: readonly WantedEnd[]): [number, FoundEnd][] {
+function endsIn({ settled: entry, at }: EndingEntry, wanted: readonly WantedEnd[]): [number, FoundEnd][] {
   const queue = entry.group ?? 0;
   const results = new Map(entry.results?.map((result) => [result.offset, result]));
   // An interval also covers the offsets of other queues, so it counts only if the message's queue is known.
@@ -111,7 +115,7 @@ function endsIn(entry: ISettled, wanted: readonly WantedEnd[]): [number, FoundEn
   return ended.map(({ offset }) => {
     const stored = results.get(offset);
     const result = stored && { contentType: stored.contentType ?? '', payload: stored.payload ?? new Uint8Array() };
-    return [offset, { queue, end: result ? { state: 'acked', result } : endOfOutcome(entry.outcome ?? 0) }];
+    return [offset, { queue, at, end: result ? { state: 'acked', result } : endOfOutcome(entry.outcome ?? 0) }];
   });
 }
 

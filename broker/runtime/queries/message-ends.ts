@@ -29,6 +29,15 @@ class LeaderMemory {
 
 const memories = new WeakMap<object, LeaderMemory>();
 
+function memoryOf({ leader }: QuerySource): LeaderMemory {
+  if (leader === undefined) throw new BrokerError('partition_unavailable');
+  const memory = memories.get(leader) ?? new LeaderMemory();
+  memories.set(leader, memory);
+  return memory;
+}
+
+export const endSearchOf = (source: QuerySource): EndSearch => memoryOf(source).search;
+
 /** The calls that wait at this leader. Undefined if none ever did. */
 export const endWaitsOf = (leader: object): EndWaits | undefined => memories.get(leader)?.waits;
 
@@ -39,9 +48,7 @@ type Asked = AwaitedMessage | Missing;
 /** Tells how messages of queues have ended, with their results. If none has ended, it first waits for one. */
 export async function messageEnds(source: QuerySource, query: QueryOf<'ends'>): Promise<EndReport[]> {
   const { leader } = source;
-  if (leader === undefined) throw new BrokerError('partition_unavailable');
-  const memory = memories.get(leader) ?? new LeaderMemory();
-  memories.set(leader, memory);
+  const memory = memoryOf(source);
   const asked = await identify(source, memory, query.offsets);
   const isWaiting = (one: Asked): one is AwaitedMessage => one.origin !== undefined && isLive(source.log, one);
   if (query.waitMs > 0 && source.leader === leader && asked.every(isWaiting)) {

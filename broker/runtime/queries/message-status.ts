@@ -57,7 +57,9 @@ async function statusIn(
   const lease = state === 'leased' ? source.leader?.dispatcher(group.id)?.leases.get(offset) : undefined;
   const dueAt = state === 'scheduled' ? group.scheduled.get(offset)?.at : undefined;
   const progress = lease?.progress && { progress: lease.progress };
-  const now = lease === undefined ? {} : { leaseUntil: lease.deadline, consumer: lease.consumer, ...progress };
+  const isLast = lease !== undefined && lease.attempt >= group.maxAttemptsOf(offset, lease.ignoresMaxAttempts);
+  const last = isLast ? ({ lastAttempt: true } as const) : {};
+  const now = lease === undefined ? {} : { leaseUntil: lease.deadline, consumer: lease.consumer, ...last, ...progress };
   const reason = await endReason(source, group, offset, state);
   const due = dueAt === undefined ? {} : { dueAt };
   const expiresAt = state === 'ready' || state === 'scheduled' ? group.deadlineOf(offset, publishedAt) : undefined;

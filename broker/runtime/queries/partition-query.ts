@@ -131,6 +131,14 @@ export type PartitionQuery =
       /** A search expression that the listed messages must match. */
       readonly search?: string | undefined;
     }
+  /** Lists a page of the finished messages of a group, from below the offset `from` backwards. */
+  | (Pick<TopicSelection, 'search'> & {
+      readonly type: 'finished';
+      readonly group: number;
+      readonly from: number;
+      readonly until: PageLimits;
+    })
+  | { readonly type: 'historyStart' }
   /** Gets the delivery state of a message, and with `history` its past retries, acks and other events. */
   | { readonly type: 'status'; readonly offset: number; readonly history: boolean }
   /**
@@ -307,6 +315,8 @@ export interface StatusInGroup extends KeyOrder {
   readonly expiresAt?: number | undefined;
   readonly leaseUntil?: number | undefined;
   readonly consumer?: string | undefined;
+  /** Whether a failure of the running attempt makes the message a dead letter. */
+  readonly lastAttempt?: true;
   /** The progress that the consumer reported last, as JSON. */
   readonly progress?: string | undefined;
   readonly events?: readonly MessageEvent[] | undefined;
@@ -336,6 +346,8 @@ export interface MessageEnd {
   readonly error?: string | undefined;
   readonly result?: MessageResult | undefined;
 }
+
+export type FinishedRow = ReadRow & MessageEnd & { readonly endedAt?: number | undefined };
 
 /** A message's queue and sender, which decide who may learn its end. The sender is empty if the message was pruned. */
 export interface MessageOrigin {
@@ -402,6 +414,8 @@ export interface Answers extends AddressAnswers {
   readonly consumers: readonly ConsumerPart[];
   readonly oldest: readonly OldestMessage[];
   readonly browse: PageOf<BrowsedRow>;
+  readonly finished: PageOf<FinishedRow>;
+  readonly historyStart: number;
   readonly status: { readonly bytes: Uint8Array; readonly groups: readonly StatusInGroup[] };
   readonly ends: readonly EndReport[];
   /**

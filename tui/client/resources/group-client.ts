@@ -1,3 +1,4 @@
+import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished.ts';
 import type {
   BrowsedMessage,
   BrowsePage,
@@ -6,6 +7,7 @@ import type {
   Settled,
   SettleRefused,
   SettleRequest,
+  TakeBackResult,
 } from '../../../proto/http/messages.ts';
 import type { Consumer, PurgeRequest, PurgeResult, QueueOptionsPatch } from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -27,7 +29,7 @@ import { doubtsAddress } from '../transport/foreign-answer.ts';
 import { RetryBudget } from '../transport/retry-budget.ts';
 import { eitherSignal } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
-import { GroupMessages, type RetryOptions, type SearchOptions } from './group-messages.ts';
+import { GroupMessages, type RetryOptions, type SearchOptions, type TakeBackOptions } from './group-messages.ts';
 import type { Groups } from './groups.ts';
 import type { Messages } from './messages.ts';
 import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
@@ -241,6 +243,20 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   /** Returns one page of messages without consuming them. The default `state` is ready. */
   browse(query?: BrowseQuery, options?: CallOptions): Promise<BrowsePage> {
     return this.#groups.messages.browse(this.name, query, options);
+  }
+
+  /** Returns one page of the acked, expired and dropped messages with their results, newest first. */
+  finished(query?: FinishedQuery, options?: CallOptions): Promise<FinishedPage> {
+    return this.#groups.messages.finished(this.name, query, options);
+  }
+
+  /**
+   * Takes a message back from a worker that hangs. This counts as a failed attempt. The worker may still finish the job,
+   * but cannot ack it. Its job's `signal` aborts at the next extension of the lease.
+   * @throws ChasquiError `not_leased`, `forbidden`.
+   */
+  takeBack(id: string, options?: TakeBackOptions): Promise<TakeBackResult> {
+    return this.#groups.messages.takeBack(this.name, id, options);
   }
 
   /** Makes dead letters ready again: those in `ids`, or all. */

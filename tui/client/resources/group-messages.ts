@@ -1,3 +1,4 @@
+import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished.ts';
 import type {
   BrowsedMessage,
   BrowsePage,
@@ -12,6 +13,7 @@ import type {
   SettleRefused,
   SettleRequest,
   SettleResults,
+  TakeBackResult,
 } from '../../../proto/http/messages.ts';
 import { type GroupPaths, messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -30,6 +32,11 @@ export interface SearchOptions extends CallOptions {
   readonly onLooked?: ((count: number) => void) | undefined;
 }
 
+export interface TakeBackOptions extends CallOptions {
+  /** Takes the message back only if this attempt still runs. The first attempt is 1. */
+  readonly attempt?: number | undefined;
+}
+
 export type RetryOptions = RetryRequest & CallOptions & { readonly search?: string | undefined };
 
 /**
@@ -46,6 +53,7 @@ const searchUsage: Usage<SearchOptions> = {
   call: 'search(text, …)',
   takes: { state: true, onLooked: true, ...callOptions },
 };
+const takeBackUsage: Usage<TakeBackOptions> = { call: 'takeBack(id, …)', takes: { attempt: true, ...callOptions } };
 const retryUsage: Usage<RetryOptions> = {
   call: 'retry(…)',
   takes: { ids: true, search: true, delayed: true, ...callOptions },
@@ -144,6 +152,25 @@ export class GroupMessages {
       yield* page.messages;
       cursor = page.cursor;
     } while (cursor !== undefined);
+  }
+
+  /** Returns one page of the acked, expired and dropped messages, newest first. Continue while there is a cursor. */
+  finished(group: string, query: FinishedQuery = {}, options: CallOptions = {}): Promise<FinishedPage> {
+    const path = this.#paths.finished(group);
+    return this.#calls.ask({ ...options, method: 'GET', path, query, repeatable: true });
+  }
+
+  /** Ends the lease of a message as a failed attempt. @throws ChasquiError `not_leased`, `forbidden`. */
+  async takeBack(group: string, id: string, given: TakeBackOptions = {}): Promise<TakeBackResult> {
+    const { attempt, ...options } = knownOptions(given, takeBackUsage);
+    const path = this.#paths.takeBack(group, id);
+    return await this.#calls.ask({
+      ...options,
+      method: 'POST',
+      path,
+      body: encodeJson({ attempt }),
+      repeatable: false,
+    });
   }
 
   /** Deletes one message. @throws ChasquiError `message_not_found`, `forbidden`. */

@@ -1,15 +1,14 @@
 import { jobNameOf } from '../../../proto/job-name.ts';
-import type { BrowsedMessage } from '../../client/client.ts';
-import { defined } from '../../operations/defined.ts';
+import type { BrowsedMessage, FinishedMessage, FinishedQuery } from '../../client/client.ts';
 import type { GroupView } from '../../operations/group-view.ts';
 import { reasonText } from '../../text/event-text.ts';
 import { ageText } from '../../text/numbers.ts';
-import { payloadText } from '../../text/payload-text.ts';
+import { payloadText, resultText } from '../../text/payload-text.ts';
 import { defineCommand } from '../command.ts';
 import { searchOption } from '../common-options.ts';
 import { choice, integer } from '../option.ts';
 import { searchWithProgress } from '../print/search-progress.ts';
-import { table } from '../print/view.ts';
+import { type TableColumn, table, type View } from '../print/view.ts';
 import type { GroupKind } from './group-kind.ts';
 
 const countDefault = 100;
@@ -22,8 +21,8 @@ export const browse = (kind: GroupKind) =>
     options: {
       state: choice(
         'state',
-        ['ready', 'leased', 'scheduled', 'retrying', 'dead', 'blocking'],
-        'State of the messages; default ready. A retrying message is scheduled after a failure. A blocking message holds back others of its key',
+        ['ready', 'leased', 'scheduled', 'retrying', 'dead', 'blocking', 'finished'],
+        'State of the messages; default ready. A retrying message is scheduled after a failure. A blocking message holds back others of its key. Finished messages are acked, expired or dropped, and the newest come first',
       ),
       search: searchOption,
       count: integer(`Maximum number to list; default ${countDefault}`),
@@ -32,33 +31,74 @@ export const browse = (kind: GroupKind) =>
       `chasqui ${kind.noun} browse ${kind.example}`,
       `chasqui ${kind.noun} browse ${kind.example} --state dead --json | jq -r '.reason'`,
       `chasqui ${kind.noun} browse ${kind.example} --search 'key:order-* "card declined" after:2h !test'`,
+      `chasqui ${kind.noun} browse ${kind.example} --state finished --search json.customer.id:4711`,
     ],
     client: true,
     stopsWithReader: true,
-    view: ({ state = 'ready' }) =>
-      table<BrowsedMessage>(`No message of this ${kind.word} is ${state}.`, [
-        { title: 'ID', cell: ({ id }) => id },
-        { title: 'NAME', isLeftOutIfEmpty: true, cell: (message) => jobNameOf(message) ?? '' },
-        { title: 'AGE', align: 'right', cell: ({ publishedAt }) => ageText(publishedAt) },
-        { title: 'ATTEMPTS', align: 'right', cell: (one) => String(one.attempts + Number(one.state === 'leased')) },
-        ...stateColumns[state],
-        { title: 'PRIORITY', align: 'right', isOptional: true, cell: ({ priority }) => String(priority ?? '') },
-        { title: 'KEY', cell: ({ key = '' }) => key },
-        { title: 'PAYLOAD', cell: payloadText },
-      ]),
-    async *run({ args: { name }, options: { state, search, count = countDefault }, context }) {
+    view: ({ state = 'ready', search }) => {
+      const empty =
+        search === undefined
+          ? `No message of this ${kind.word} is ${state}.`
+          : `No ${state} message matches the search.`;
+      return (state === 'finished' ? table(empty, finishedColumns) : table(empty, columnsOf(state))) as View<Listed>;
+    },
+    async *run({ args: { name }, options: { state = 'ready', search, count = countDefault }, context }) {
       const groups = kind.calls(await context.client());
-      const counted = state === undefined || state === 'blocking' ? 'ready' : state;
-      const countOf = ({ counts, retrying = 0 }: GroupView) => ({ ...counts, retrying })[counted];
-      const isMore = yield* searchWithProgress(context, count, {
-        ask: (page) => groups.messages.browse(name, { ...page, ...defined({ state, search }) }, context.call),
-        countAll: async () => countOf(await groups.info(name, context.call)),
+      let since: string | undefined;
+      const askFinished = async (query: FinishedQuery) => {
+        const page = await groups.messages.finished(name, query, context.call);
+        since = page.since;
+        return page;
+      };
+      const isMore = yield* searchWithProgress<Listed>(context, count, {
+        text: search,
+        ask: (page) =>
+          state === 'finished' ? askFinished(page) : groups.messages.browse(name, { ...page, state }, context.call),
+        countAll: async () => countsOf(await groups.info(name, context.call))[state],
       });
       if (isMore) context.note(`There are more; raise --count to see them.`);
+      if (since !== undefined) context.note(`The history has the messages sent since ${since}, ${ageText(since)} ago.`);
     },
   });
 
-const errorOf = ({ reason = '', error = reason }: BrowsedMessage) => error;
+type Listed = BrowsedMessage | FinishedMessage;
+
+/** The most messages that a search in each state has to read. */
+function countsOf({ counts, retrying = 0 }: GroupView) {
+  return { ...counts, retrying, blocking: counts.ready, finished: counts.acked + counts.expired + counts.dropped };
+}
+
+const firstColumns: readonly TableColumn<Listed>[] = [
+  { title: 'ID', cell: ({ id }) => id },
+  { title: 'NAME', isLeftOutIfEmpty: true, cell: (message) => jobNameOf(message) ?? '' },
+  { title: 'AGE', align: 'right', cell: ({ publishedAt }) => ageText(publishedAt) },
+];
+
+const lastColumns: readonly TableColumn<Listed>[] = [
+  { title: 'PRIORITY', align: 'right', isOptional: true, cell: ({ priority }) => String(priority ?? '') },
+  { title: 'KEY', cell: ({ key = '' }) => key },
+  { title: 'PAYLOAD', cell: payloadText },
+];
+
+const columnsOf = (state: keyof typeof stateColumns): TableColumn<BrowsedMessage>[] => [
+  ...firstColumns,
+  { title: 'ATTEMPTS', align: 'right', cell: (one) => String(one.attempts + Number(one.state === 'leased')) },
+  ...stateColumns[state],
+  ...lastColumns,
+];
+
+const resultOf = ({ resultContentType = '', resultBase64 }: FinishedMessage): string =>
+  resultBase64 === undefined ? '' : resultText({ resultContentType, resultBase64 });
+
+const finishedColumns: readonly TableColumn<FinishedMessage>[] = [
+  ...firstColumns,
+  { title: 'END', cell: ({ state, reason }) => (reason === undefined ? state : `${state}: ${reason}`) },
+  { title: 'ENDED', align: 'right', cell: ({ endedAt }) => (endedAt === undefined ? '' : `${ageText(endedAt)} ago`) },
+  { title: 'RESULT', isLeftOutIfEmpty: true, cell: resultOf },
+  ...lastColumns,
+];
+
+const errorOf = ({ reason, error = reasonText(reason) }: BrowsedMessage) => error;
 const causeOf = ({ reason, error }: BrowsedMessage) => [reasonText(reason), error].filter(Boolean).join(': ');
 const lastError = { title: 'ERROR', isOptional: true, cell: errorOf } as const;
 const due = { title: 'DUE IN', cell: ({ dueAt }: BrowsedMessage) => ageText(dueAt, -1) } as const;

@@ -122,13 +122,19 @@ export const deleteMessages = (kind: GroupKind) =>
   });
 
 /** Error codes that concern only one of the messages given to a command. The others may still succeed. */
-const ofOneItem: readonly ErrorCode[] = ['message_not_found', 'message_gone', 'invalid_message_id', 'not_dead'];
+const ofOneItem: readonly ErrorCode[] = [
+  'message_not_found',
+  'message_gone',
+  'invalid_message_id',
+  'not_dead',
+  'not_leased',
+];
 
 /**
  * Converts an error about one item of a command, such as an unknown message id, to the code and detail to print.
  * @throws the error itself when it is not about the item
  */
-function refusalOfItem(error: unknown): Refused['error'] {
+export function refusalOfItem(error: unknown): Refused['error'] {
   const code = ofOneItem.find((one) => hasCode(error, one));
   if (code === undefined) throw error;
   return { code, detail: (error as { detail?: string }).detail };
@@ -153,7 +159,7 @@ export async function deadLetter(
 export const publishTimeName = (id: string): string => `publishedAt ${id}`;
 
 /** Reads a message. Throws if the screen has shown another message with this id, as it can before a restore. */
-async function shownMessage(id: string, { client, call, screen }: CommandContext): Promise<MessageStatus> {
+export async function shownMessage(id: string, { client, call, screen }: CommandContext): Promise<MessageStatus> {
   const message = await (await client()).messages.status(id, call);
   const shownAt = screen?.values[publishTimeName(id)] ?? message.publishedAt;
   if (shownAt === message.publishedAt) return message;

@@ -1,12 +1,14 @@
 import { limits } from '../../../proto/limits.ts';
 import { rateOf } from '../../../proto/typed-rate.ts';
 import type { RedriveResult, RedriveStep } from '../../client/client.ts';
+import type { GroupMessages } from '../../client/internal.ts';
 import { countText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { searchOption } from '../common-options.ts';
 import { any, flag, type Option } from '../option.ts';
 import { ProgressLine } from '../print/progress-line.ts';
+import { noteNoMatch } from '../print/search-progress.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
@@ -49,21 +51,18 @@ export const redrive = (kind: GroupKind) =>
     async run({ args: { name, id: ids }, options: { rate: perSecond, search }, context }) {
       if (search !== undefined && ids.length > 0) throw usageError('Name dead letters or search for them, not both.');
       const client = await context.client();
+      const { messages } = kind.calls(client);
       // The screen's list may be out of date, so its ids are redriven with the call that skips missing letters.
       if (perSecond !== undefined || search !== undefined || (context.screen && ids.length > 1)) {
         const named = ids.length > 0 ? ids : undefined;
         const { signal } = context;
         const steps = kind.group(client, name).redriveAtRate({ ids: named, search, perSecond, signal });
-        return { name, redriven: await followRedrive(steps, ids, context) };
+        const redriven = await followRedrive(steps, ids, context);
+        if (redriven === 0)
+          await noteNoMatch(context, search, (page) => messages.browse(name, { ...page, state: 'dead' }, context.call));
+        return { name, redriven };
       }
-      const { messages } = kind.calls(client);
-      if (ids.length === 0) return { name, ...(await messages.redrive(name, undefined, context.call)) };
-      let redriven = 0;
-      for (let start = 0; start < ids.length; start += limits.settleMax) {
-        const batch = ids.slice(start, start + limits.settleMax);
-        redriven += (await messages.redrive(name, batch, context.call)).redriven;
-      }
-      return { name, redriven };
+      return { name, redriven: await redriveAtOnce(messages, name, ids, context) };
     },
   });
 
@@ -80,11 +79,23 @@ export const retry = (kind: GroupKind) =>
     async run({ args: { name, id }, options: { search, delayed }, context }) {
       if (search !== undefined && id.length > 0) throw usageError('Name messages or search for them, not both.');
       const request = { ...context.call, ids: id.length > 0 ? id : undefined, search, delayed };
-      const { retried } = await kind.group(await context.client(), name).retry(request);
+      const group = kind.group(await context.client(), name);
+      const { retried } = await group.retry(request);
+      const state = delayed ? 'scheduled' : 'retrying';
+      if (retried === 0) await noteNoMatch(context, search, (page) => group.browse({ ...page, state }, context.call));
       if (retried < Math.max(1, id.length)) context.note('Delayed messages need --delayed, and dead letters redrive.');
       return { name, retried };
     },
   });
+
+/** Redrives the dead letters with these ids, or all if there is no id. Returns their number. */
+async function redriveAtOnce(messages: GroupMessages, name: string, ids: readonly string[], { call }: CommandContext) {
+  if (ids.length === 0) return (await messages.redrive(name, undefined, call)).redriven;
+  let redriven = 0;
+  for (let start = 0; start < ids.length; start += limits.settleMax)
+    redriven += (await messages.redrive(name, ids.slice(start, start + limits.settleMax), call)).redriven;
+  return redriven;
+}
 
 /** Shows the progress of a redrive. On an interrupt or an error, prints the count so far and throws. */
 async function followRedrive(

@@ -1,23 +1,34 @@
 import { limits } from '../../../proto/limits.ts';
 import type { BrowsePage } from '../../client/client.ts';
+import type { PayloadJson } from '../../client/internal.ts';
+import { type AskPage, explainNoMatch } from '../../operations/explain-no-match.ts';
 import { type PageRequest, pageByPage } from '../../operations/page-by-page.ts';
 import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';
 import { ProgressLine } from './progress-line.ts';
 
 interface Search<Message> {
-  ask(request: PageRequest): Promise<Pick<BrowsePage, 'looked' | 'cursor'> & { readonly messages: readonly Message[] }>;
+  readonly text: string | undefined;
+  ask(
+    request: PageRequest & { readonly search?: string },
+  ): Promise<Pick<BrowsePage, 'looked' | 'cursor'> & { readonly messages: readonly Message[] }>;
   /** Fetches the number of messages to search. It is called at most once. */
   countAll(): Promise<number>;
 }
 
 /** Yields up to `count` messages, with a progress bar while pages come back empty. Returns whether there are more. */
-export async function* searchWithProgress<Message>(context: CommandContext, count: number, search: Search<Message>) {
+export async function* searchWithProgress<Message extends PayloadJson>(
+  context: CommandContext,
+  count: number,
+  search: Search<Message>,
+) {
   using progress = new ProgressLine(context);
   let looked = 0;
+  let found = 0;
   let total: number | undefined;
   const ask = async (request: PageRequest) => {
-    const page = await search.ask(request);
+    const page = await search.ask(search.text === undefined ? request : { ...request, search: search.text });
+    found += page.messages.length;
     looked += page.looked ?? 0;
     if (page.messages.length > 0) progress.clear();
     else if (page.cursor !== undefined) {
@@ -27,5 +38,14 @@ export async function* searchWithProgress<Message>(context: CommandContext, coun
     }
     return page;
   };
-  return yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
+  const isMore = yield* pageByPage(count, 'messages', ask, limits.browsePayloadsMax);
+  progress.clear();
+  if (found === 0) await noteNoMatch(context, search.text, search.ask);
+  return isMore;
+}
+
+/** Prints advice about a search that has found nothing, if there is any. */
+export async function noteNoMatch(context: CommandContext, search: string | undefined, ask: AskPage): Promise<void> {
+  const advice = search === undefined || context.common.quiet ? undefined : await explainNoMatch(search, ask);
+  if (advice !== undefined) context.note(advice);
 }

@@ -193,12 +193,13 @@ export const read = defineCommand({
       { title: 'PAYLOAD', cell: payloadText },
     ]),
   async *run({ args: { topic }, options, context }) {
-    const { count = countDefault, newest, ...place } = options;
-    if (newest && (place.from ?? place.search) !== undefined)
+    const { count = countDefault, newest, search, ...place } = options;
+    if (newest && (place.from ?? search) !== undefined)
       throw usageError('--newest cannot be combined with --from or --search.');
     const query = { ...defined(place), ...(newest ? ({ order: 'newest' } as const) : {}) };
     const { topics } = await context.client();
     const isMore = yield* searchWithProgress(context, count, {
+      text: search,
       ask: (page) => topics.read(topic, { ...query, ...page }, context.call),
       countAll: async () => (await topics.info(topic, context.call)).kept,
     });

@@ -2,6 +2,7 @@ import type { FastifyReply } from 'fastify';
 import { Type } from 'typebox';
 import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { EventsHeaders, EventsQuery } from '../../../../proto/http/events.ts';
+import { FinishedPage, FinishedQuery } from '../../../../proto/http/finished.ts';
 import * as schemas from '../../../../proto/http/messages.ts';
 import { pollHeader } from '../../../../proto/http/paths.ts';
 import { ConsumerList, PurgeRequest, PurgeResult, Verdict } from '../../../../proto/http/queues.ts';
@@ -14,7 +15,7 @@ import type { StreamOptions } from '../events/event-stream.ts';
 import { withInstants } from '../instant.ts';
 import { messageLimit } from '../list-query.ts';
 import { consumerOf, type ReceiveCall, receive, settle } from '../message-calls.ts';
-import { browsePageJson } from '../message-json.ts';
+import { browsePageJson, finishedPageJson } from '../message-json.ts';
 import type { HttpEdge, RestRoute } from '../request-handling.ts';
 
 /** The names with which each shared REST route is generated twice: for queues and for subscriptions. */
@@ -38,7 +39,9 @@ const Events = Type.String({
 });
 
 /** The routes that queues and subscriptions have in common. */
-export const groupRoutes = [consumerRoutes, messageRoutes, deliveryRoutes].flatMap((of) => groupKinds.flatMap(of));
+export const groupRoutes = [consumerRoutes, browseRoutes, messageRoutes, deliveryRoutes].flatMap((of) =>
+  groupKinds.flatMap(of),
+);
 
 /** The routes that consumers use. */
 function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
@@ -92,15 +95,13 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   ];
 }
 
-/** The routes that browse, drop and redrive stored messages. */
-function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
+/** The routes that list stored messages. */
+function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
   const route = routesOf(tag);
-  const owner = `the owner of the ${noun} or an admin`;
-  const busy: ErrorCode[] = noun === 'queue' ? ['limit_reached'] : ['limit_reached', 'seek_in_progress'];
   return [
     route(`GET /v1/${tag}/:name/messages`, `browse${Noun}`, {
       summary: `Look at the messages of a ${noun} without consuming them`,
-      description: `Selects messages by \`state\` (default \`ready\`) and by content (\`search\`). A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page.`,
+      description: `Selects messages by \`state\` (default \`ready\`) and by content (\`search\`). A page has at most ${limits.browsePayloadsMax} messages. Continue while there is a cursor, even after an empty page. Finished messages are at \`GET /v1/${tag}/{name}/finished\`.`,
       querystring: schemas.BrowseQuery,
       answers: { 200: { description: 'A page', schema: schemas.BrowsePage } },
       errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
@@ -108,6 +109,40 @@ function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
         const query = { ...rest, state, limit: messageLimit(limit), withErrors: true };
         return browsePageJson(await router[tag].browse(identity, params.name, query), payloadText);
       },
+    }),
+
+    route(`GET /v1/${tag}/:name/finished`, `browseFinishedOf${Noun}`, {
+      summary: `Look at the finished messages of a ${noun}`,
+      description:
+        'Lists the acked, expired and dropped messages with their results, newest first within each partition. `since` says how far back the history goes. Continue while there is a cursor, even after an empty page.',
+      querystring: FinishedQuery,
+      answers: { 200: { description: 'A page', schema: FinishedPage } },
+      errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
+      handle: async ({ router }, { identity, params, query: { limit, payloadText, ...rest } }) => {
+        const query = { ...rest, limit: messageLimit(limit) };
+        return finishedPageJson(await router[tag].finished(identity, params.name, query), payloadText);
+      },
+    }),
+  ];
+}
+
+/** The routes that take back, drop and redrive stored messages. */
+function messageRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
+  const route = routesOf(tag);
+  const owner = `the owner of the ${noun} or an admin`;
+  const busy: ErrorCode[] = noun === 'queue' ? ['limit_reached'] : ['limit_reached', 'seek_in_progress'];
+  return [
+    route(`POST /v1/${tag}/:name/messages/:id/take-back`, `takeBack${Noun}Message`, {
+      summary: `Take a message of a ${noun} back from its consumer`,
+      description:
+        'Ends the lease as a failed attempt: the message is retried, or becomes a dead letter. The consumer may still finish its work, but neither a late ack nor an SQS handle settles the message.',
+      permission: owner,
+      params: exact({ name: QueueName, id: MessageId }),
+      body: schemas.TakeBackRequest,
+      answers: { 200: { description: 'Taken back', schema: schemas.TakeBackResult } },
+      errors: ['invalid_message_id', 'message_not_found', 'not_leased', 'limit_reached', 'upgrade_needed'],
+      handle: async ({ router }, { identity, params, body }) =>
+        withInstants(await router[tag].takeBack(identity, params.name, params.id, body.attempt)),
     }),
 
     route(`DELETE /v1/${tag}/:name/messages/:id`, `delete${Noun}Message`, {

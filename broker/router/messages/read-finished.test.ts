@@ -1,0 +1,85 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
+import { refusalOf } from '../../test/rig/refusal-of.ts';
+import type { FinishedMessage } from './read-finished.ts';
+
+const ann = { user: 'ann', admin: false };
+const plain = { contentType: 'application/json', headers: [], key: '', dueAt: 0, sequence: undefined };
+const noLeases = { ack: [], nack: [], reject: [], extend: [], release: [] };
+type Kind = 'queues' | 'subscriptions';
+
+function send({ router }: RuntimeRig, count: number, to: object, padding = '') {
+  const payloadOf = (n: number) => Buffer.from(JSON.stringify({ n, padding }));
+  const messages = Array.from({ length: count }, (_, n) => ({ ...plain, queue: '', ...to, payload: payloadOf(n) }));
+  return router.send(ann, messages, {});
+}
+
+async function receive({ router }: RuntimeRig, max: number, kind: Kind = 'queues'): Promise<string[]> {
+  const request = { max, waitMs: 0, leaseMs: undefined, consumer: 'c' };
+  return (await router[kind].receive(ann, 'q', request, new AbortController().signal)).map(({ lease }) => lease);
+}
+
+async function listAll({ router }: RuntimeRig, limit: number, search?: string, kind: Kind = 'queues') {
+  const all: FinishedMessage[] = [];
+  let cursor: string | undefined;
+  do {
+    const page = await router[kind].finished(ann, 'q', { limit, search, ...(cursor && { cursor }) });
+    all.push(...page.items);
+    cursor = page.cursor;
+  } while (cursor !== undefined);
+  return all;
+}
+
+const numbersOf = (messages: readonly FinishedMessage[]): number[] =>
+  messages.map(({ payload }) => JSON.parse(Buffer.from(payload).toString()).n);
+
+test('pages of any size list each finished message once, newest first, and no other message', () =>
+  withRuntime(async (rig) => {
+    await rig.router.createQueue(ann, 'q', {});
+    await send(rig, 500, { queue: 'q' });
+    const leases = await receive(rig, 450);
+    const reject = [{ lease: leases[1]!, reason: 'bad' }];
+    await rig.router.queues.settle(ann, 'q', { ...noLeases, ack: leases.filter((_, n) => n % 2 === 0), reject });
+    const acked = Array.from({ length: 225 }, (_, index) => 448 - 2 * index);
+    for (const limit of [7, 75, 100]) assert.equal(numbersOf(await listAll(rig, limit)), acked, `pages of ${limit}`);
+    const found = await listAll(rig, 1, 'json.n:<5');
+    assert.equal(numbersOf(found), [4, 2, 0]);
+    assert.ok(found.every(({ state, endedAt = 0, publishedAt }) => state === 'acked' && endedAt >= publishedAt));
+  }));
+
+test('large messages and large results are spread over pages, and none is left out', () =>
+  withRuntime(async (rig) => {
+    await rig.router.createQueue(ann, 'q', {});
+    for (let batch = 0; batch < 10; batch += 1) await send(rig, 10, { queue: 'q' }, 'x'.repeat(100_000));
+    const result = 'r'.repeat(59_998);
+    for (let leases = await receive(rig, 10); leases.length > 0; leases = await receive(rig, 10))
+      await rig.router.queues.settle(ann, 'q', {
+        ...noLeases,
+        ackWithResult: leases.map((lease) => ({ lease, result })),
+      });
+    const all = await listAll(rig, 100);
+    assert.equal([all.length, new Set(all.map(({ id }) => id)).size], [100, 100]);
+    assert.ok(all.every((one) => one.result?.payload.length === 60_000));
+  }));
+
+test('each subscription has its own finished messages, from all partitions', () =>
+  withRuntime(async (rig) => {
+    const { topics, subscriptions } = rig.router;
+    await topics.create(ann, 'news', { partitions: 2 });
+    for (const name of ['q', 'other']) await subscriptions.put(ann, name, { filter: 'news/#' }, {});
+    for (const key of 'abcdef') await send(rig, 1, { key, topic: { name: 'news', path: 'eu' } });
+    for (let ack = await receive(rig, 6, 'subscriptions'); ack.length > 0; ack = await receive(rig, 6, 'subscriptions'))
+      await subscriptions.settle(ann, 'q', { ...noLeases, ack });
+    assert.equal((await listAll(rig, 2, undefined, 'subscriptions')).map(({ key }) => key).sort(), [...'abcdef']);
+    assert.equal((await subscriptions.finished(ann, 'other', { limit: 9 })).items, []);
+  }));
+
+test('finished messages are shown only to users who may read the queue', () =>
+  withRuntime(async ({ router }) => {
+    await router.createQueue(ann, 'q', { private: true });
+    assert.ok(await refusalOf(router.queues.finished({ user: 'bob', admin: false }, 'q', { limit: 1 })));
+    assert.is(await refusalOf(router.queues.finished(ann, 'q', { limit: 1, search: 'a:b' })), 'invalid_search');
+  }));
+
+test.run();

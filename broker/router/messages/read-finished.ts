@@ -1,0 +1,31 @@
+import { parseSearch } from '../../core/search/parse-search.ts';
+import type { MessageEnd } from '../../runtime/queries/partition-query.ts';
+import type { Target } from '../directory.ts';
+import type { SearchedPage } from '../lists/list-types.ts';
+import type { BrowseMessages, StoredMessage } from './message-types.ts';
+import { messageOfRow, pageOfGroup } from './read-messages.ts';
+
+export type FinishedQuery = Pick<BrowseMessages, 'search' | 'limit' | 'cursor'>;
+
+export interface FinishedMessage extends StoredMessage, MessageEnd {
+  readonly endedAt?: number | undefined;
+}
+
+export interface FinishedPage extends SearchedPage<FinishedMessage> {
+  /** The history has every finished message that was sent at or after this date, in ms. */
+  readonly since: number;
+}
+
+/** Reads one page of the finished messages of a queue or subscription, newest first within each partition. */
+export async function readFinished(target: Target, query: FinishedQuery): Promise<FinishedPage> {
+  const { search } = query;
+  const { id: group, createdAt } = target.record;
+  if (search !== undefined) parseSearch(search, 0);
+  const page = await pageOfGroup(target, query, {
+    kind: 'f',
+    ask: (port, from, until) => port.query({ type: 'finished', group, from, until, search }),
+    toItem: (partition, { offset, bytes, ...end }) => ({ ...messageOfRow(partition, { offset, bytes }), ...end }),
+  });
+  const starts = await target.askAll((port) => port.query({ type: 'historyStart' }));
+  return { ...page, since: Math.max(createdAt, ...starts) };
+}

@@ -1,0 +1,50 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { connect } from '../../client/client.ts';
+import { withCommands } from '../test/with-commands.ts';
+
+const onTerminal = { terminal: { stdout: true } };
+
+test('a hung worker loses its message, and its signal aborts at the next extension', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q --lease 1s');
+    const [{ id }] = (await run('queue send q 1')).rows;
+    await using chasqui = await connect({ context: 'ana' });
+    const signals: AbortSignal[] = [];
+    const finish = Promise.withResolvers<void>();
+    const hang = async (_message: unknown, { signal }: { signal: AbortSignal }) => {
+      signals.push(signal);
+      await finish.promise;
+    };
+    const stop = new AbortController();
+    const worker = chasqui.queue('q').work(hang, { consumer: 'web-3', signal: stop.signal, onError: () => {} });
+    await waitUntil('the worker has the message', () => signals.length > 0);
+    await run('queue pause q');
+    assert.match((await run(`queue take-back q ${id} --context bob`)).err, 'forbidden');
+    const { out } = await run(`queue take-back q ${id}`, onTerminal);
+    assert.match(out, `Took ${id} back from web-3. Attempt 1 counts as failed, and the message is ready again.`);
+    assert.match(out, 'may still finish');
+    await waitUntil('the signal aborts', () => signals[0]!.aborted);
+    finish.resolve();
+    stop.abort();
+    await worker;
+    const status = (await run(`message status ${id}`, onTerminal)).out;
+    assert.match(status, 'attempt 1 taken back by ana');
+    assert.is((await chasqui.queue('q').browse()).messages[0]?.attempts, 1);
+  }));
+
+test('taking back a last attempt needs a confirmation, which says that it is the last', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q --max-attempts 1');
+    await run('queue send q 1');
+    const [{ id, lease }] = (await run('queue receive q --json')).rows;
+    const unconfirmed = await run(`queue take-back q ${id}`);
+    assert.match(unconfirmed.err, `Message ${id} is on its last attempt, and will become a dead letter.`);
+    assert.is((await run('queue info q')).rows[0].counts.leased, 1);
+    assert.is((await run(`queue take-back q ${id} --yes`)).rows[0].state, 'dead');
+    assert.is.not((await run(`queue ack q ${lease} --late`)).exitCode, 0);
+    assert.match((await run('queue browse q --state dead', onTerminal)).out, 'taken back');
+  }));
+
+test.run();

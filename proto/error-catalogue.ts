@@ -35,11 +35,7 @@ export const errorCatalogue = {
     2,
     'A filter begins with a topic or a wildcard, and has up to 128 levels between slashes; * or + alone stand for one level, # for any number of them.',
   ),
-  invalid_search: kind(
-    400,
-    2,
-    'The search is invalid. It takes words, "two words", !not, json.FIELD:, name:, error:, cause:, key:, address:, header.NAME:, sender:, consumer:, attempts:, priority:, after: and before:.',
-  ),
+  invalid_search: kind(400, 2, 'The search is invalid. `chasqui queue browse --help` lists the terms.'),
   invalid_start: kind(
     400,
     2,

@@ -14,7 +14,8 @@ function directoryWith(...ids: (number | undefined)[]): Directory {
     ids.shift();
   };
   const catalog = { log: { fold: { queues: { get } } } };
-  return new Directory({ cluster: { partitions: 1 }, catalog, sharedCatalog: { catchUp } } as never);
+  const reach = { mustBeInContact: () => {} };
+  return new Directory({ cluster: { partitions: 1 }, catalog, reach, sharedCatalog: { catchUp } } as never);
 }
 
 /** Uses `orders`, whose partition knows only the id 7. Returns the outcome, then the ids that were tried. */

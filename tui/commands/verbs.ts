@@ -9,6 +9,7 @@ import { deleteMessages, pause, publishTimeName, purge, resume } from './group/m
 import { redrive, retry } from './group/redrive.ts';
 import { messageValues, resend } from './group/resend.ts';
 import { ack, extend, nack, reject, release } from './group/settle-commands.ts';
+import { takeBack } from './group/take-back.ts';
 import { parseDuration } from './parse/duration.ts';
 import { move } from './queue/move.ts';
 import { queueKind, send } from './queue/queue-commands.ts';
@@ -36,7 +37,7 @@ function commandsOf<Kind, Name extends string>(kind: Kind, shared: Record<Name, 
   return Object.fromEntries(entries) as Record<Name, AnyCommand>;
 }
 
-const settling = { ack, nack, reject, extend, release };
+const settling = { ack, nack, reject, extend, release, 'take-back': takeBack };
 const ofGroups = { update, rm, purge, pause, resume, delete: deleteMessages, redrive, retry, resend, ...settling };
 
 /** The commands that the screen can run, by name. */

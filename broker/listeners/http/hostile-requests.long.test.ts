@@ -178,6 +178,7 @@ const easyRouter: EdgeScript['router'] = {
     messages.map((_, offset) => ({ id: `1-${offset}`, partition: 1, offset, copies: 1, duplicate: false })),
   messageEnds: async () => ({ ends: [], refused: [] }),
   messageStatus: async () => ({ ...message, groups: [] }),
+  latest: async () => [],
   feed: async () => ({ messages: [], cursor: 'c', dropped: 0, gap: false }),
   explainRoute: async (_actor, { address }) => ({ address, receivers: [], notes: [] }),
   stats: async () => ({ cursor: 'c', at: 0, node, queues: [] }),

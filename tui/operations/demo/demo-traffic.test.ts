@@ -14,9 +14,14 @@ class CountingQueue {
   #freeWorkers = 0;
   /** The times of failed attempts, in seconds since the start, and their keys. */
   readonly failures: { second: number; key: string | undefined }[] = [];
-  readonly #startedAt = Date.now();
+  readonly #startedAt: number;
   readonly #keys: (string | undefined)[] = [];
   #handler = async (_: { key?: string | undefined }) => {};
+
+  /** `startedAt` is the start of the traffic. A queue is created a few steps of the clock later. */
+  constructor(startedAt: number) {
+    this.#startedAt = startedAt;
+  }
 
   async send({ key }: { key?: string | undefined }): Promise<void> {
     this.#keys.push(key);
@@ -51,11 +56,12 @@ class CountingQueue {
 
 test('demo consumers keep up with demo producers, and the incident begins and ends', () =>
   withClock(async (pass) => {
+    const startedAt = Date.now();
     const queues = new Map<string, CountingQueue>();
     const client = {
-      queue: (name: string) => queues.get(name) ?? queues.set(name, new CountingQueue()).get(name),
+      queue: (name: string) => queues.get(name) ?? queues.set(name, new CountingQueue(startedAt)).get(name),
       topic: () => ({ publish: async () => {} }),
-      subscription: () => new CountingQueue(),
+      subscription: () => new CountingQueue(startedAt),
     };
     const stop = new AbortController();
     const traffic = runTraffic(client as unknown as Chasqui, stop.signal);

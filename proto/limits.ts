@@ -87,6 +87,11 @@ export const limits = {
   /** Characters in a search text. */
   searchLengthMax: 1024,
   searchTermsMax: 16,
+  /** The causes that the broker lists by default, and the queues and subscriptions that it lists for each. */
+  causesListed: 20,
+  affectedListed: 3,
+  /** The failed messages of one partition whose errors are read to count causes. More are sampled. */
+  errorsCountedMax: 5_000,
   partitionsDefault: 32,
   /** How many of the busiest queues and subscriptions have metrics of their own. */
   queueMetricsDefault: 300,

@@ -3,6 +3,7 @@
 import { statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
+import { causes } from './causes.bench.ts';
 import { copies, failover, forward, partitions } from './cluster.bench.ts';
 import { costs } from './costs.bench.ts';
 import { edge } from './edge.bench.ts';
@@ -18,7 +19,19 @@ import { screen } from './screen.bench.ts';
 
 const questions: readonly Question[] = [send, receive];
 /** These benches run only when they are named. */
-const longQuestions: readonly Question[] = [neighbour, stores, guards, screen, mqtt, fleet, peers, costs, edge, idle];
+const longQuestions: readonly Question[] = [
+  neighbour,
+  stores,
+  guards,
+  screen,
+  mqtt,
+  fleet,
+  peers,
+  costs,
+  edge,
+  idle,
+  causes,
+];
 /** The benches for `--cluster`. */
 const clusterQuestions: readonly Question[] = [copies, forward, failover, partitions, clusterPeers];
 

@@ -1,4 +1,5 @@
 import { mqttFeatureLevel, openRequestsFeatureLevel } from '../../proto/feature-level.ts';
+import type { BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type { ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery } from '../../proto/http/explain.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
@@ -10,6 +11,7 @@ import { may, mustBeAllowed } from '../core/catalog/may.ts';
 import { warningsOf } from '../runtime/events/event-watch.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { AddressGuard } from '../webhook-security/address-guard.ts';
+import { listCauses } from './broker-causes/list-causes.ts';
 import { RoutedClients } from './clients/routed-clients.ts';
 import { changeSettings, readSettings } from './cluster-settings.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -175,6 +177,10 @@ export class NodeRouter implements Router {
 
   explainRoute(actor: Actor, query: ExplainQuery) {
     return explainRoute(this.#directory, this, actor, query);
+  }
+
+  causes(actor: Actor, query: BrokerCausesQuery) {
+    return listCauses(this.#directory, actor, query, () => this.cluster(actor));
   }
 
   async stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView> {

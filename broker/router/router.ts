@@ -1,3 +1,4 @@
+import type { BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type { ClusterSettings, ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery, RouteExplanation } from '../../proto/http/explain.ts';
 import type { GroupOptions } from '../../proto/options.ts';
@@ -52,6 +53,8 @@ export interface Router {
   /** Tells how messages of queues have ended. If none has, waits for one until `signal` aborts. */
   messageEnds(actor: Actor, query: EndsQuery, signal: AbortSignal): Promise<Ends>;
   explainRoute(actor: Actor, query: ExplainQuery): Promise<RouteExplanation>;
+  /** Lists the causes of all problems that the caller may see, the worst first. */
+  causes(actor: Actor, query: BrokerCausesQuery): Promise<BrokerCauses>;
   stats(actor: Actor, query: StatsQuery, signal: AbortSignal): Promise<StatsView>;
   /** Watches new messages without consuming them. Ends with no messages when `signal` aborts. */
   feed(actor: Actor, query: FeedQuery, signal: AbortSignal): Promise<FeedView>;

@@ -90,7 +90,7 @@ export const pollPaths = { one: (id: string) => `/v1/polls/${segment(id)}` } as 
 /** The request header that gives a receive call its id for `pollPaths`. */
 export const pollHeader = 'chasqui-poll';
 
-export const statsPaths = { stats: '/v1/stats', history: '/v1/history' } as const;
+export const statsPaths = { stats: '/v1/stats', history: '/v1/history', why: '/v1/why' } as const;
 export const feedPaths = { feed: '/v1/feed', latest: '/v1/feed/latest', tickets: '/v1/feed/tickets' } as const;
 
 export const clusterPaths = {

@@ -1,3 +1,4 @@
+import type { BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type * as api from '../../proto/http/cluster.ts';
 import type { FeedTicket, LatestMessages, LatestQuery } from '../../proto/http/feeds.ts';
 import type { History, HistoryQuery } from '../../proto/http/history.ts';
@@ -200,6 +201,11 @@ export class Chasqui implements AsyncDisposable {
   /** Fetches the backlog and the counts of the whole broker over time, as far as you may see them. */
   history(query: HistoryQuery = {}, options: CallOptions = {}): Promise<History> {
     return this.#calls.ask({ ...options, method: 'GET', path: statsPaths.history, query, repeatable: true });
+  }
+
+  /** Lists the causes of the problems in the whole broker, the worst first, as far as you may see them. */
+  why(query: BrokerCausesQuery = {}, options: CallOptions = {}): Promise<BrokerCauses> {
+    return this.#calls.ask({ ...options, method: 'GET', path: statsPaths.why, query, repeatable: true });
   }
 
   /** Returns the status of the cluster, as the node that answers sees it. */

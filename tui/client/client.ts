@@ -14,6 +14,7 @@ export type {
   NewServiceToken,
   ServiceToken,
 } from '../../proto/http/access.ts';
+export type { AffectedGroup, BrokerCause, BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 export type { ListClientsQuery, MqttClient, MqttClientPage } from '../../proto/http/clients.ts';
 export type {
   Cluster,

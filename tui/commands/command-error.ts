@@ -11,6 +11,7 @@ const commandErrors = {
   invalid_definitions: 2,
   partly_done: 3,
   context_not_found: 4,
+  cause_not_found: 4,
   not_logged_in: 5,
   context_exists: 6,
   address_in_use: 6,

@@ -7,7 +7,7 @@ export type Groups = Readonly<Record<string, RegExp>>;
 export const commandGroups: Groups = {
   Start: /^(up|down|ui|demo)$/,
   Messages: /^(queue|topic|sub|schedule)$/,
-  Watch: /^(stats|history|message|route|client)$/,
+  Watch: /^(why|cause|stats|history|message|route|client)$/,
   Access: /^(register|login|logout|whoami|context|user|grant|access|token)$/,
   Operate: /^(serve|cluster|storage|cert|defs)$/,
   More: /./,

@@ -3,6 +3,7 @@ import type { SwaggerOptions } from '@fastify/swagger';
 import type { FastifyInstance, RouteOptions } from 'fastify';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import * as access from '../../../proto/http/access.ts';
+import * as brokerCauses from '../../../proto/http/broker-causes.ts';
 import * as clients from '../../../proto/http/clients.ts';
 import * as cluster from '../../../proto/http/cluster.ts';
 import * as explain from '../../../proto/http/explain.ts';
@@ -81,6 +82,7 @@ function examples(): Record<string, { value: unknown }> {
 export function describeApi(app: FastifyInstance, version: string): void {
   const exported = [
     access,
+    brokerCauses,
     clients,
     cluster,
     explain,

@@ -254,6 +254,36 @@ export const apiExamples = {
   RedriveRequest: { ids: ['7-1234'] },
   RetryRequest: { ids: ['7-1234'] },
   RetryResult: { retried: 1 },
+  BrokerCauses: {
+    causes: [
+      {
+        id: '5f3a9c1e',
+        kind: 'no_consumers',
+        severity: 'warning',
+        title: 'No consumers',
+        advice: 'Start the workers.',
+        facts: {},
+        queues: 1,
+        subscriptions: 0,
+        messages: 9,
+        affected: [
+          {
+            kind: 'queue',
+            name: 'orders',
+            severity: 'warning',
+            problem: 'no_consumers',
+            sentence: 'No consumers, 9 waiting.',
+            paused: false,
+            mayChange: true,
+            messages: 9,
+          },
+        ],
+      },
+    ],
+    total: 1,
+    sampled: 0,
+    missingPartitions: 0,
+  },
   TakeBackRequest: { attempt: 1 },
   TakeBackResult: { consumer: 'mailer', attempt: 1, state: 'ready' } satisfies messages.TakeBackResult,
   FinishedPage: {

@@ -25,6 +25,7 @@ import {
   requestIdOf,
 } from './request-handling.ts';
 import { accessRoutes } from './routes/access.ts';
+import { brokerCauseRoutes } from './routes/broker-causes.ts';
 import { clientRoutes } from './routes/clients.ts';
 import { clusterRoutes } from './routes/cluster.ts';
 import { groupRoutes } from './routes/group.ts';
@@ -102,6 +103,7 @@ const routes = [
   feedRoutes,
   clientRoutes,
   clusterRoutes,
+  brokerCauseRoutes,
   operationRoutes,
 ].flat();
 

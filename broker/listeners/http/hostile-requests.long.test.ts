@@ -180,6 +180,7 @@ const easyRouter: EdgeScript['router'] = {
   messageStatus: async () => ({ ...message, groups: [] }),
   latest: async () => [],
   feed: async () => ({ messages: [], cursor: 'c', dropped: 0, gap: false }),
+  causes: async () => ({ causes: [], total: 0, sampled: 0, missingPartitions: 0 }),
   explainRoute: async (_actor, { address }) => ({ address, receivers: [], notes: [] }),
   stats: async () => ({ cursor: 'c', at: 0, node, queues: [] }),
   settings: async () => ({ closed: false, dropsAbsentQos0: false }),

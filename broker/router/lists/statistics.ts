@@ -73,7 +73,7 @@ async function nodeTotals(directory: Directory, actor: Actor, seconds: number | 
 }
 
 /** The full quotas of bytes that the caller may know of. */
-function fullQuotasFor({ catalog, fullQuotas }: Directory, actor: Actor) {
+export function fullQuotasFor({ catalog, fullQuotas }: Directory, actor: Actor) {
   const users = [...fullQuotas.users].filter((user) => user === actor.user || may(actor, 'manageUsers'));
   return users.slice(0, fullQuotasMax).map((user) => ({
     user,

@@ -2,7 +2,7 @@
 
 import { firstLevel } from '../../../proto/mqtt-names.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
-import { verdict } from '../../../proto/verdict.ts';
+import { type Reason, verdict } from '../../../proto/verdict.ts';
 import {
   type GroupRecord,
   type SubscriptionStart as LoggedStart,
@@ -25,7 +25,7 @@ import type { Directory } from '../directory.ts';
 import type { PartitionPorts } from '../partition-ports.ts';
 import { shownWebhook, webhookState } from '../webhook-options.ts';
 import type { LeaderSurvey } from './leader-survey.ts';
-import type { ConsumerView, SubscriptionStart, TopicView, ViewsByKind } from './view-types.ts';
+import type { ConsumerView, GroupView, SubscriptionStart, TopicView, ViewsByKind } from './view-types.ts';
 
 /**
  * Returns the settings and statistics of queues or subscriptions. `withOldest` adds the publish time of the oldest
@@ -47,15 +47,28 @@ export async function diagnosedViews(survey: LeaderSurvey, actor: Actor, records
   return records.map((record) => {
     const own = parts.get(record.id) ?? [];
     const view = groupView(directory.ports, record, own, oldest.get(record.id));
-    const health = survey.health(record, view, own);
-    health.symptoms.quotaFull = fullQuotaOf(directory, actor, record, view.counts.dropped);
-    const { lastDead, tries = [] } = health.symptoms;
-    // A key is part of a message, and a consumer's error may quote one.
-    const blank = { keys: {}, tries: tries.map((one) => ({ ...one, errors: [] })) };
-    if (!isAllowed(directory.catalog, actor, 'browse', record))
-      Object.assign(health.symptoms, blank, lastDead && { lastDead: { ...lastDead, error: '' } });
-    return { ...view, why: verdict(health), traffic: survey.traffic(own, directory.ports.ofRecord(record).length) };
+    const traffic = survey.traffic(own, directory.ports.ofRecord(record).length);
+    return { ...view, why: reasonsOf(survey, actor, record, view, own), traffic };
   });
+}
+
+/** Returns the verdict on a queue or subscription, without the facts that the actor may not learn. */
+export function reasonsOf(
+  survey: LeaderSurvey,
+  actor: Actor,
+  record: GroupRecord,
+  view: GroupView,
+  own: readonly GroupPart[],
+): Reason[] {
+  const { directory } = survey;
+  const health = survey.health(record, view, own);
+  health.symptoms.quotaFull = fullQuotaOf(directory, actor, record, view.counts.dropped);
+  const { lastDead, tries = [] } = health.symptoms;
+  // A key is part of a message, and a consumer's error may quote one.
+  const blank = { keys: {}, tries: tries.map((one) => ({ ...one, errors: [] })) };
+  if (!isAllowed(directory.catalog, actor, 'browse', record))
+    Object.assign(health.symptoms, blank, lastDead && { lastDead: { ...lastDead, error: '' } });
+  return verdict(health);
 }
 
 /** The full quota of a group's owner, or else the one that keeps new messages out of a subscription's topic. */

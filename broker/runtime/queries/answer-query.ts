@@ -15,11 +15,12 @@ import { inboxCounts, readInboxes } from './read-inboxes.ts';
 import { readRetained } from './retained-pages.ts';
 import { storedBytes } from './stored-bytes.ts';
 import { readNewest, readTopicPage } from './topic-pages.ts';
+import { troubledGroups } from './troubled-groups.ts';
 
 type Answering<Q extends PartitionQuery> = (source: QuerySource, query: Q) => AnswerOf<Q> | Promise<AnswerOf<Q>>;
 
 const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>> } = {
-  groups: groupParts,
+  groups: (source, query) => (query.errors ? troubledGroups(source, query) : groupParts(source, query)),
   topics: topicParts,
   inboxes: readInboxes,
   inboxCounts,

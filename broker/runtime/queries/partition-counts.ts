@@ -36,7 +36,7 @@ export async function groupParts(
 /** The times from send to ack are reported for this long after the last ack. */
 const ackTimesKeptMs = 3_600_000;
 
-function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
+export function partOf({ leader }: QuerySource, group: DeliveryGroup, now: number): GroupPart {
   const { id, definition, liveBytes, fillFrom, seek } = group;
   const dispatcher = leader?.dispatcher(id);
   const { inPerSecond, outPerSecond } = leader?.rates(id, now) ?? { inPerSecond: 0, outPerSecond: 0 };

@@ -8,6 +8,7 @@ import type { InboxCounts } from '../../core/session/inbox.ts';
 import type { HistoryPart, HistoryRead } from '../history/read-history.ts';
 import type { SchedulePart } from '../schedules/schedule-parts.ts';
 import type { AddressAnswers, AddressQuery } from './address-queries.ts';
+import type { ErrorCounts } from './error-counts.ts';
 
 export type BrowseState = 'ready' | 'leased' | 'scheduled' | 'dead';
 export type MessageState = BrowseState | 'acked' | 'expired' | 'dropped';
@@ -86,6 +87,8 @@ export type PartitionQuery =
       readonly symptoms?: true;
       /** Leaves out groups that have no messages, consumers, traffic or health problems. */
       readonly skipIdle?: true;
+      /** Counts the errors too, and leaves out empty groups. An older release would fail on a query of its own. */
+      readonly errors?: true;
       readonly span?: TrafficSpan | undefined;
     }
   | {
@@ -228,6 +231,7 @@ export interface GroupPart {
   /** The histogram of the times from send to ack. */
   readonly ackTimes?: readonly number[];
   readonly symptoms?: Symptoms;
+  readonly errors?: ErrorCounts;
   readonly traffic?: TrafficPart;
 }
 

@@ -122,6 +122,7 @@ const table: Readonly<Record<string, Row>> = {
   logIn: { needs: 'nothing', json: () => credentials, answer: 'invalid_credentials' },
   refresh: { needs: 'nothing', json: () => ({ refreshToken: 'x' }), answer: 'invalid_refresh_token' },
   me: { needs: 'an account' },
+  brokerCauses: { needs: 'an account' },
   stats: { needs: 'an account' },
   cluster: { needs: 'an account' },
   changePassword: {

@@ -10,6 +10,7 @@ const onlyInShells: Readonly<Record<string, RegExp>> = {
   'starts a process or a screen': /^(up|serve|ui)$/,
   'works on the files of a node, or on ZooKeeper': /^(storage .*|cert dev|cluster (recover|replace-secret))$/,
   'reads or prints a file': /^(defs .*|completion)$/,
+  'needs the id of a cause, which only a shell shows': /^cause /,
   'logs everybody out, also the screen': /^cluster replace-key$/,
   'blocks a script, while the screen shows the life of a message as it goes on': /^message wait$/,
 };

@@ -45,7 +45,7 @@ const places: readonly (readonly [noun: string, view: string, row: string, verbs
   ['user', 'users', 'a user', shown('ls')],
   ['context', 'contexts', 'a context', { ...shown('ls'), use: 'useContext', mark: 'options', rm: 'delete' }],
   ['', 'contexts', 'a context', shown('whoami')],
-  ['', 'home', 'a queue', shown('stats', 'history')],
+  ['', 'home', 'a queue', shown('why', 'stats', 'history')],
 ];
 
 const placed = places.flatMap(([noun, view, row, keys]) =>

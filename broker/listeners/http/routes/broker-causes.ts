@@ -1,0 +1,15 @@
+import { BrokerCauses, BrokerCausesQuery } from '../../../../proto/http/broker-causes.ts';
+import { routesOf } from '../describe-route.ts';
+
+const route = routesOf('cluster');
+
+export const brokerCauseRoutes = [
+  route('GET /v1/why', 'brokerCauses', {
+    summary: 'List the causes of all problems',
+    description:
+      'The worst cause comes first, with its totals and the queues and subscriptions that it affects most. The answer covers what you may see, and names the errors only of messages that you may read. It also works while nodes are down.',
+    querystring: BrokerCausesQuery,
+    answers: { 200: { description: 'The causes. The list is empty if nothing is wrong', schema: BrokerCauses } },
+    handle: ({ router }, { identity, query }) => router.causes(identity, query),
+  }),
+];

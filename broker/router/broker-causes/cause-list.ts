@@ -1,0 +1,77 @@
+import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
+import { hashText } from '../../../proto/partition-hash.ts';
+import type { Severity } from '../../../proto/verdict.ts';
+
+/** A cause without its totals. */
+export interface Subject extends Pick<BrokerCause, 'id' | 'kind' | 'title' | 'advice' | 'facts'> {
+  /** The cause's place among causes of equal severity, from the lowest for the worst. */
+  readonly rank: number;
+  /** The least severity of a cause that is listed even if it affects no queue. */
+  readonly severity?: Severity;
+}
+
+/** The id of a cause that is not an error. */
+export const idOf = (name: string): string => hashText(name).toString(16).padStart(8, '0');
+
+interface Collected {
+  subject: Subject;
+  readonly affected: AffectedGroup[];
+}
+
+const severities: readonly Severity[] = ['failure', 'warning', 'fine'];
+
+type Weighed = Pick<AffectedGroup, 'severity' | 'messages'>;
+
+const bySeverity = (a: Weighed, b: Weighed): number => severities.indexOf(a.severity) - severities.indexOf(b.severity);
+const byMessages = (a: Weighed, b: Weighed): number => (b.messages ?? 0) - (a.messages ?? 0);
+const worstGroupFirst = (a: AffectedGroup, b: AffectedGroup): number =>
+  bySeverity(a, b) || byMessages(a, b) || (a.name < b.name ? -1 : 1);
+
+/** Collects queues and subscriptions under their causes, and adds up their messages. */
+export class CauseList {
+  readonly #causes = new Map<string, Collected>();
+
+  subject(id: string): Subject | undefined {
+    return this.#causes.get(id)?.subject;
+  }
+
+  /** Adds a cause, or replaces its subject. */
+  add(subject: Subject, affected?: AffectedGroup): void {
+    const collected = this.#causes.get(subject.id) ?? { subject, affected: [] };
+    this.#causes.set(subject.id, collected);
+    collected.subject = subject;
+    if (affected) collected.affected.push(affected);
+  }
+
+  /** Returns all causes, the worst first. A few retries in working queues are normal, and are left out. */
+  sorted(): BrokerCause[] {
+    const rankOf = ({ id }: BrokerCause) => this.subject(id)!.rank;
+    return Array.from(this.#causes.values(), withTotals)
+      .filter(({ severity, dead, kind }) => severity !== 'fine' || dead || kind === 'dead_letters')
+      .sort((a, b) => bySeverity(a, b) || rankOf(a) - rankOf(b) || byMessages(a, b) || (a.id < b.id ? -1 : 1));
+  }
+}
+
+/** Returns a cause with only its worst `count` queues and subscriptions, in order. */
+export function withWorst(cause: BrokerCause, count: number): BrokerCause {
+  return { ...cause, affected: cause.affected.sort(worstGroupFirst).slice(0, count) };
+}
+
+function withTotals({ subject: { rank: _rank, ...subject }, affected }: Collected): BrokerCause {
+  const hasSeverity = (severity: Severity) =>
+    subject.severity === severity || affected.some((group) => group.severity === severity);
+  const queues = affected.filter(({ kind }) => kind === 'queue').length;
+  const cause: BrokerCause = {
+    ...subject,
+    severity: severities.find(hasSeverity) ?? 'fine',
+    queues,
+    subscriptions: affected.length - queues,
+    affected,
+  };
+  for (const field of ['messages', 'retrying', 'lastAttempt', 'dead'] as const) {
+    const isKnown = affected.length > 0 && affected.every((group) => group[field] !== undefined);
+    if (isKnown) cause[field] = affected.reduce((sum, group) => sum + group[field]!, 0);
+  }
+  if (affected.some(({ estimated }) => estimated)) cause.estimated = true;
+  return cause;
+}

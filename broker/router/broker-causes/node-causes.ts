@@ -1,0 +1,89 @@
+// The causes that lie in nodes, links, disks and ZooKeeper.
+import { cutOffWords } from '../../../proto/cut-off-words.ts';
+import { lacksDiskSpace } from '../../../proto/limits.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { idOf, type Subject } from './cause-list.ts';
+
+type ClusterNode = ClusterView['nodes'][number];
+
+export interface NodeCause {
+  readonly subject: Subject;
+  /** The nodes whose copies the cause may take out of service. */
+  readonly nodes: readonly string[];
+}
+
+/** The kinds of these causes, the worst first. They all rank before the causes of a verdict. */
+const kinds = ['node_down', 'node_cut_off', 'node_stopped', 'disk_full', 'link_broken', 'coordinator'] as const;
+type Kind = (typeof kinds)[number];
+
+const advice: Record<Kind, string> = {
+  node_down: 'Start the node. If it runs, repair the network of its machine.',
+  node_cut_off: cutOffWords('').advice,
+  node_stopped: 'Start the node, or drain it if it will not return.',
+  disk_full: 'Enlarge the disk, or consume or purge a backlog.',
+  link_broken: 'Repair the route between the two nodes, and check that no firewall closes the peer port.',
+  coordinator: 'Start the ZooKeeper servers that are down, and check the network to them.',
+};
+
+function causeOf(kind: Kind, title: string, nodes: readonly string[], isFailure = true): NodeCause {
+  const [node, peer] = nodes;
+  const subject: Subject = {
+    id: idOf(`${kind} ${nodes}`),
+    kind,
+    title,
+    advice: advice[kind],
+    facts: { ...(node && { node }), ...(peer && { peer }) },
+    rank: kinds.indexOf(kind) - kinds.length,
+    severity: isFailure ? 'failure' : 'warning',
+  };
+  return { subject, nodes };
+}
+
+/** Finds the causes in a node's view of its cluster. That node cannot reach the `bridged` nodes, but its peers can. */
+export function nodeCauses(view: ClusterView, bridged: readonly string[]): NodeCause[] {
+  const isRunning = ({ name, live }: ClusterNode) => live || bridged.includes(name);
+  const serving = view.nodes.filter((node) => isRunning(node) && !node.cutOff);
+  const absent = view.nodes.filter((node) => !serving.includes(node));
+  const full = view.nodes.filter(({ freeBytes }) => freeBytes !== undefined && lacksDiskSpace(freeBytes));
+  return [
+    ...absent.map(absenceOf),
+    ...full.map(({ name }) => causeOf('disk_full', `The disk of ${name} is full`, [name])),
+    ...linkCauses(view.node, serving),
+    ...coordinatorCauses(view),
+  ];
+}
+
+function absenceOf({ name, cutOff, stopped }: ClusterNode): NodeCause {
+  if (cutOff) return causeOf('node_cut_off', cutOffWords(name).title, [name]);
+  if (stopped) return causeOf('node_stopped', `${name} is stopped`, [name], false);
+  return causeOf('node_down', `${name} does not answer`, [name]);
+}
+
+function linkCauses(viewer: string | undefined, serving: readonly ClusterNode[]): NodeCause[] {
+  const cannotReach = (from: ClusterNode, to: ClusterNode) =>
+    from.unreachable?.includes(to.name) || (from.name === viewer && !to.live);
+  return serving.flatMap((one, index) =>
+    serving
+      .slice(index + 1)
+      .filter((other) => cannotReach(one, other) || cannotReach(other, one))
+      .map(({ name }) =>
+        causeOf('link_broken', `The link between ${one.name} and ${name} is broken`, [one.name, name]),
+      ),
+  );
+}
+
+function coordinatorCauses({ node = '', coordinatorReachable, coordinatorServers = [] }: ClusterView): NodeCause[] {
+  if (!coordinatorReachable) return [causeOf('coordinator', `${node} cannot reach ZooKeeper`, [node], false)];
+  const down = coordinatorServers.filter(({ up }) => !up).length;
+  const title = `${down} of ${coordinatorServers.length} ZooKeeper servers ${down === 1 ? 'is' : 'are'} down`;
+  return down === 0 ? [] : [causeOf('coordinator', title, [], false)];
+}
+
+/** Chooses the causes that explain why a partition has no leader, too few copies or no disk space. */
+export function blamedFor(causes: readonly NodeCause[], replicas: readonly string[], lacksDisk: boolean): NodeCause[] {
+  const near = causes.filter(({ nodes }) => nodes.some((node) => replicas.includes(node)));
+  const disks = near.filter(({ subject }) => subject.kind === 'disk_full');
+  if (lacksDisk) return disks;
+  const machines = [...near.filter(({ subject }) => subject.kind.startsWith('node_')), ...disks];
+  return machines.length > 0 ? machines : near;
+}

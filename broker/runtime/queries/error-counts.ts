@@ -1,0 +1,15 @@
+/** The messages of one group that failed with one cause. The counts are fractions if they come from a sample. */
+export interface ErrorCount {
+  /** The id of the cause. Empty for retrying messages whose error was trimmed from the history. */
+  readonly id: string;
+  error: string;
+  retrying: number;
+  /** The retrying messages whose next attempt is the last one. */
+  lastAttempt: number;
+  dead: number;
+}
+
+export interface ErrorCounts {
+  readonly counts: readonly ErrorCount[];
+  readonly isSampled: boolean;
+}

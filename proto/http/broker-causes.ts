@@ -1,0 +1,71 @@
+import { type Static, Type } from 'typebox';
+import { limits } from '../limits.ts';
+import { Counter, component, exact, optionalInteger, optionalString } from './shared.ts';
+
+const count = (description: string) => Type.Integer({ minimum: 0, description });
+const optionalCount = (description: string) => optionalInteger({ minimum: 0, description });
+
+const Severity = Type.Union([Type.Literal('failure'), Type.Literal('warning'), Type.Literal('fine')], {
+  description: 'Dead letters that are older than an hour, and a few retries in a working queue, are `fine`',
+});
+
+const messageCounts = {
+  messages: optionalCount('The messages that the cause concerns. Absent if their number is unknown'),
+  retrying: optionalCount('For an error: the messages that wait for a retry'),
+  lastAttempt: optionalCount('For an error: the part of `retrying` whose next attempt is the last one'),
+  dead: optionalCount('For an error: the dead letters'),
+  estimated: Type.Optional(Type.Boolean({ description: 'true: the counts of messages come from a sample' })),
+};
+
+export const AffectedGroup = component('AffectedGroup', {
+  kind: Type.Union([Type.Literal('queue'), Type.Literal('subscription')]),
+  name: Type.String(),
+  severity: Severity,
+  problem: Type.String({ description: 'The `cause` of the finding in its own verdict, such as `no_leader`' }),
+  sentence: Type.String({ description: 'The effect of the cause on this queue or subscription' }),
+  paused: Type.Boolean(),
+  mayChange: Type.Boolean({ description: 'You may retry, redrive, pause and resume it' }),
+  ...messageCounts,
+});
+export type AffectedGroup = Static<typeof AffectedGroup>;
+
+export const BrokerCause = component('BrokerCause', {
+  id: Type.String({ description: 'The same on every node and at any time. `cause:ID` finds the messages of an error' }),
+  kind: Type.String({
+    description:
+      'error, node_down, node_stopped, node_cut_off, link_broken, coordinator, disk_full, quota_full, or a `cause` of a verdict. More may be added',
+  }),
+  severity: Severity,
+  title: Type.String({ description: 'The cause in a few words, without counts' }),
+  advice: Type.String({ description: 'The way out, for a person' }),
+  facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()]), {
+    description: 'The names in the title: `node`, `peer`, `user` or `host`',
+  }),
+  queues: count('All affected queues, listed or not'),
+  subscriptions: count('All affected subscriptions, listed or not'),
+  ...messageCounts,
+  affected: Type.Array(Type.Unsafe<AffectedGroup>(Type.Ref('AffectedGroup')), { description: 'The worst first' }),
+});
+export type BrokerCause = Static<typeof BrokerCause>;
+
+export const BrokerCauses = component('BrokerCauses', {
+  causes: Type.Array(Type.Unsafe<BrokerCause>(Type.Ref('BrokerCause')), { description: 'The worst first' }),
+  total: count('All causes, listed or not'),
+  sampled: count('The queues and subscriptions with too many errors to read them all. A rare cause may be missing'),
+  missingPartitions: { ...Counter, description: 'The partitions that did not answer. Their messages are not counted' },
+});
+export type BrokerCauses = Static<typeof BrokerCauses>;
+
+export const BrokerCausesQuery = exact({
+  cause: optionalString({
+    pattern: '^[0-9a-f]{8}$',
+    description: `Lists only the cause with this id, with all its queues and subscriptions instead of the worst ${limits.affectedListed}`,
+    examples: ['5f3a9c1e'],
+  }),
+  limit: optionalInteger({
+    minimum: 1,
+    maximum: limits.pageLimitMax,
+    description: `The most causes to list. Default ${limits.causesListed}`,
+  }),
+});
+export type BrokerCausesQuery = Static<typeof BrokerCausesQuery>;

@@ -1,0 +1,202 @@
+// The commands that act on all queues and subscriptions of one cause.
+import type { AffectedGroup, BrokerCause, Chasqui } from '../../client/client.ts';
+import { ChasquiError } from '../../client/internal.ts';
+import { groupsText } from '../../operations/broker-causes.ts';
+import { pageByPage } from '../../operations/page-by-page.ts';
+import { counted, thousandsText } from '../../text/numbers.ts';
+import { type CommandContext, defineCommand } from '../command.ts';
+import { CommandError, usageError } from '../command-error.ts';
+import { confirmFlag } from '../confirm.ts';
+import { one, optional } from '../option.ts';
+import type { Refused } from '../print/report-error.ts';
+import { text } from '../print/view.ts';
+import { commandLine, findCause, nounOf } from './why.ts';
+
+type Group = Pick<AffectedGroup, 'kind' | 'name'>;
+
+const causeArgument = one('Id of the cause, as chasqui why prints it');
+
+export const retry = defineCommand({
+  name: 'cause retry',
+  summary: 'Make the messages of one error ready now, in all queues',
+  details: 'Messages that failed with other errors keep waiting. The command first shows how many it will retry.',
+  arguments: { cause: causeArgument },
+  options: { yes: confirmFlag },
+  examples: ['chasqui cause retry 5f3a9c1e'],
+  client: true,
+  question: () => 'Retry them now?',
+  view: () =>
+    text((row: Group & { retried: number }) => `${nameOf(row)}: ${counted(row.retried, 'message')} ready now.`),
+  async *run({ args: { cause: id }, context }) {
+    const cause = await findError(id, 'retry', context);
+    const groups = allowed(cause, ({ retrying }) => Boolean(retrying), context);
+    if (groups.length === 0) return context.note('No message of this cause waits for a retry.');
+    context.note(
+      `${cause.title}: ${amountText(groups, 'retrying', 'message')} in ${countGroups(groups)}. ${lastAttemptText(groups)}`,
+    );
+    await context.confirm();
+    yield* forEach(groups, context, (handle) => handle.retry({ ...context.call, search: `cause:${id}` }));
+  },
+});
+
+export const redrive = defineCommand({
+  name: 'cause redrive',
+  summary: 'Make the dead letters of one error ready again, in all queues',
+  details: 'Dead letters with other errors stay. The command first shows how many it will redrive.',
+  arguments: { cause: causeArgument },
+  options: { yes: confirmFlag },
+  examples: ['chasqui cause redrive 5f3a9c1e'],
+  client: true,
+  question: () => 'Redrive them?',
+  view: () =>
+    text((row: Group & { redriven: number }) => `${nameOf(row)}: ${counted(row.redriven, 'dead letter')} ready again.`),
+  async *run({ args: { cause: id }, context }) {
+    const cause = await findError(id, 'redrive', context);
+    const groups = allowed(cause, ({ dead }) => Boolean(dead), context);
+    if (groups.length === 0) return context.note('This cause has no dead letters.');
+    const amount = `${amountText(groups, 'dead', 'dead letter')} in ${countGroups(groups)}`;
+    context.note(`${cause.title}: ${amount}. Each gets all its attempts again.`);
+    await context.confirm();
+    yield* forEach(groups, context, async (handle) => {
+      let redriven = 0;
+      for await (const step of handle.redriveAtRate({ search: `cause:${id}`, signal: context.signal }))
+        redriven = step.redriven;
+      return { redriven };
+    });
+  },
+});
+
+export const pause = defineCommand({
+  name: 'cause pause',
+  summary: 'Pause the queues and subscriptions of one cause',
+  details: 'Their messages then use up no more attempts. A queue that works apart from a few failures is not paused.',
+  arguments: { cause: causeArgument },
+  options: { yes: confirmFlag },
+  examples: ['chasqui cause pause 5f3a9c1e'],
+  client: true,
+  question: () => 'Pause them?',
+  view: () => text((row: Group) => `${nameOf(row)} is paused.`),
+  async *run({ args: { cause: id }, context }) {
+    const cause = await findCause(id, 'pause', context);
+    const groups = allowed(cause, ({ paused, severity }) => !paused && severity !== 'fine', context);
+    if (groups.length === 0) return context.note('This cause has no queue or subscription left to pause.');
+    context.note(`${cause.title}: ${countGroups(groups)}.`);
+    if (sum(groups, 'retrying') > 0)
+      context.note(`Waiting for a retry: ${amountText(groups, 'retrying', 'message')}. ${lastAttemptText(groups)}`);
+    await context.confirm();
+    yield* forEach(groups, context, (handle) => handle.pause(context.call).then(() => ({ paused: true })));
+    context.note(`To undo this, run ${commandLine(context, ['cause', 'resume', id])}`);
+  },
+});
+
+export const resume = defineCommand({
+  name: 'cause resume',
+  summary: 'Resume the paused queues and subscriptions of one cause, or all',
+  details: 'The command lists them and asks, because somebody may have paused one for another reason.',
+  arguments: { cause: optional('Id of the cause; none means all that are paused') },
+  options: { yes: confirmFlag },
+  examples: ['chasqui cause resume 5f3a9c1e', 'chasqui cause resume'],
+  client: true,
+  question: () => 'Resume them?',
+  view: () => text((row: Group) => `${nameOf(row)} delivers messages.`),
+  async *run({ args: { cause: id }, context }) {
+    const groups = id === undefined ? await allPaused(context) : await pausedOf(id, context);
+    if (groups.length === 0) return context.note('Nothing to resume.');
+    context.note(`Paused: ${countGroups(groups)}.`);
+    for (const group of groups) context.note(`  ${nameOf(group)}`);
+    await context.confirm();
+    yield* forEach(groups, context, (handle) => handle.resume(context.call).then(() => ({ paused: false })));
+  },
+});
+
+async function findError(id: string, verb: string, context: CommandContext): Promise<BrokerCause> {
+  const cause = await findCause(id, verb, context);
+  if (cause.kind === 'error') return cause;
+  throw usageError(`The cause "${cause.title}" is not an error of messages. ${cause.advice}`);
+}
+
+/** Chooses among a cause's queues and subscriptions. Those that the user may not change are counted, and left out. */
+function allowed({ affected }: BrokerCause, isWanted: (group: AffectedGroup) => boolean, context: CommandContext) {
+  const wanted = affected.filter(isWanted);
+  const others = wanted.filter(({ mayChange }) => !mayChange);
+  if (others.length === 0) return wanted;
+  const sentence = `You lack the admin right to ${countGroups(others)} of this cause`;
+  if (others.length === wanted.length) throw new CommandError('forbidden', `${sentence}. Ask an owner or an admin.`);
+  context.note(`${sentence}. The command leaves them out.`);
+  return wanted.filter(({ mayChange }) => mayChange);
+}
+
+async function pausedOf(id: string, context: CommandContext): Promise<Group[]> {
+  const cause = await findCause(id, 'resume', context).catch((error: unknown) => {
+    if (!(error instanceof CommandError && error.code === 'cause_not_found')) throw error;
+    throw new CommandError(error.code, `No current cause has the id ${id}. Leave it out to list all paused queues.`);
+  });
+  return allowed(cause, ({ paused }) => paused, context);
+}
+
+async function allPaused({ client, call }: CommandContext): Promise<Group[]> {
+  const { queues, subscriptions } = await client();
+  const search = 'is:paused';
+  const groups: Group[] = [];
+  for await (const { name } of pageByPage(Infinity, 'queues', (page) => queues.list({ ...page, search }, call)))
+    groups.push({ kind: 'queue', name });
+  const pages = pageByPage(Infinity, 'subscriptions', (page) => subscriptions.list({ ...page, search }, call));
+  for await (const { name } of pages) groups.push({ kind: 'subscription', name });
+  return groups;
+}
+
+const handleOf = (client: Chasqui, { kind, name }: Group) =>
+  kind === 'queue' ? client.queue(name) : client.subscription(name);
+
+/** Error codes that concern only one queue or subscription. The others may still succeed. */
+const ofOneGroup = [
+  'queue_not_found',
+  'subscription_not_found',
+  'forbidden',
+  'partition_unavailable',
+  'seek_in_progress',
+];
+
+/** Acts on one queue or subscription after the other, and yields each result or refusal. */
+async function* forEach<Result>(
+  groups: readonly Group[],
+  context: CommandContext,
+  act: (handle: ReturnType<typeof handleOf>) => Promise<Result>,
+): AsyncGenerator<(Group & Result) | Refused> {
+  const client = await context.client();
+  for (const { kind, name } of groups) {
+    try {
+      yield { kind, name, ...(await act(handleOf(client, { kind, name }))) };
+    } catch (error) {
+      if (!(error instanceof ChasquiError && ofOneGroup.includes(error.code))) throw error;
+      yield { id: name, error: { code: error.code, detail: error.detail } };
+    }
+    context.signal.throwIfAborted();
+  }
+}
+
+const nameOf = (group: Group): string => `${nounOf(group)} ${group.name}`;
+
+type Counted = 'retrying' | 'lastAttempt' | 'dead';
+
+const sum = (groups: readonly AffectedGroup[], field: Counted): number =>
+  groups.reduce((total, group) => total + (group[field] ?? 0), 0);
+
+function countGroups(groups: readonly Group[]): string {
+  const queues = groups.filter(({ kind }) => kind === 'queue').length;
+  return groupsText(queues, groups.length - queues);
+}
+
+const isEstimated = (groups: readonly AffectedGroup[]): boolean => groups.some(({ estimated }) => estimated);
+
+const amountText = (groups: readonly AffectedGroup[], field: Counted, noun: string): string =>
+  `${isEstimated(groups) ? 'about ' : ''}${counted(sum(groups, field), noun)}`;
+
+function lastAttemptText(groups: readonly AffectedGroup[]): string {
+  const count = sum(groups, 'lastAttempt');
+  const about = isEstimated(groups) ? 'About ' : '';
+  if (count === 0)
+    return about ? 'None of the sampled messages is on its last attempt.' : 'None is on its last attempt.';
+  const state = count === 1 ? 'is on its last attempt' : 'are on their last attempt';
+  return `${about}${thousandsText(count)} ${state}, so another failure makes a dead letter.`;
+}

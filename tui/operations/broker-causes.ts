@@ -1,0 +1,34 @@
+import { cutOffWords } from '../../proto/cut-off-words.ts';
+import type { BrokerCause, BrokerCauses, BrokerCausesQuery, CallOptions, Chasqui } from '../client/client.ts';
+import { counted } from '../text/numbers.ts';
+import { otherViewsMs } from './cluster-report.ts';
+
+/**
+ * Lists the broker's causes. A node cannot tell a dead peer from one that is cut off, so this asks each silent node
+ * directly.
+ */
+export async function brokerCauses(
+  client: Chasqui,
+  query: BrokerCausesQuery = {},
+  call: CallOptions = {},
+): Promise<BrokerCauses> {
+  const answer = await client.why(query, call);
+  if (!answer.causes.some(({ kind }) => kind === 'node_down')) return answer;
+  const views = await client.clusterViews({ ...call, timeoutMs: otherViewsMs });
+  const runs = ({ kind, facts }: BrokerCause) => kind === 'node_down' && views.some(({ node }) => node === facts.node);
+  const causes = answer.causes.map((cause) =>
+    runs(cause) ? { ...cause, ...cutOffWords(String(cause.facts.node)) } : cause,
+  );
+  return { ...answer, causes };
+}
+
+/** The totals of a cause, such as `120 queues, 1,440 messages`. Empty if it affects no queue or subscription. */
+export function totalsText({ queues, subscriptions, messages, estimated }: BrokerCause): string {
+  const amount = messages && `${estimated ? 'about ' : ''}${counted(messages, 'message')}`;
+  return [groupsText(queues, subscriptions), amount].filter(Boolean).join(', ');
+}
+
+export function groupsText(queues: number, subscriptions: number): string {
+  const parts = [queues && counted(queues, 'queue'), subscriptions && counted(subscriptions, 'subscription')];
+  return parts.filter(Boolean).join(' and ');
+}

@@ -12,6 +12,7 @@ const varying: readonly (readonly [shown: string, printed?: string])[] = [
   [String.raw`(?<![\w-])\d+-\d+(?![\w-])`], // a message id
   // Ages stand in the row of a message or an address, or after these words. The durations of options must be equal.
   [String.raw`(?<=^\d+-\d+ .*|^\S+/\S+ +|\b(?:in|oldest) )${duration}`, duration],
+  [`${duration}(?= ago)`, duration],
   [String.raw`\b[\d.]+ (?:[KMGT]i)?B\b`],
   [String.raw`(?<=  )\d\.\d\b`, String.raw`[\d.]+`], // a rate
   [String.raw`(?<=127\.0\.0\.1:|partition +|"(?:partition|offset)":|version )[\d.]*\d`, String.raw`[\d.]+`],

@@ -167,8 +167,8 @@ function joinChoices(errors: readonly FastifySchemaValidationError[]): FastifySc
  * invalid part of the request, such as `body`.
  */
 function ownCode(context: string, error: FastifySchemaValidationError): ErrorCode | undefined {
-  if (context === 'params' && error.instancePath === '/id') return 'invalid_message_id';
   const pattern = error.keyword === 'pattern' ? error.params.pattern : undefined;
+  if (context === 'params' && error.instancePath === '/id' && pattern) return 'invalid_message_id';
   if (pattern === limits.namePattern || pattern === limits.topicPattern) return 'invalid_name';
   if (context === 'querystring' && error.instancePath === '/cursor') return 'invalid_cursor';
   if (context === 'body' && error.keyword === 'maxItems' && error.instancePath === '/messages')

@@ -95,6 +95,7 @@ const cases: readonly Case[] = [
   ['a name with a space', 'DELETE', '/v1/queues/a%20b', {}, 'invalid_name'],
   ['a path that cannot be decoded', 'GET', '/v1/queues/%zz', {}, 'invalid_request'],
   ['a message id that is none', 'GET', '/v1/messages/seven', {}, 'invalid_message_id', /^\/path\/id/],
+  ['an empty poll id', 'DELETE', '/v1/polls/', {}, 'invalid_request', /^\/path\/id/],
   ['a message id with leading zeros', 'DELETE', '/v1/queues/q/messages/7-01', {}, 'invalid_message_id'],
   ['an unknown path', 'GET', '/v1/nothing', {}, 'route_not_found'],
   ['a trailing slash', 'GET', '/v1/queues/', {}, 'invalid_name'],

@@ -28,11 +28,13 @@ export const peerSettings = {
   bufferedBytesMax: limits.inFlightBytesMax,
   /** Limit of the replication bytes queued inside gRPC. The rest is held back, so that heartbeats can overtake it. */
   writtenBytesMax: 1024 * 1024,
-  /**
-   * Longer replication messages are split into pieces of this size. Each piece counts as a heartbeat, so a slow link is
-   * not taken for a dead one.
-   */
+  /** Short replication messages are joined up to this size. A longer message is split into parts. */
   pieceBytesMax: 256 * 1024,
+  /**
+   * The size of those parts. Each counts as a heartbeat, so a slow link is not taken for a dead one. A part must pass well
+   * within the heartbeats' timeout, also while the connections to several peers compete for the link.
+   */
+  partBytes: 16 * 1024,
   /** Size limit of a replication message after its pieces are reassembled. */
   messageBytesMax: 32 * 1024 * 1024,
   /** Size limit of a request or response between nodes. The largest batch of messages fits, with its headers. */

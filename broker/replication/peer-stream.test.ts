@@ -11,6 +11,7 @@ const settings = {
   bufferedBytesMax: 10_000,
   writtenBytesMax: 2_000,
   pieceBytesMax: 1_000,
+  partBytes: 1_000,
   messageBytesMax: 100_000,
 };
 const vitals: Vitals = {

@@ -173,7 +173,7 @@ export class PeerStream {
   #nextFrame(): Uint8Array | undefined {
     const first = this.#frames[0];
     if (first === undefined) return undefined;
-    const { pieceBytesMax } = this.#tools.settings;
+    const { pieceBytesMax, partBytes } = this.#tools.settings;
     let count = 1;
     let bytes = first.length;
     while (count < this.#frames.length && bytes + this.#frames[count]!.length <= pieceBytesMax) {
@@ -182,7 +182,7 @@ export class PeerStream {
     const together = this.#frames.splice(0, count);
     this.#waitingBytes -= bytes;
     if (bytes <= pieceBytesMax) return count === 1 ? first : Buffer.concat(together, bytes);
-    this.#parts = encodeParts(first, pieceBytesMax);
+    this.#parts = encodeParts(first, partBytes);
     return this.#parts.next().value;
   }
 }

@@ -23,10 +23,15 @@ export interface SessionOptions {
 }
 
 /**
- * Fractions of the ZooKeeper session timeout. `heartbeat`: the ping interval. `suspended` and `silent`: time without an
- * answer until the session is in doubt, and until a reconnect. `look`: how often these are checked.
+ * Fractions of the ZooKeeper session timeout. `heartbeat`: the ping interval. `suspended`: time without an answer until
+ * the session is in doubt. `look`: how often the answers are checked.
  */
-const shares = { heartbeat: 1 / 6, suspended: 1 / 3, silent: 2 / 3, look: 1 / 24 };
+const shares = { heartbeat: 1 / 6, suspended: 1 / 3, look: 1 / 24 };
+/**
+ * The time without an answer until a reconnect, as fractions of the session timeout. A server of an ensemble is left
+ * early: its machine may be lost, together with a node whose partitions now wait for an election.
+ */
+const silentShares = { onlyServer: 2 / 3, ensemble: 1 / 4 };
 /**
  * Handshake timeouts for a new ZooKeeper session (`first`) and a resumed one (`again`), as fractions of the session
  * timeout. Resuming gets less time, because the session is running out.
@@ -159,7 +164,8 @@ export class ZooKeeperSession {
 
   #watchOver(connection: ZooKeeperConnection, now: number): void {
     this.#confirmedAt = Math.max(this.#confirmedAt, connection.confirmedAt);
-    if (now - (connection.oldestSentAt ?? now) > this.#timeoutMs * shares.silent) {
+    const silentShare = this.#options.servers.length > 1 ? silentShares.ensemble : silentShares.onlyServer;
+    if (now - (connection.oldestSentAt ?? now) > this.#timeoutMs * silentShare) {
       connection.destroy();
       return;
     }

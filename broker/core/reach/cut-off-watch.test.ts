@@ -36,12 +36,22 @@ test('a node that stays a little behind a busy catalog is never cut off, and one
   assert.is(cutOffAt(standing), 8_100);
 });
 
-test('a node without peers is cut off sooner if its session has ended too', () => {
-  const removed = (now: number) => around(now, undefined, { isSessionOver: true });
+test('a node without peers is cut off sooner if it has lost several, or its session too', () => {
+  const lostOne = (now: number) => around(now, undefined, { others: ['n2'] });
+  const removed = (now: number) => around(now, undefined, { others: ['n2'], isSessionOver: true });
   const withPeer = (now: number) => around(now, 10, { isSessionOver: true });
-  assert.is(cutOffAt(around), 8_100);
-  assert.is(cutOffAt(removed), 2_600);
+  assert.is(cutOffAt(lostOne), 8_100);
+  assert.is(cutOffAt(around), 2_700);
+  assert.is(cutOffAt(removed), 2_700);
   assert.is(cutOffAt(withPeer), undefined);
+});
+
+test('a node whose peers hung up during a short freeze has time to reconnect', () => {
+  const watch = new CutOffWatch();
+  watch.look(around(0, 10), 0);
+  watch.look(around(4_000), 4_000);
+  watch.look(around(5_000), 5_000);
+  assert.is(watch.isCutOff(5_000), false);
 });
 
 test('a node that was frozen is cut off at once, and does not believe the heartbeats that waited for it', () => {

@@ -2,8 +2,8 @@ import { isHeardByPeer, ownsCatalog, type Surroundings } from './surroundings.ts
 
 /** A node is cut off when its last proof of contact is older than this. It bounds the age of a permission. */
 export const cutOffMs = 8_000;
-/** The shorter wait of a node that has lost its peers after its session. The cluster has already removed it. */
-const removedMs = 2_500;
+/** The shorter wait of a node that has been left behind. Its clients should not wait while the other nodes serve. */
+const leftBehindMs = 2_500;
 /** A cut-off node ignores proofs for this long. After a freeze, old heartbeats still wait in its sockets. */
 const settleMs = 1_000;
 /** The coordinator is asked for a proof when the last proof is older than this. */
@@ -29,6 +29,8 @@ export class CutOffWatch {
   #ledAt = Number.NEGATIVE_INFINITY;
   /** The catalog position that peers had at some time. It becomes a proof when this node reaches it. */
   #target: { readonly at: number; readonly catalogEnd: number } | undefined;
+  /** The time at which the node noticed that it was left behind. A node that was frozen still gets time to reconnect. */
+  #leftBehindAt: number | undefined;
   /** The time at which the node noticed that it is cut off. A node begins cut off, because its catalog may be old. */
   #cutAt: number | undefined = Number.NEGATIVE_INFINITY;
 
@@ -50,13 +52,14 @@ export class CutOffWatch {
 
   look(around: Surroundings, now: number): void {
     if (around.catalog?.leader !== around.self) this.#ledAt = Number.NEGATIVE_INFINITY;
-    const patienceMs = around.isSessionOver && around.peers.size === 0 ? removedMs : cutOffMs;
-    if (now - this.#provenAt > patienceMs) this.#cutAt ??= now;
+    this.#leftBehindAt = isLeftBehind(around) ? (this.#leftBehindAt ?? now) : undefined;
+    const leftBehindForMs = now - Math.max(this.#leftBehindAt ?? now, this.#provenAt);
+    if (now - this.#provenAt > cutOffMs || leftBehindForMs > leftBehindMs) this.#cutAt ??= now;
     const obstacle = obstacleIn(around);
     this.obstacle = obstacle ?? 'behind';
     if (obstacle === undefined) this.#catchUp(around, now);
     else if (around.others.length === 0 && ownsCatalog(around)) this.#prove(now);
-    if (this.#cutAt === undefined || now - this.#provenAt > removedMs) return;
+    if (this.#cutAt === undefined || now - this.#provenAt > leftBehindMs) return;
     if (this.#provenAt >= this.#cutAt + settleMs) this.#cutAt = undefined;
   }
 
@@ -80,6 +83,11 @@ export class CutOffWatch {
   get #provenAt(): number {
     return Math.max(this.#inContactAt, this.#ledAt);
   }
+}
+
+/** Whether the node hears no peer, and has a second sign that the fault is its own. One silent peer may just be down. */
+function isLeftBehind({ peers, others, isSessionOver }: Surroundings): boolean {
+  return peers.size === 0 && (others.length > 1 || isSessionOver);
 }
 
 function obstacleIn(around: Surroundings): Obstacle | undefined {

@@ -27,11 +27,11 @@ async function run(commands: string, { nodes = 3, copies = nodes, minInSync = 2 
 const confirmed = (node: string, numbers: string) => `carol sends to orders through ${node}: ${numbers} confirmed`;
 
 for (const from of ['n2 n3', 'n2 n3 ZooKeeper']) {
-  test(`a node that is cut from ${from} refuses work within 9 s, and returns by itself`, async () => {
+  test(`a node that is cut from ${from} refuses work within 5 s, and returns by itself`, async () => {
     const lines = await run(`
       cut n1 from ${from}
-      for 4 s no change in ready
-      within 5 s ready is n2 n3
+      for 2 s no change in ready
+      within 3 s ready is n2 n3
       within 1 s leading is n2 n3
       carol sends 1 to orders through n1
       carol sends 1 to orders through n2
@@ -164,6 +164,16 @@ for (const catalogLeader of ['n1', 'n2']) {
 
 test('the survivor of two nodes with one copy in sync takes everything over without being cut off', async () => {
   await run('crash n1\nwithin 2 s leading is n2\nfor 20 s no change in ready', { nodes: 2, minInSync: 1 });
+});
+
+test('the survivor of three nodes with one copy in sync serves when the sessions of the others have ended', async () => {
+  const commands = `
+    crash n1
+    crash n2
+    pass 11000 ms
+    within 1 s ready is n3
+    carol sends 1 to orders through n3`;
+  assert.equal(await run(commands, { minInSync: 1 }), [confirmed('n3', '1')]);
 });
 
 test('two nodes that need each other hold no elections while their link is broken', async () => {

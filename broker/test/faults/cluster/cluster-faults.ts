@@ -2,8 +2,9 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Release } from '../../compat/releases.ts';
 import { type SendFigures, slownessOf } from '../../rig/neighbour.ts';
-import { longPatienceMs, slowly, waitUntil } from '../../rig/wait-until.ts';
+import { longPatienceMs, patienceMs, slowly, waitUntil } from '../../rig/wait-until.ts';
 import { Random } from '../../simulation/random.ts';
+import { createResources, Programs } from '../programs/programs.ts';
 import type { Anomaly } from './anomaly.ts';
 import { checkHistory } from './check-history.ts';
 import { mqttLogin } from './cluster-client.ts';
@@ -13,6 +14,7 @@ import type { History } from './history.ts';
 import { measureNeighbour } from './measure-neighbour.ts';
 import { MqttWorkload } from './mqtt-workload.ts';
 import { type FaultRecord, type Outage, outagesOf } from './outages.ts';
+import { StallWatch } from './stall-watch.ts';
 import { type Fault, Storm } from './storm.ts';
 import { Workload } from './workload.ts';
 
@@ -51,17 +53,24 @@ export interface FaultReport {
   readonly neighbour: SendFigures | undefined;
   /** A line with the counts of the MQTT clients, if there were any. */
   readonly mqtt: string | undefined;
+  /** The judgement of the programs' progress. Undefined in an upgrade, because older nodes let their clients stall. */
+  readonly stalls: StallWatch | undefined;
   readonly seconds: number;
   /** The folder with the nodes' logs and data. It is kept only if the test found an anomaly. */
   readonly folder: string | undefined;
 }
 
 const partitions = 6;
-/** The time for all copies to get in sync, the time for the last sends, and the longest pause between two sends. */
+/**
+ * `healedMs`: the time for all copies to get in sync. `decidedMs`: the time for the last sends. `sendPauseMs`: the longest
+ * pause between two sends of the REST client. `stallMs`: the longest time in which a program may have no success.
+ */
 const timings = {
-  ownMachine: { healedMs: 60_000, decidedMs: 30_000, sendPauseMs: 40 },
-  sharedMachine: { healedMs: longPatienceMs, decidedMs: longPatienceMs, sendPauseMs: 160 },
+  ownMachine: { healedMs: 60_000, decidedMs: 30_000, sendPauseMs: 40, stallMs: 20_000 },
+  sharedMachine: { healedMs: longPatienceMs, decidedMs: longPatienceMs, sendPauseMs: 160, stallMs: patienceMs },
 };
+/** The pause between two messages of a program to one queue or topic. */
+const programPauseMs = 1_000;
 /** The pause between faults that are injected one at a time. */
 const calmMs = 2_000;
 /** How long random faults are injected before the cluster gets a break to recover. */
@@ -115,6 +124,7 @@ interface Weathered {
   readonly storm: Storm;
   readonly history: History;
   readonly mqtt: string | undefined;
+  readonly stalls: StallWatch | undefined;
   readonly healing: readonly Anomaly[];
   readonly healedMs: number;
   readonly neighbour: SendFigures | undefined;
@@ -126,24 +136,17 @@ async function weather(
   tell: (text: string) => void,
 ): Promise<Weathered> {
   const random = new Random(seed);
-  const { healedMs, decidedMs, sendPauseMs } = sharesMachine ? timings.sharedMachine : timings.ownMachine;
+  const { healedMs, decidedMs, sendPauseMs, stallMs } = sharesMachine ? timings.sharedMachine : timings.ownMachine;
   await cluster.start();
   const workload = new Workload(cluster.client, partitions, random.fork(), release?.featureLevel !== 1);
   await workload.create();
-  const urls = () => cluster.nodes.flatMap(({ mqttAddress }) => mqttAddress ?? []);
-  const load = {
-    login: mqttLogin,
-    isOld: (url: string) => cluster.nodes.some((node) => node.mqttAddress === url && node.release !== undefined),
-    urls,
-    random: new Random(seed + 1),
-    levels: [0, 1, 2],
-    pace: 5,
-    cutEvery: 1_000,
-  } as const;
-  const devices = mqtt ? new MqttWorkload(load) : undefined;
+  const devices = mqtt ? mqttWorkloadOf(cluster, seed) : undefined;
   await devices?.start();
+  await using programs = release === undefined ? await programsOf(cluster) : undefined;
+  await programs?.start(longPatienceMs);
+  const stalls = programs && new StallWatch(programs.progress, stallMs);
   tell('the cluster serves, and its clients begin');
-  const storm = new Storm(cluster, tell);
+  const storm = new Storm(cluster, stalls, tell);
   await storm.map.refresh();
   const watching = storm.watch();
   workload.start(sendPauseMs);
@@ -159,6 +162,8 @@ async function weather(
   const tookMs = performance.now() - healingAt;
   tell(`healed ${Math.round(tookMs)} ms after the last fault`);
   if (healing.length === 0) await waitUntil('the clients have done enough', () => isEnough(workload.history), slowly);
+  if (healing.length === 0) await stalls?.expectProgress('after the last fault');
+  healing.push(...(stalls?.anomalies ?? []), ...((await programs?.finish(healedMs)) ?? []));
   const neighbour = sharesMachine ? undefined : await measureNeighbour(cluster.client);
   const slow = neighbour && slownessOf(neighbour);
   if (slow !== undefined) healing.push({ kind: 'slow', text: slow });
@@ -169,14 +174,32 @@ async function weather(
   await workload.drain();
   await workload.count();
   tell('drained and counted');
-  return { storm, history: workload.history, healing, healedMs: tookMs, neighbour, mqtt: devices?.summary };
+  return { storm, history: workload.history, healing, healedMs: tookMs, neighbour, mqtt: devices?.summary, stalls };
+}
+
+function mqttWorkloadOf(cluster: FaultCluster, seed: number): MqttWorkload {
+  return new MqttWorkload({
+    login: mqttLogin,
+    isOld: (url: string) => cluster.nodes.some((node) => node.mqttAddress === url && node.release !== undefined),
+    urls: () => cluster.nodes.flatMap(({ mqttAddress }) => mqttAddress ?? []),
+    random: new Random(seed + 1),
+    levels: [0, 1, 2],
+    pace: 5,
+    cutEvery: 1_000,
+  });
+}
+
+/** Creates programs with the SDK and mqtt.js. They use as many partitions as there are nodes, so each node leads some. */
+async function programsOf({ client, nodes }: FaultCluster): Promise<Programs> {
+  const used = nodes.map((_, index) => index + 1);
+  return new Programs(nodes, await createResources(client, used, partitions), programPauseMs);
 }
 
 async function follow(storm: Storm, random: Random, faults: readonly Fault[]): Promise<void> {
   for (const fault of faults) {
     await storm.hold(calmMs);
     // Retry, because the leaders may not be known yet.
-    while (!(await fault(storm, random))) await storm.hold(calmMs / 10);
+    while (!(await storm.injectAlone(fault, random))) await storm.hold(calmMs / 10);
   }
   await storm.hold(calmMs);
 }
@@ -197,8 +220,9 @@ async function rage(
 async function comeAndGo(storm: Storm, random: Random): Promise<void> {
   while (!storm.isOver) {
     await storm.hold(random.between(...squallMs));
+    if (storm.isOver) return;
     storm.tell('a lull');
-    await storm.lull();
+    await storm.lull(anyOf(random.pick(lanes), random), random.fork());
   }
 }
 
@@ -206,14 +230,14 @@ async function rageIn(storm: Storm, lane: Lane, random: Random): Promise<void> {
   for (;;) {
     await storm.holdBetweenLulls(random.between(...lane.gapMs));
     if (storm.isOver) return;
-    await anyOf(lane, random)(storm, random.fork());
+    await storm.inject(anyOf(lane, random), random.fork());
   }
 }
 
 /** Injects random faults one at a time, with recovery in between, to measure the outage that each causes. */
 async function rageApart(storm: Storm, random: Random): Promise<void> {
   while (!storm.isOver) {
-    await anyOf(random.pick(lanes), random)(storm, random.fork());
+    await storm.injectAlone(anyOf(random.pick(lanes), random), random.fork());
     await storm.healthy();
     await storm.hold(calmMs);
   }

@@ -3,6 +3,7 @@ import { type AnomalyKind, anomalyKinds } from './anomaly.ts';
 import type { FaultReport } from './cluster-faults.ts';
 import { leaseOverlaps } from './lease-overlaps.ts';
 import { figuresOf } from './outages.ts';
+import type { StallWatch } from './stall-watch.ts';
 
 /** Formats the results of a fault test as lines for the console. */
 export function describeReport(report: FaultReport): string[] {
@@ -22,9 +23,14 @@ export function describeReport(report: FaultReport): string[] {
     `  runs of the schedule ${history.schedules[0]?.runs.length ?? 0}, results read ${results}, other answers ${history.ends.length - results}`,
     ...(report.neighbour === undefined ? [] : [`  ${describeSends(report.neighbour)}`]),
     ...(report.mqtt === undefined ? [] : [`  ${report.mqtt}`]),
+    ...(report.stalls === undefined ? [] : [describeStalls(report.stalls)]),
     ...anomalyLines(anomalies.map(({ kind }) => kind)),
     ...outageTable(report),
   ];
+}
+
+function describeStalls({ judged, longestMs }: StallWatch): string {
+  return `  periods with a healthy majority ${judged}, longest stall of the SDK, mqtt.js or REST ${Math.round(longestMs)} ms`;
 }
 
 function anomalyLines(found: readonly AnomalyKind[]): string[] {

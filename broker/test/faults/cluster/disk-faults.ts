@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, rmSync, statfsSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { resizeDisk } from '../../rig/small-disk.ts';
 import type { Random } from '../../simulation/random.ts';
@@ -72,6 +72,26 @@ async function revert(storm: Storm, random: Random, node: ServedNode | undefined
   return storm.allFree.includes(node) && loseDisk(storm, random, 'disk: an old copy', putBack, node);
 }
 
+/** The number of bits that one fault flips. Some fall into free pages, or into pages that the write-ahead log replaces. */
+const flips = 16;
+
+/**
+ * Flips bits anywhere in a store. The damage may stay unnoticed for long, so it always hits the same node. Otherwise all
+ * copies of a message could be damaged.
+ */
+export const flippedBits: Fault = async (storm, random) => {
+  const node = storm.cluster.nodes.find(({ name }) => name === 'n3');
+  if (node === undefined || !storm.allFree.includes(node)) return false;
+  const flip = ({ data }: ServedNode) => {
+    const file = join(data, 'chasqui.db');
+    const bytes = readFileSync(file);
+    for (let count = 0; count < flips; count++)
+      bytes[random.between(0, bytes.length - 1)]! ^= 1 << random.between(0, 7);
+    writeFileSync(file, bytes);
+  };
+  return loseDisk(storm, random, 'disk: flipped bits', flip, node);
+};
+
 export const diskFull: Fault = async (storm, random) => {
   const { smallDisk } = storm.cluster;
   if (smallDisk === undefined) return false;
@@ -81,7 +101,7 @@ export const diskFull: Fault = async (storm, random) => {
   const ms = random.between(3_000, 20_000);
   storm.strike('disk: full', `${node.name} for ${ms} ms`, storm.map.keptBy(node.name));
   resizeDisk(folder, `${size}`);
-  await storm.hold(ms);
+  await storm.endure(ms);
   resizeDisk(folder, diskSize);
   return true;
 };

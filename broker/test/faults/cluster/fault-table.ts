@@ -1,15 +1,7 @@
 import { databaseKilled } from './database-faults.ts';
-import { diskFull, emptyDisk, oldDisk, oldDiskOfController } from './disk-faults.ts';
+import { diskFull, emptyDisk, flippedBits, oldDisk, oldDiskOfController } from './disk-faults.ts';
 import { nodeAdded, nodeDrained, nodeReplaced } from './membership-faults.ts';
-import {
-  cutFollowers,
-  cutInHalves,
-  cutToRing,
-  cutZooKeeper,
-  deafenLeader,
-  isolateLeader,
-  muteLeader,
-} from './network-faults.ts';
+import { cutInHalves, cutLeader, cutToRing } from './network-faults.ts';
 import { killAll, killAny, killController, killLeader, pauseLeader } from './process-faults.ts';
 import type { Fault } from './storm.ts';
 import { allServersRestarted, oneServerDown, quorumLost, quorumLostForLong, serverPaused } from './zookeeper-faults.ts';
@@ -37,11 +29,14 @@ export const lanes: readonly Lane[] = [
     faults: {
       cutInHalves: [cutInHalves, 2],
       cutToRing: [cutToRing, 1],
-      isolateLeader: [isolateLeader, 1],
-      muteLeader: [muteLeader, 1],
-      deafenLeader: [deafenLeader, 1],
-      cutFollowers: [cutFollowers, 2],
-      cutZooKeeper: [cutZooKeeper, 1],
+      isolateLeader: [cutLeader('from peers and ZooKeeper'), 1],
+      muteLeader: [cutLeader('all packets from a node'), 1],
+      deafenLeader: [cutLeader('all packets to a node'), 1],
+      cutFollowers: [cutLeader('from peers only'), 2],
+      cutZooKeeper: [cutLeader('from ZooKeeper only'), 1],
+      leaveBridge: [cutLeader('one link, leaving a bridge'), 1],
+      cutOneWay: [cutLeader('one link, one direction'), 1],
+      closePeerPort: [cutLeader('peer port closed'), 1],
     },
   },
   {
@@ -52,6 +47,7 @@ export const lanes: readonly Lane[] = [
       quorumLostForLong: [quorumLostForLong, 0.5],
       allServersRestarted: [allServersRestarted, 1],
       serverPaused: [serverPaused, 1],
+      machineLost: [cutLeader('machine lost'), 2],
     },
   },
   {
@@ -60,6 +56,7 @@ export const lanes: readonly Lane[] = [
       emptyDisk: [emptyDisk, 3],
       oldDisk: [oldDisk, 2],
       oldDiskOfController: [oldDiskOfController, 2],
+      flippedBits: [flippedBits, 2],
       diskFull: [diskFull, 2],
       databaseKilled: [databaseKilled, 2],
     },

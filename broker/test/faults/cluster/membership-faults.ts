@@ -18,7 +18,7 @@ export const nodeDrained: Fault = async (storm, random) => {
   const node = storm.freeLeader(random);
   if (node === undefined) return false;
   const ms = random.between(1_000, 15_000);
-  return draining(storm, node, `${node.name} for ${ms} ms`, () => storm.hold(ms));
+  return draining(storm, node, `${node.name} for ${ms} ms`, () => storm.endure(ms));
 };
 
 /** Adds a node, drains an old one until it holds no replicas, and then removes the old one. */

@@ -1,43 +1,20 @@
-import type { NetworkNamespaces } from '../../rig/network-namespaces.ts';
 import type { Random } from '../../simulation/random.ts';
-import type { ServedNode } from './served-node.ts';
+import { between, type CutName, cutLinks, cuts, type Link } from './cuts.ts';
 import type { Fault, Storm } from './storm.ts';
-
-/** A one-way network link between two hosts: `[from, to]`. */
-type Link = readonly [string, string];
+import { served } from './zookeeper-faults.ts';
 
 const cutMs = (random: Random) => (random.chance(0.7) ? random.between(1_000, 10_000) : random.between(10_000, 30_000));
 
-interface Cut {
-  readonly kind: string;
-  readonly detail: string;
-  readonly links: readonly Link[];
-  readonly affected: readonly number[];
-}
-
-async function cutFor(storm: Storm, random: Random, { kind, detail, links, affected }: Cut): Promise<boolean> {
+/** Cuts several links at once. No majority need be left. */
+async function split(storm: Storm, random: Random, kind: string, detail: string, links: Link[]): Promise<boolean> {
   const { network } = storm.cluster;
   if (network === undefined) return false;
   const ms = cutMs(random);
-  storm.strike(kind, `${detail} for ${ms} ms`, affected);
-  for (const [from, to] of links) network.cut(from, to);
+  storm.strike(kind, `${detail} for ${ms} ms`, storm.map.partitions);
+  const mend = cutLinks(network, links);
   await storm.hold(ms);
-  mend(network, links);
+  mend();
   return true;
-}
-
-function mend(network: NetworkNamespaces, links: readonly Link[]): void {
-  for (const [from, to] of links) network.mend(from, to);
-}
-
-/** All network links between two sets of hosts, in both directions. */
-function between(side: readonly string[], other: readonly string[]): Link[] {
-  return side.flatMap((one) =>
-    other.flatMap((two): Link[] => [
-      [one, two],
-      [two, one],
-    ]),
-  );
 }
 
 function placesOf({ cluster }: Storm): { readonly nodes: readonly string[]; readonly servers: readonly string[] } {
@@ -66,12 +43,7 @@ export const cutInHalves: Fault = (storm, random) => {
         [...one[0]!, ...other[1]!],
         [...other[0]!, ...one[1]!],
       ];
-  return cutFor(storm, random, {
-    kind: 'link cut in halves',
-    detail: `${side.join(', ')} | ${rest.join(', ')}`,
-    links: between(side, rest),
-    affected: storm.map.partitions,
-  });
+  return split(storm, random, 'link cut in halves', `${side.join(', ')} | ${rest.join(', ')}`, between(side, rest));
 };
 
 /** Cuts the network so that each node reaches only its neighbours in a ring. Three nodes form a chain instead. */
@@ -82,46 +54,26 @@ export const cutToRing: Fault = (storm, random) => {
   const links = nodes.flatMap((one, a) =>
     nodes.flatMap((two, b): Link[] => (a === b || isNear(a, b) ? [] : [[one, two]])),
   );
-  const affected = storm.map.partitions;
-  return cutFor(storm, random, { kind: 'link cut to a ring', detail: nodes.join(' - '), links, affected });
+  return split(storm, random, 'link cut to a ring', nodes.join(' - '), links);
 };
 
-async function cutOne(
-  storm: Storm,
-  random: Random,
-  kind: string,
-  linksOf: (node: ServedNode, others: readonly string[], servers: readonly string[]) => Link[],
-): Promise<boolean> {
-  const node = storm.freeLeader(random) ?? storm.anyFree(random);
-  if (node === undefined) return false;
-  const { nodes, servers } = placesOf(storm);
-  const links = linksOf(
-    node,
-    nodes.filter((name) => name !== node.name),
-    servers,
-  );
-  return cutFor(storm, random, { kind, detail: node.name, links, affected: storm.map.ledBy(node.name) });
+/** Strikes a leader with one of the cuts that leave a healthy majority. `ms` replaces the random duration. */
+export function cutLeader(name: CutName, ms?: number): Fault {
+  return async (storm, random) => {
+    const { cluster } = storm;
+    const node = storm.freeLeader(random) ?? storm.anyFree(random);
+    if (node === undefined || cluster.network === undefined) return false;
+    const others = placesOf(storm).nodes.filter((other) => other !== node.name);
+    const target = { cluster, network: cluster.network, node, peers: shuffled(random, others) };
+    const lastsMs = ms ?? cutMs(random);
+    // A node with a cut link may suffer other faults too. A lost machine must not be started by them.
+    await storm.holding(name === 'machine lost' ? [node] : [], async () => {
+      storm.strike(`cut: ${name}`, `${node.name} for ${lastsMs} ms`, storm.map.ledBy(node.name));
+      const mend = cuts[name](target);
+      await storm.endure(lastsMs);
+      await mend();
+    });
+    if (name === 'machine lost') await served(storm);
+    return true;
+  };
 }
-
-export const isolateLeader: Fault = (storm, random) =>
-  cutOne(storm, random, 'link cut around a leader', ({ name }, others, servers) =>
-    between([name], [...others, ...servers]),
-  );
-
-/** Drops a leader's outgoing traffic to other nodes and ZooKeeper. Incoming traffic still arrives. */
-export const muteLeader: Fault = (storm, random) =>
-  cutOne(storm, random, 'link cut one way, from a leader', ({ name }, others, servers) =>
-    [...others, ...servers].map((other): Link => [name, other]),
-  );
-
-export const deafenLeader: Fault = (storm, random) =>
-  cutOne(storm, random, 'link cut one way, to a leader', ({ name }, others, servers) =>
-    [...others, ...servers].map((other): Link => [other, name]),
-  );
-
-/** Cuts a leader off from the other nodes, while its ZooKeeper session stays alive. */
-export const cutFollowers: Fault = (storm, random) =>
-  cutOne(storm, random, 'link cut to the followers only', ({ name }, others) => between([name], others));
-
-export const cutZooKeeper: Fault = (storm, random) =>
-  cutOne(storm, random, 'link cut to ZooKeeper only', ({ name }, _, servers) => between([name], servers));

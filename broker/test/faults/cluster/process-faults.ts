@@ -17,7 +17,7 @@ async function killFor(storm: Storm, kind: string, nodes: readonly ServedNode[],
       storm.map.partitions.filter((one) => names.includes(storm.map.leaderOf(one)!)),
     );
     await Promise.all(nodes.map((node) => node.kill()));
-    await storm.hold(ms);
+    await (nodes.length === 1 ? storm.endure(ms) : storm.hold(ms));
     for (const node of nodes) node.start();
   });
 }
@@ -53,7 +53,7 @@ async function pauseFor(storm: Storm, node: ServedNode, ms: number): Promise<voi
   await storm.holding([node], async () => {
     storm.strike('SIGSTOP of a node', `${node.name} for ${ms} ms`, storm.map.ledBy(node.name));
     node.pause();
-    await storm.hold(ms);
+    await storm.endure(ms);
     node.resume();
   });
 }

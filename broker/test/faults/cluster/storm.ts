@@ -5,6 +5,7 @@ import { ClusterMap } from './cluster-map.ts';
 import type { FaultCluster } from './fault-cluster.ts';
 import type { FaultRecord } from './outages.ts';
 import type { ServedNode } from './served-node.ts';
+import type { StallWatch } from './stall-watch.ts';
 
 const mapMs = 300;
 const healthyMs = 60_000;
@@ -19,10 +20,16 @@ export class Storm {
   readonly #tell: (text: string) => void;
   /** The names of nodes that an active fault has reserved. */
   readonly #taken = new Set<string>();
+  /** The faults that have begun, and are not undone yet. */
+  readonly #active = new Set<Promise<boolean>>();
+  readonly #stalls: StallWatch | undefined;
+  /** Whether the active fault has struck a healthy cluster, and no other fault can begin. */
+  #isAlone = false;
   #lull: Promise<unknown> | undefined;
 
-  constructor(cluster: FaultCluster, tell: (text: string) => void) {
+  constructor(cluster: FaultCluster, stalls: StallWatch | undefined, tell: (text: string) => void) {
     this.cluster = cluster;
+    this.#stalls = stalls;
     this.map = new ClusterMap(cluster.client);
     this.#tell = tell;
   }
@@ -61,9 +68,38 @@ export class Storm {
     return false;
   }
 
-  /** Holds back new faults until all replicas are in sync, to tell new failures from lasting ones. */
-  async lull(): Promise<void> {
-    this.#lull = this.healthy();
+  /** Injects a fault that others may overlap. */
+  async inject(fault: Fault, random: Random): Promise<boolean> {
+    const injecting = fault(this, random);
+    this.#active.add(injecting);
+    return injecting.finally(() => this.#active.delete(injecting));
+  }
+
+  /** Waits until the cluster and its clients have recovered, and then injects a fault. No other may begin meanwhile. */
+  async injectAlone(fault: Fault, random: Random): Promise<boolean> {
+    await Promise.all(this.#active);
+    if (this.#stalls !== undefined && (await this.healthy())) {
+      await this.#stalls.expectProgress('a healthy cluster');
+      this.#isAlone = true;
+    }
+    return this.inject(fault, random).finally(() => {
+      this.#isAlone = false;
+    });
+  }
+
+  /**
+   * Keeps the trouble of one machine or link for `ms`. If it is the only trouble, a majority is healthy. It then lasts
+   * until each client has worked around it, or has stalled.
+   */
+  async endure(ms: number): Promise<void> {
+    const { kind, detail, at } = this.faults.at(-1)!;
+    await this.hold(ms);
+    if (this.#isAlone) await this.#stalls!.expectProgress(`${kind}: ${detail}`, at);
+  }
+
+  /** Holds back the overlapping faults, and injects one fault alone. That tells new failures from lasting ones. */
+  async lull(fault: Fault, random: Random): Promise<void> {
+    this.#lull = this.injectAlone(fault, random).then(() => this.healthy());
     await this.#lull;
     this.#lull = undefined;
   }

@@ -8,7 +8,7 @@ async function withoutServers(storm: Storm, kind: string, count: number, ms: num
   const chosen = servers.map((_, index) => servers[(from + index) % servers.length]!).slice(0, count);
   storm.strike(kind, `${chosen.map(({ id }) => `zk${id}`).join(', ')} for ${ms} ms`, storm.map.partitions);
   await Promise.all(chosen.map((server) => server.kill()));
-  await storm.hold(ms);
+  await (count === 1 ? storm.endure(ms) : storm.hold(ms));
   for (const server of chosen) server.start();
   await served(storm);
   return true;
@@ -36,13 +36,13 @@ export const serverPaused: Fault = async (storm, random) => {
   const ms = random.between(1_000, 15_000);
   storm.strike('ZooKeeper: SIGSTOP of a server', `zk${server.id} for ${ms} ms`, storm.map.partitions);
   server.pause();
-  await storm.hold(ms);
+  await storm.endure(ms);
   server.resume();
   await served(storm);
   return true;
 };
 
 /** Waits until ZooKeeper is ready. Ignores a timeout, because another fault may have cut its network. */
-async function served({ cluster }: Storm): Promise<void> {
+export async function served({ cluster }: Storm): Promise<void> {
   await cluster.zookeeper.ready().catch(() => undefined);
 }

@@ -3,16 +3,24 @@ import { mqttLogin } from '../cluster/cluster-client.ts';
 import type { ProgramContext } from './program.ts';
 
 /** mqtt.js would wait 90 s for a silent node, and 30 s for a new connection. Only a device can shorten that. */
-export const deviceTimes = { keepalive: 5, connectTimeout: 5_000 };
+export const deviceTimes = { keepalive: 3, connectTimeout: 5_000 };
+
+function serversFrom(nodes: ProgramContext['nodes'], first: number) {
+  const all = nodes.map(({ host, ports }) => ({ host, port: ports.mqtt }));
+  return [...all.slice(first), ...all.slice(0, first)];
+}
 
 /** Starts one mqtt.js device at each node. A device knows all nodes, and receives its own messages from each topic. */
 export function startDevices({ nodes, topics, track, repeat, cleanup }: ProgramContext): void {
-  const all = nodes.map(({ host, ports }) => ({ host, port: ports.mqtt }));
   for (const [index, { name }] of nodes.entries()) {
-    const servers = [...all.slice(index), ...all.slice(0, index)];
+    const servers = serversFrom(nodes, index);
     // By default, mqtt.js gives up for good when one node refuses its connection.
     const device = connect({ servers, ...mqttLogin, ...deviceTimes, reconnectOnConnackError: true });
     cleanup.defer(() => void device.end(true));
+    device.on('close', () => {
+      // mqtt.js cannot cope with a list that gets shorter.
+      device.options.servers = serversFrom(nodes, index).slice(0, servers.length);
+    });
     for (const topic of topics) {
       const address = `${topic}/${name}`;
       const progress = track('devices', `the device that began at ${name}, with ${topic}`);

@@ -51,7 +51,7 @@ export class Programs implements AsyncDisposable {
   constructor(nodes: readonly ServedNode[], resources: Resources, everyMs: number) {
     this.#context = {
       ...resources,
-      nodes: [...nodes],
+      nodes,
       cleanup: this.#cleanup,
       track: (kind, name) => {
         this.progress.push(new Progress(kind, name));

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterPaths, queuePaths } from '../../../../proto/http/paths.ts';
 import { type Ask, request } from '../cluster/cluster-client.ts';
 import type { ProgramContext } from './program.ts';
@@ -36,5 +37,7 @@ export function startRestCalls({ nodes, queues, token, track, repeat }: ProgramC
 
 async function isReady(url: string): Promise<boolean> {
   const check = { method: 'GET', path: clusterPaths.readyz, timeoutMs: healthCheckMs } as const;
-  return (await request(url, check).catch(() => undefined))?.status === 200;
+  // The request's own timeout does not end a connection attempt that gets no answer.
+  const answer = await Promise.race([request(url, check).catch(() => undefined), sleep(healthCheckMs)]);
+  return answer?.status === 200;
 }

@@ -1,0 +1,35 @@
+import * as assert from 'uvu/assert';
+import { missingNetworkNamespaces } from '../../rig/network-namespaces.ts';
+import { missingPackage, testUnless } from '../../rig/test-unless.ts';
+import { zookeeperPackages } from '../../rig/with-zookeeper.ts';
+import { runClusterFaults } from './cluster-faults.ts';
+import { describeReport } from './cluster-report.ts';
+import type { CutName } from './cuts.ts';
+import { flippedBits } from './disk-faults.ts';
+import { cutLeader } from './network-faults.ts';
+
+const test = testUnless(missingPackage(...zookeeperPackages) ?? missingNetworkNamespaces());
+
+const names: CutName[] = ['from peers only', 'one link, one direction', 'peer port closed', 'machine lost'];
+
+test('the SDK, mqtt.js and REST clients work on while one link or machine is broken, and flipped bits lose nothing', async () => {
+  // Each cut lasts until all clients have gone around it.
+  const faults = [...names.map((name) => cutLeader(name, 2_000)), flippedBits];
+  const told: string[] = [];
+  const report = await runClusterFaults({
+    seed: 1,
+    nodes: 3,
+    more: 0,
+    isRoot: true,
+    sharesMachine: true,
+    plan: { faults },
+    tell: (text) => told.push(text),
+  });
+  for (const line of describeReport(report)) console.log(line);
+  const texts = report.anomalies.map(({ kind, text }) => `${kind}: ${text}`);
+  assert.equal(texts.slice(0, 20), [], `${told.join('\n')}\nlogs and data are in ${report.folder}`);
+  assert.is(report.faults.length, faults.length);
+  assert.ok(report.stalls!.judged > names.length, 'the progress of the clients was judged');
+});
+
+test.run();

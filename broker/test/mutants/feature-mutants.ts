@@ -3,6 +3,30 @@ import type { Mutant } from './mutant.ts';
 /** Bugs in the socket, MQTT sessions, webhooks, results, key order, recovery and rights. */
 export const featureMutants: readonly Mutant[] = [
   {
+    name: 'cut off: a node without peers stays ready',
+    find: "return this.#stage === 'watching' && this.#watch.isCutOff(this.#tools.clock.steady());",
+    replace: 'return false;',
+    killer: { test: 'scenarios/cut-links.test' },
+  },
+  {
+    name: 'cut off: a node without a peer shrinks its in-sync sets',
+    find: 'hosted.limitShrinking(this.#links.mayShrink);',
+    replace: "hosted.limitShrinking('all');",
+    killer: { test: 'scenarios/cut-links.test' },
+  },
+  {
+    name: 'cut off: a node that hears a peer trusts an old catalog, with its revoked rights',
+    find: 'if (catalogEnd < this.#target.catalogEnd) return;',
+    replace: '',
+    killer: { test: 'scenarios/cut-links.test' },
+  },
+  {
+    name: 'cut off: the node still takes work, also from a revoked token',
+    find: 'if (!this.isCutOff) return;',
+    replace: 'if (this.#stage.length > 0) return;',
+    killer: { test: 'integration/cut-off.long' },
+  },
+  {
     name: 'SDK: it forgets the nodes that a cut-off node cannot reach',
     find: '...(mayForget ? [] : this.learned)',
     replace: '',

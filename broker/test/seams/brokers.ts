@@ -1,6 +1,7 @@
 // The two brokers on which columns run: a single node, and the smallest cluster.
 import { type Operator, withOperator } from '../recovery/with-operator.ts';
 import { adminToken, registerUser } from '../rig/test-users.ts';
+import { UnreliableLink } from '../rig/unreliable-link.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import type { RunningRows } from './running-rows.ts';
@@ -27,23 +28,44 @@ export interface TwoNodes {
   readonly stage: Stage;
   readonly operator: Operator;
   readonly adminToken: string;
-  /** The node that leads the rows' partitions. The other one leads the catalog, and has the clients. */
+  /** The node that leads the rows' partitions. The other one leads the catalog, and usually has the clients. */
   readonly struck: string;
+  /** The struck node's link to ZooKeeper, if the shape asks for one. */
+  readonly link: UnreliableLink | undefined;
   /** Starts the struck node again. */
   start(): Promise<void>;
   /** Waits until the other node leads these partitions. */
   takenOver(partitions: readonly number[]): Promise<unknown>;
 }
 
-export function onTwoNodes(rows: RunningRows, copies: number, body: (broker: TwoNodes) => Promise<void>) {
+interface TwoNodesShape {
+  readonly copies: number;
+  /** Gives the clients to the struck node, and lets the column cut that node from ZooKeeper. */
+  readonly isForCut?: boolean;
+}
+
+export function onTwoNodes(rows: RunningRows, shape: TwoNodesShape, body: (broker: TwoNodes) => Promise<void>) {
+  const { copies, isForCut = false } = shape;
   return withOperator(async (operator) => {
+    await using cleanup = new AsyncDisposableStack();
+    const links = new Map<string, UnreliableLink>();
+    const linkOptions = async (name: string) => {
+      const link = new UnreliableLink(operator.ensemble.servers[0]!.clientPort);
+      await link.listen();
+      cleanup.defer(() => link.close());
+      links.set(name, link);
+      const url = new URL(operator.ensemble.url('/chasqui'));
+      url.port = `${link.port}`;
+      return ['--coordinator', url.href];
+    };
     const ports = new Map<string, Ports>();
     const founding = `--expect-nodes 2 --copies ${copies} --min-in-sync 1 --partitions ${partitions}`.split(' ');
     const settings = '--local-admin --webhook-allow 127.0.0.1 --log-level warn'.split(' ');
     const launch = async (name: string) => {
       const own = ports.get(name) ?? (await choosePorts());
       const listen = ['--listen', urlOf(own, 'mqtt'), '--listen', urlOf(own, 'sqs')];
-      const node = await operator.launch(name, ...founding, ...settings, ...listen);
+      const linked = isForCut ? await linkOptions(name) : [];
+      const node = await operator.launch(name, ...founding, ...settings, ...listen, ...linked);
       ports.set(name, { ...own, http: Number(new URL(node.address).port) });
       await node.ready();
     };
@@ -53,7 +75,7 @@ export function onTwoNodes(rows: RunningRows, copies: number, body: (broker: Two
     const spared = await leaderOfCatalog(operator);
     const struck = operator.names.find((name) => name !== spared)!;
     const stage = new Stage(
-      ports.get(spared)!,
+      ports.get(isForCut ? struck : spared)!,
       operator.token,
       await partitionsLedBy(operator, struck),
       await partitionsLedBy(operator, spared),
@@ -64,7 +86,8 @@ export function onTwoNodes(rows: RunningRows, copies: number, body: (broker: Two
     };
     const admin = await adminToken(operator.node(spared).address, operator.data(spared));
     const start = () => launch(struck);
-    await rows.run(stage, () => body({ stage, operator, adminToken: admin, struck, start, takenOver }));
+    const link = links.get(struck);
+    await rows.run(stage, () => body({ stage, operator, adminToken: admin, struck, link, start, takenOver }));
   });
 }
 

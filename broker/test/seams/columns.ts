@@ -6,6 +6,7 @@ import { registerUser } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { onOneNode, onTwoNodes, partitionsLedBy } from './brokers.ts';
 import type { Kept } from './cell.ts';
+import { expectRefusals } from './expect-refusals.ts';
 import type { RunningRows } from './running-rows.ts';
 import { runCommand, urlOf } from './stage.ts';
 
@@ -23,6 +24,7 @@ export const columns = {
   'repeated epoch': { keeps: 'nothing', run: (rows) => putBackImage(rows, 'same') },
   'dead leader': { keeps: 'messages', run: killLeader },
   'drained leader': { keeps: 'leases', run: drainLeader },
+  'cut off': { keeps: 'messages', run: cutOff },
   revival: { keeps: 'nothing', run: revive },
   'full quota': { keeps: 'leases', run: fillQuota },
   'ended token': { keeps: 'messages', run: endToken },
@@ -80,7 +82,7 @@ function putBackImage(rows: RunningRows, epoch: 'same' | 'later'): Promise<void>
 }
 
 function killLeader(rows: RunningRows): Promise<void> {
-  return onTwoNodes(rows, 2, async ({ operator, struck, takenOver }) => {
+  return onTwoNodes(rows, { copies: 2 }, async ({ operator, struck, takenOver }) => {
     await rows.hold();
     const led = await partitionsLedBy(operator, struck);
     await operator.stop([struck], 'SIGKILL');
@@ -90,7 +92,7 @@ function killLeader(rows: RunningRows): Promise<void> {
 }
 
 function drainLeader(rows: RunningRows): Promise<void> {
-  return onTwoNodes(rows, 2, async ({ stage, operator, adminToken, struck, takenOver }) => {
+  return onTwoNodes(rows, { copies: 2 }, async ({ stage, operator, adminToken, struck, takenOver }) => {
     await rows.hold();
     const led = await partitionsLedBy(operator, struck);
     await using admin = await stage.connect({ token: adminToken });
@@ -100,9 +102,24 @@ function drainLeader(rows: RunningRows): Promise<void> {
   });
 }
 
+/** The clients' node loses ZooKeeper, and with it its peer. It sends its clients away, and later returns by itself. */
+function cutOff(rows: RunningRows): Promise<void> {
+  return onTwoNodes(rows, { copies: 2, isForCut: true }, async ({ stage, operator, struck, link }) => {
+    await rows.hold();
+    link!.state = 'blackHole';
+    await operator.node(struck).waits(/cut off/);
+    await expectRefusals(stage);
+    link!.state = 'pass';
+    link!.cutAll();
+    await operator.ready([struck]);
+    await operator.inSync();
+    await rows.goOn();
+  });
+}
+
 /** Revives the rows' partitions empty, but not one more partition of the missing node. Then that node returns with its disk. */
 function revive(rows: RunningRows): Promise<void> {
-  return onTwoNodes(rows, 1, async ({ stage, operator, struck, start, takenOver }) => {
+  return onTwoNodes(rows, { copies: 1 }, async ({ stage, operator, struck, start, takenOver }) => {
     await using client = await stage.connect();
     const other = await client.queues.create({ name: stage.newName() });
     operator.confirmed.set(other.name, []);

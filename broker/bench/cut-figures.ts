@@ -40,9 +40,10 @@ export function judgeCut({ title, keepsLeaders }: Pick<CutRow, 'title' | 'keepsL
       period,
     );
     if (last === undefined) return '0';
-    const [begun, ended] = [last.from, last.to].map((time) => seconds(time - period.from));
+    const begun = seconds(last.from - period.from);
+    const ended = seconds(last.to - period.from);
     if (last.to > deadline) misses.push(`No success from ${begun} to ${ended} s for ${last.client.describe(last)}.`);
-    return last.to === period.to ? `>${ended}` : ended!;
+    return last.to === period.to ? `>${ended}` : ended;
   });
   if (tokenMs === undefined) misses.push('No node confirmed the revocation.');
   else if (tokenMs > revokedWithinMs) misses.push(`The revoked token worked too long at ${tokenNode}.`);

@@ -35,28 +35,31 @@ export async function measureCuts(scale: Scale): Promise<Required<Pick<Answer, '
   if (rows.length === 0) return { table: [], remarks: [], durability: {} };
   const missing = missingNetworkNamespaces();
   if (missing !== undefined) return { table: [], remarks: [`No link was cut: ${missing}.`], durability: {} };
+  const results: Awaited<ReturnType<typeof measureRow>>[] = [];
+  for (const row of rows) results.push(await measureRow(row, scale));
+  const remarks = [
+    ...cutLegend,
+    `The devices have a keep-alive of ${deviceTimes.keepalive} s.`,
+    ...results.flatMap((result) => result.remarks),
+  ];
+  return { table: [cutHeadings, ...results.map(({ cells }) => cells)], remarks, durability: results[0]!.durability };
+}
+
+/** Measures one row on a new cluster, because earlier elections would delay the next ones. Keeps the logs of a miss. */
+async function measureRow(row: CutRow, scale: Scale) {
   const shape = { nodes: 3, more: 0, hasNetwork: true, hasSmallDisk: false, partitions, databases: false };
   const cluster = new FaultCluster(shape, scale.note);
-  const results: ReturnType<typeof judgeCut>[] = [];
-  const hasMissed = () => results.length < rows.length || results.some(({ isMet }) => !isMet);
+  let keepsLogs = true;
   try {
     await cluster.start();
-    const bed = await prepare(cluster);
     const { storage } = await statusOf(cluster);
-    for (const row of rows) {
-      results.push(judgeCut(row, await measureCut(bed, row, scale)));
-      scale.note(results.at(-1)!.cells.join('  '));
-    }
-    const remarks = [
-      ...cutLegend,
-      `The devices have a keep-alive of ${deviceTimes.keepalive} s.`,
-      ...results.flatMap((result) => result.remarks),
-      ...(hasMissed() ? [`The logs are in ${cluster.folder}.`] : []),
-    ];
-    const table = [cutHeadings, ...results.map(({ cells }) => cells)];
-    return { table, remarks, durability: { store: storage.kind, ...storage.durability } };
+    const { cells, remarks, isMet } = judgeCut(row, await measureCut(await prepare(cluster), row, scale));
+    scale.note(cells.join('  '));
+    keepsLogs = !isMet;
+    if (keepsLogs) remarks.push(`${row.title}: The logs are in ${cluster.folder}.`);
+    return { cells, remarks, durability: { store: storage.kind, ...storage.durability } };
   } finally {
-    await cluster.close(hasMissed());
+    await cluster.close(keepsLogs);
   }
 }
 

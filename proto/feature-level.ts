@@ -57,6 +57,8 @@ export const sqsFormFeatureLevel = 6;
 
 /** The feature level from which a message can be taken back from its worker. */
 export const takeBackFeatureLevel = 7;
+/** The feature level from which every leader samples failures for a comparison, and counts attempts by worker. */
+export const comparisonFeatureLevel = 7;
 /** The feature level from which every leader lists finished messages. */
 export const finishedFeatureLevel = 7;
 /** The feature level from which every node accepts an SQS receipt handle that ends with the offset of a redrive. */

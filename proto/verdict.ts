@@ -1,5 +1,6 @@
 // The rules that say why a queue or subscription is stuck. Causes and the names of facts are the contract.
 import { commonestError } from './error-pattern.ts';
+import type { FailureCause } from './failure-causes.ts';
 import { type Filler, fillerText } from './quotas.ts';
 
 /** One finding about a queue or subscription. */
@@ -10,6 +11,8 @@ export interface Reason {
   readonly since: string | null;
   readonly facts: Readonly<Record<string, string | number>>;
   readonly sentence: string;
+  /** For `failing` and `dead_letters`, if a comparison was asked for: the failures by cause, the commonest first. */
+  readonly causes?: readonly FailureCause[];
 }
 
 /** Signs of trouble that the counts do not show. Each comes from one partition. Times are ms since 1970. */
@@ -28,6 +31,8 @@ export interface Symptoms {
   webhookWaiting?: { readonly node: string; readonly max: number };
   /** The oldest lease. `hiddenMs` is an SQS worker's visibility timeout, which is also its only way to pause a retry. */
   held?: { readonly consumer: string; readonly message: string; readonly since: number; readonly hiddenMs?: number };
+  /** The workers that hold messages, by id. They stand apart from `held`, which every caller may see. */
+  holders?: Readonly<Record<string, string>>;
   /** A ready message whose end a caller waits for. */
   awaited?: { readonly message: string };
   /** A failed message that holds back `blocks` later messages of its key. */
@@ -289,7 +294,9 @@ const warnings = [
       held !== undefined && now - held.since > 2 * Math.max(options.leaseMs, held.hiddenMs ?? 0),
     explain({ symptoms, now }) {
       const { since, ...facts } = symptoms.held!;
-      return { since, facts, sentence: `${facts.consumer} has held ${facts.message} for ${age(now - since)}.` };
+      const worker = symptoms.holders?.[facts.message];
+      const sentence = `${worker ?? facts.consumer} has held ${facts.message} for ${age(now - since)}.`;
+      return { since, facts: { ...facts, ...(worker && { worker }) }, sentence };
     },
   },
   {
@@ -357,7 +364,7 @@ export function verdict(health: Health): Reason[] {
   if (health.counts.dead > 0 && !found.includes(deadLetters)) found.push(deadLetters);
   return found.map(({ cause, explain }) => {
     const { since, facts, sentence } = explain(health);
-    return { cause, since: since === undefined ? null : new Date(since).toISOString(), facts, sentence };
+    return { cause, since: since === undefined ? null : instantOf(since), facts, sentence };
   });
 }
 
@@ -396,7 +403,12 @@ const reasonWords = new Map([
 /** A consumer's error without its full stop. If there was none, the broker's code for the failure is put in words. */
 export const errorWords = (error: string): string => reasonWords.get(error) ?? error.replace(/\.$/, '');
 
+export const instantOf = (ms: number): string => new Date(ms).toISOString();
+
 const count = (value: number): string => String(value).replace(/\B(?=(\d{3})+$)/g, ',');
+
+export { age as ageWords, count as countWords };
+
 const rate = (perSecond: number): string =>
   `${perSecond < 10 ? Number(perSecond.toFixed(1)) : count(Math.round(perSecond))}/s`;
 

@@ -89,6 +89,7 @@ function toPartitionRequest(partition: number, input: Input): IPartitionRequest 
           leaseMs: input.leaseMs ?? null,
           token: input.token ?? null,
           hiddenRoutes: input.hiddenRoutes ?? null,
+          process: input.process ?? null,
           ...limitOf(input),
         },
       };

@@ -3,7 +3,7 @@ import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { TakenBack } from '../core/partition/partition-input.ts';
 import type { ListPage, ListRequest, SearchedPage } from './lists/list-types.ts';
-import type { ConsumerView, SubscriptionStart, SubscriptionView } from './lists/view-types.ts';
+import type { ConsumerView, SubscriptionStart, SubscriptionView, WorkerView } from './lists/view-types.ts';
 import type {
   BrowsedMessage,
   BrowseMessages,
@@ -18,6 +18,8 @@ export type PurgeScope = 'waiting' | 'dead' | 'all';
 
 /** The calls that queues and subscriptions have in common. */
 export interface GroupCalls {
+  /** Whether every node of the cluster takes the field `process` in a receive. */
+  readonly takesProcess?: boolean;
   /**
    * Leases messages of a queue or subscription, waiting up to `request.waitMs` for one. Returns none if `signal`
    * aborts. Release messages that you cannot pass on, so that no delivery attempt is counted.
@@ -37,6 +39,8 @@ export interface GroupCalls {
   retry(actor: Actor, name: string, request: RetryRequest): Promise<{ retried: number }>;
   purge(actor: Actor, name: string, scope: PurgeScope): Promise<{ dropped: number }>;
   consumers(actor: Actor, name: string): Promise<readonly ConsumerView[]>;
+  /** Lists the attempts of each worker, also of those that have left. */
+  workers(actor: Actor, name: string): Promise<readonly WorkerView[]>;
   /** Pauses or resumes delivery. */
   pause(actor: Actor, name: string, paused: boolean): Promise<void>;
 }

@@ -1,5 +1,6 @@
 import { createHmac } from 'node:crypto';
 import {
+  comparisonFeatureLevel,
   finishedFeatureLevel,
   leasesFeatureLevel,
   longHandlesFeatureLevel,
@@ -22,11 +23,13 @@ import type { SettleAction, SettleItem, TakenBack } from '../core/partition/part
 import { parseMessageId } from '../core/routing/message-id.ts';
 import { pause } from '../runtime/time/clock.ts';
 import type { Directory, Target } from './directory.ts';
+import { mayCompare } from './failures/explain-failures.ts';
+import { gatherWorkers, withAttempts, workerViews } from './failures/list-workers.ts';
 import { type GroupPatch, toGroupOptions, withCheckedTargets } from './group-options.ts';
 import type { GroupCalls, PurgeScope } from './group-types.ts';
 import { checkFields, checkReceive, checkSettle } from './input-checks.ts';
 import type { SearchedPage } from './lists/list-types.ts';
-import type { ConsumerView } from './lists/view-types.ts';
+import type { ConsumerView, WorkerView } from './lists/view-types.ts';
 import { consumerViews } from './lists/views.ts';
 import type {
   BrowsedMessage,
@@ -64,8 +67,13 @@ export class RoutedGroups implements GroupCalls {
     this.#leaseKey = leaseKeyOf(directory.runtime.cluster.leaseSecret);
   }
 
+  get takesProcess(): boolean {
+    return this.#directory.catalog.featureLevel >= comparisonFeatureLevel;
+  }
+
   async receive(actor: Actor, name: string, request: ReceiveRequest, signal: AbortSignal) {
     const consumer = { ...checkReceive(request, actor.user), user: actor.user, token: actor.token?.id };
+    if (consumer.process && !this.takesProcess) consumer.process = undefined;
     const turn = ++this.#turn;
     const { after, memory } = this.#directory.runtime;
     memory.mustHaveRoom(actor.user, 'receive');
@@ -179,9 +187,23 @@ export class RoutedGroups implements GroupCalls {
   }
 
   consumers(actor: Actor, name: string): Promise<readonly ConsumerView[]> {
-    return this.#use(actor, 'see', name, async (target) =>
-      consumerViews(await target.askAll((port) => port.query({ type: 'consumers', group: target.record.id }))),
-    );
+    return this.#use(actor, 'see', name, async (target) => {
+      const { catalog } = this.#directory;
+      const record = target.record as GroupRecord;
+      const [parts, workers] = await Promise.all([
+        target.askAll((port) => port.query({ type: 'consumers', group: record.id })),
+        mayCompare(catalog, actor, record) ? gatherWorkers(target) : [],
+      ]);
+      return withAttempts(consumerViews(parts), workers);
+    });
+  }
+
+  workers(actor: Actor, name: string): Promise<readonly WorkerView[]> {
+    return this.#use(actor, 'browse', name, async (target) => {
+      const { runtime } = this.#directory;
+      await runtime.featureLevel.ensure(comparisonFeatureLevel);
+      return workerViews(await gatherWorkers(target), runtime.now);
+    });
   }
 
   async pause(actor: Actor, name: string, paused: boolean): Promise<void> {

@@ -132,6 +132,12 @@ export const ReceiveRequest = component('ReceiveRequest', {
   max: optionalInteger({ minimum: 1, maximum: limits.receiveMax, description: 'default 1' }),
   waitMs: optionalInteger({ minimum: 0, maximum: limits.waitMsMax, description: 'default 0' }),
   ...consumerFields,
+  process: optionalString({
+    minLength: 1,
+    maxLength: limits.consumerLengthMax,
+    description:
+      'host:pid of the worker. Nodes before 0.4.0 refuse it, so send it only after an answer with the header `Chasqui-Takes: process`',
+  }),
 });
 export type ReceiveRequest = Static<typeof ReceiveRequest>;
 export const Delivery = component('Delivery', {

@@ -34,6 +34,7 @@ function groupPaths(root: string) {
     why: (name: string) => `${one(name)}/why`,
     history: (name: string) => `${one(name)}/history`,
     consumers: (name: string) => `${one(name)}/consumers`,
+    workers: (name: string) => `${one(name)}/workers`,
     messages: (name: string) => `${one(name)}/messages`,
     message: (name: string, id: string) => `${one(name)}/messages/${segment(id)}`,
     takeBack: (name: string, id: string) => `${one(name)}/messages/${segment(id)}/take-back`,
@@ -89,6 +90,9 @@ export const messagePaths = {
 export const pollPaths = { one: (id: string) => `/v1/polls/${segment(id)}` } as const;
 /** The request header that gives a receive call its id for `pollPaths`. */
 export const pollHeader = 'chasqui-poll';
+
+/** The response header by which a node says that every node of its cluster takes the field `process` in a receive. */
+export const takesProcessHeader = { name: 'chasqui-takes', value: 'process' } as const;
 
 export const statsPaths = { stats: '/v1/stats', history: '/v1/history', why: '/v1/why' } as const;
 export const feedPaths = { feed: '/v1/feed', latest: '/v1/feed/latest', tickets: '/v1/feed/tickets' } as const;

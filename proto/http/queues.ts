@@ -132,16 +132,43 @@ export type PurgeRequest = Static<typeof PurgeRequest>;
 export const PurgeResult = component('PurgeResult', { dropped: Counter });
 export type PurgeResult = Static<typeof PurgeResult>;
 
+const attemptCounts = {
+  acks: Counter,
+  failures: { ...Counter, description: 'Failed attempts, including leases that ran out' },
+  meanRunMs: optionalInteger({ minimum: 0, description: 'The mean time from a delivery to its end' }),
+  since: { ...Instant, description: 'When the counts began. They are in the memory of the leader' },
+};
+
 export const Consumer = component('Consumer', {
   consumer: Type.String(),
   user: Type.String(),
   waiting: Counter,
   leased: Counter,
   leaseUntil: Type.Optional(Instant),
+  ...Type.Partial(Type.Object(attemptCounts)).properties,
+  processes: Type.Optional(
+    Type.Array(Type.String(), {
+      description:
+        'host:pid of each process that reports it. The counts and this field need the right to read messages',
+    }),
+  ),
 });
 export type Consumer = Static<typeof Consumer>;
 export const ConsumerList = component('ConsumerList', { consumers: Type.Array(Type.Ref('Consumer')) });
 export type ConsumerList = { consumers: Consumer[] };
+
+export const WorkerInfo = component('WorkerInfo', {
+  name: Type.String({ description: 'The name that the program chose, or else `process`, or else the user' }),
+  consumer: Type.String(),
+  user: Type.String(),
+  process: optionalString({ description: 'host:pid' }),
+  ...attemptCounts,
+  lastAt: { ...Instant, description: 'The end of the last attempt, or now if there was none' },
+  hasLeft: Type.Boolean({ description: 'The worker does not wait, holds no lease, and has ended no attempt for 5 s' }),
+});
+export type WorkerInfo = Static<typeof WorkerInfo>;
+export const WorkerList = component('WorkerList', { workers: Type.Array(Type.Ref('WorkerInfo')) });
+export type WorkerList = { workers: WorkerInfo[] };
 
 export const StatsQuery = exact({
   scope: Type.Optional(oneOf(['top', 'names'])),

@@ -5,6 +5,7 @@ import { connect } from './connect.ts';
 import { Reject } from './receive/worker.ts';
 
 export type { ErrorCode } from '../../proto/error-catalogue.ts';
+export type { FailureCause, SharedValue, SickWorker } from '../../proto/failure-causes.ts';
 export type {
   AccessDecision,
   AccessExplanation,
@@ -61,6 +62,7 @@ export type {
   QueuePage,
   Stats,
   StatsQuery,
+  WorkerInfo,
 } from '../../proto/http/queues.ts';
 export type { MessageEnd } from '../../proto/http/results.ts';
 export type { ListSchedulesQuery, Schedule, SchedulePage } from '../../proto/http/schedules.ts';
@@ -115,6 +117,7 @@ export type { BatchHandler, Handler, WorkOptions } from './receive/worker.ts';
 export type { WorkerHandle, WorkerState } from './receive/worker-handle.ts';
 export type { CreateOptions } from './resources/create-if-not-exists.ts';
 export type { BatchOptions, LoopOptions } from './resources/group-client.ts';
+export type { WhyOptions } from './resources/groups.ts';
 export type { SendOptions } from './resources/messages.ts';
 export type { NamedJob, NamedQueue } from './resources/named-queue.ts';
 export type { QueueClient } from './resources/queue-client.ts';

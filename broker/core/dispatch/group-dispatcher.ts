@@ -459,6 +459,7 @@ export class GroupDispatcher {
       leaderEpoch: host.leaderEpoch,
       nonce: leaseNonce(this.group.definition, publishedAt, host.countLease()),
       consumer: waiter.consumer,
+      process: waiter.process,
       user: waiter.user,
       token: waiter.token,
       outlivesNode: waiter.outlivesNode,

@@ -16,6 +16,8 @@ export interface LeaseHolder {
 /** A consumer's temporary hold on a delivered message. It lives in the leader's memory; only its outcome is logged. */
 export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   readonly consumer: string;
+  /** `host:pid` of the worker. It is never logged. */
+  readonly process?: string | undefined;
   /** When this leader granted the lease. Absent if an earlier leader did. */
   readonly grantedAt?: number;
   readonly publishedAt?: number;
@@ -36,6 +38,7 @@ export interface Waiter extends LeaseHolder {
   readonly leaseMs: number | undefined;
   deadline: number;
   readonly consumer: string;
+  readonly process?: string | undefined;
   /** The routes of a `$share` group that this member may not read, one on each line. */
   readonly hiddenRoutes?: string | undefined;
 }

@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { type IDedupRule, type IEntry, Outcome } from '../../../proto/log-messages.ts';
+import { WorkerCounts } from '../diagnosis/worker-counts.ts';
 import { Deadlines } from '../dispatch/deadlines.ts';
 import { type DispatchHost, GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { EndingMessage, Grant, Lease, Waiter } from '../dispatch/lease.ts';
@@ -55,6 +56,7 @@ export class LeaderState implements DispatchHost {
   readonly payloadBytesMax: PartitionSizes['payloadBytesMax'];
   readonly limited: LimitedGroups;
   readonly lastEnds = new LastEnds();
+  readonly workerCounts = new WorkerCounts();
   readonly rateLimits = new RateLimits();
   readonly leaseDeadlines = new Deadlines<Lease>(256);
   readonly waiterDeadlines = new Deadlines<Waiter>(64);

@@ -8,6 +8,7 @@ import {
   type ISettled,
   Outcome,
 } from '../../../proto/log-messages.ts';
+import type { WorkerReport } from '../diagnosis/worker-counts.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';
@@ -109,8 +110,8 @@ export class QueuePartition {
   /** Adds the heap of each user's leases to a tally. */
   addLeaseBytesTo(tally: Pick<Tally, 'add'>): void {
     for (const { leases } of this.#leader.dispatchers.values()) {
-      for (const { user, consumer, progress = '' } of leases.values()) {
-        tally.add(user, 250 + consumer.length + 2 * progress.length);
+      for (const { user, consumer, process = '', progress = '' } of leases.values()) {
+        tally.add(user, 250 + consumer.length + process.length + 2 * progress.length);
       }
     }
   }
@@ -171,6 +172,13 @@ export class QueuePartition {
 
   dispatcher(group: number): GroupDispatcher | undefined {
     return this.#leader.dispatchers.get(group);
+  }
+
+  /** The attempts of a group's workers, as far as this leader has counted them. */
+  workers(group: number, now: number): WorkerReport {
+    const dispatcher = this.dispatcher(group);
+    const connected = dispatcher ? [...dispatcher.waiters.values(), ...dispatcher.leases.values()] : [];
+    return this.#leader.workerCounts.report(group, connected, now);
   }
 
   rates(group: number, now: number): { inPerSecond: number; outPerSecond: number } {
@@ -385,6 +393,7 @@ export class QueuePartition {
     if (this.#watched.delete(group)) this.#leader.emit({ type: 'watchEnded', group });
     this.#leader.headChecks.delete(group);
     this.#leader.rateLimits.remove(group);
+    this.#leader.workerCounts.remove(group);
     this.#leader.limited.removed(group);
     const dispatcher = this.#leader.dispatchers.get(group);
     if (dispatcher === undefined) return;

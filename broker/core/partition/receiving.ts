@@ -95,6 +95,7 @@ export class Receiving extends PartitionPart {
       outlivesNode,
       ignoresMaxAttempts,
       hiddenRoutes: input.hiddenRoutes,
+      process: input.process,
     };
     this.leader.waiterDeadlines.add(waiter, deadline);
     return waiter;

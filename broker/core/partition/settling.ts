@@ -204,7 +204,11 @@ function appendEndings(
     for (const lease of leases) lease.settling = { action: lease.settling!.action, entryOffset: last };
     leader.removeLeasesOnCommit(leases, last);
   };
-  for (const { entry, leases } of acked.entries(group.id, by)) end(entry, leases);
+  for (const { entry, leases } of acked.entries(group.id, by)) {
+    end(entry, leases);
+    leader.workerCounts.addAcks(group.id, leases, leader.now);
+  }
+  for (const { lease, error, reason } of failed) leader.workerCounts.addFailure(lease, error || reason, leader.now);
   const leasesOf = (items: readonly FailedLease[]) => items.map(({ lease }) => lease);
   if (back.length > 0) end(returnedEntry(group.id, back, by), leasesOf(back));
   if (dead.length > 0) {

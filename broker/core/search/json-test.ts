@@ -35,7 +35,7 @@ function stepInto(json: Uint8Array, step: string): Uint8Array[] {
 }
 
 /** MQTT and SQS clients often send JSON without a content type. A payload with that type was checked at its send. */
-function isValidJson({ contentType, payload }: IMessage): boolean {
+export function isValidJson({ contentType, payload }: IMessage): boolean {
   return isJsonContent(contentType ?? '') || parsed(payload ?? new Uint8Array()) !== undefined;
 }
 

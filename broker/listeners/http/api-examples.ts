@@ -167,6 +167,22 @@ export const apiExamples = {
   ConsumerList: {
     consumers: [{ consumer: 'worker-1', user: 'ann', waiting: 0, leased: 2, leaseUntil: at('09:00:35') }],
   } satisfies queues.ConsumerList,
+  WorkerList: {
+    workers: [
+      {
+        name: 'web-3:4127',
+        consumer: 'ann',
+        user: 'ann',
+        process: 'web-3:4127',
+        acks: 410,
+        failures: 2,
+        meanRunMs: 120,
+        since: at('08:00:00'),
+        lastAt: at('09:00:00'),
+        hasLeft: false,
+      },
+    ],
+  } satisfies queues.WorkerList,
   Stats: {
     cursor: '1773478800000-17',
     at: at('09:00:00'),

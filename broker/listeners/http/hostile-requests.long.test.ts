@@ -86,6 +86,7 @@ const subscription = {
 const easyGroups: GroupCalls = {
   purge: async () => ({ dropped: 0 }),
   consumers: async () => [],
+  workers: async () => [],
   receive: async () => [],
   settle: async (_actor, _queue, { ack, nack, reject, extend, release }) =>
     [...ack, ...nack, ...reject, ...extend, ...release].map(() => ({ outcome: 'acked' as const })),

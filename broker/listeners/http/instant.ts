@@ -27,8 +27,10 @@ const instantFields = [
   'disconnectedAt',
   'dueAt',
   'expiresAt',
+  'lastAt',
   'leaseUntil',
   'oldestAt',
+  'since',
   'startedAt',
 ] as const;
 

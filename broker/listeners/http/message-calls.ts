@@ -81,11 +81,11 @@ export function consumerOf(edge: HttpEdge, groups: ReceiveCall['groups'], actor:
 
 export async function receive(edge: HttpEdge, call: ReceiveCall): Promise<CallResult> {
   const { identity } = call;
-  const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, payloadText } = call.body;
+  const { max = 1, waitMs = 0, leaseMs, consumer = identity.user, process, payloadText } = call.body;
   const source = consumerOf(edge, call.groups, identity, call.name);
   using poll = edge.waiting.open(identity, waitMs, call.pollId);
   call.onLeave = poll.leave;
-  const deliveries = await source.receive({ max, waitMs, leaseMs, consumer, outlivesNode: true }, poll.signal);
+  const deliveries = await source.receive({ max, waitMs, leaseMs, consumer, process, outlivesNode: true }, poll.signal);
   call.onLeave = deliveries.length === 0 ? undefined : releaser(source, deliveries);
   return { status: 200, body: call.isPacked ? packDeliveries(deliveries) : deliveriesJson(deliveries, payloadText) };
 }

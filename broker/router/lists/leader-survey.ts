@@ -73,6 +73,7 @@ export class LeaderSurvey {
       if (found.length > 1) Object.assign(symptoms, { [name]: found.at(name === 'held' ? 0 : -1) });
     }
     symptoms.tries = all.flatMap((one) => one.tries ?? []);
+    symptoms.holders = Object.assign({}, ...all.map((one) => one.holders));
     const missing = this.missingOf(record);
     if (missing) symptoms.noLeader = this.#leaderless(missing);
     return { ...view, now: this.directory.runtime.now, symptoms };

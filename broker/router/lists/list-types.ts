@@ -1,6 +1,7 @@
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { Traffic } from '../../../proto/http/shared.ts';
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
+import type { WhyQuery } from '../../../proto/http/why.ts';
 import type { ListSort } from '../../../proto/list-search.ts';
 import type { Reason } from '../../../proto/verdict.ts';
 import type { Actor } from '../../core/catalog/may.ts';
@@ -93,7 +94,8 @@ export interface StatsView {
  * while partitions have no leader.
  */
 export interface OverviewCalls {
-  why(actor: Actor, kind: 'queue' | 'subscription', name: string): Promise<readonly Reason[]>;
+  /** `compare` adds the causes of failures, if the actor may read the messages and the cluster has feature level 7. */
+  why(actor: Actor, kind: 'queue' | 'subscription', name: string, query?: WhyQuery): Promise<readonly Reason[]>;
   list<K extends keyof ViewsByKind>(actor: Actor, kind: K, query: ListRequest): Promise<ListPage<ViewsByKind[K]>>;
   /** The history of a queue, subscription or topic. Without `of`, the sum of all that the caller may see. */
   history(actor: Actor, query: HistoryQuery, of?: { kind: keyof ViewsByKind; name: string }): Promise<History>;

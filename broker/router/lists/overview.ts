@@ -1,5 +1,6 @@
 import { type AccessRule, type Action, accessTable } from '../../../proto/access-table.ts';
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
+import type { WhyQuery } from '../../../proto/http/why.ts';
 import type { Reason } from '../../../proto/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
@@ -8,6 +9,7 @@ import type { Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';
 import { isAllowed, mayShare } from '../../core/catalog/resource-access.ts';
 import type { Directory, Kind } from '../directory.ts';
+import { explainFailures, mayCompare } from '../failures/explain-failures.ts';
 import { invalidField } from '../input-checks.ts';
 import { historyCall, type ReadEvents } from './gather-history.ts';
 import { LeaderSurvey } from './leader-survey.ts';
@@ -25,14 +27,16 @@ export class Overview implements OverviewCalls {
     this.history = historyCall(directory, events);
   }
 
-  why(actor: Actor, kind: GroupRecord['kind'], name: string): Promise<readonly Reason[]> {
+  why(actor: Actor, kind: GroupRecord['kind'], name: string, query: WhyQuery = {}): Promise<readonly Reason[]> {
     const directory = this.#directory;
     return directory.retryIfOutdated(async (isCaughtUp) => {
       const survey = new LeaderSurvey(directory);
-      const [view] = await diagnosedViews(survey, actor, [directory.find(actor, 'see', kind, name)]);
+      const record = directory.find(actor, 'see', kind, name);
+      const [view] = await diagnosedViews(survey, actor, [record]);
       // A queue that was deleted through another node looks pending.
       if (view!.pending && survey.missing.size === 0 && !isCaughtUp) throw new BrokerError(`${kind}_not_found`);
-      return view!.why;
+      const isCompared = query.compare && mayCompare(directory.catalog, actor, record);
+      return isCompared ? explainFailures(survey, record, view!.why) : view!.why;
     });
   }
 

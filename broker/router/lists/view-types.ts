@@ -1,6 +1,7 @@
 import type { Traffic } from '../../../proto/http/shared.ts';
 import type { GroupOptions, TopicOptions } from '../../../proto/options.ts';
 import type { Reason, WebhookStop } from '../../../proto/verdict.ts';
+import type { WorkerIdentity } from '../../../proto/worker-name.ts';
 import type { ConsumerPart, GroupCounts } from '../../runtime/queries/partition-query.ts';
 
 /** The fields that queues, subscriptions, topics and schedules have in common. */
@@ -72,7 +73,23 @@ export interface TopicView extends ResourceView {
   readonly pending: boolean;
 }
 
-export type ConsumerView = ConsumerPart;
+/** The attempts that the leaders have counted since a date. */
+export interface AttemptCounts {
+  readonly acks: number;
+  readonly failures: number;
+  /** Undefined before the first attempt has ended. */
+  readonly meanRunMs: number | undefined;
+  readonly since: number;
+}
+
+/** A consumer. Only a caller who may read the messages gets its counts and processes. */
+export type ConsumerView = ConsumerPart & Partial<AttemptCounts> & { readonly processes?: readonly string[] };
+
+export interface WorkerView extends WorkerIdentity, AttemptCounts {
+  readonly name: string;
+  readonly lastAt: number;
+  readonly hasLeft: boolean;
+}
 
 type Charted = { readonly why?: readonly Reason[]; readonly traffic?: Traffic };
 

@@ -65,7 +65,7 @@ export function reasonsOf(
   health.symptoms.quotaFull = fullQuotaOf(directory, actor, record, view.counts.dropped);
   const { lastDead, tries = [] } = health.symptoms;
   // A key is part of a message, and a consumer's error may quote one.
-  const blank = { keys: {}, tries: tries.map((one) => ({ ...one, errors: [] })) };
+  const blank = { keys: {}, holders: {}, tries: tries.map((one) => ({ ...one, errors: [] })) };
   if (!isAllowed(directory.catalog, actor, 'browse', record))
     Object.assign(health.symptoms, blank, lastDead && { lastDead: { ...lastDead, error: '' } });
   return verdict(health);

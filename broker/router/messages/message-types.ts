@@ -107,6 +107,8 @@ export interface ReceiveRequest {
   readonly waitMs: number;
   readonly leaseMs: number | undefined;
   readonly consumer: string;
+  /** `host:pid` of the worker. It is ignored below feature level 7. */
+  readonly process?: string | undefined;
   /** The routes of a `$share` group that this member may not read, one on each line. */
   readonly hiddenRoutes?: string | undefined;
   /** The consumer can settle through a later connection, so a single node keeps its leases across a clean restart. */

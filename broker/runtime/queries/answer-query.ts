@@ -7,12 +7,13 @@ import { readLive } from './live-pages.ts';
 import { messageEnds } from './message-ends.ts';
 import { locateMessage, messageStatus } from './message-status.ts';
 import { endOfOlderJobs } from './older-jobs.ts';
-import { consumersOf, groupParts, oldestMessages, partitionTotals, topicParts } from './partition-counts.ts';
+import { consumersOf, groupParts, oldestMessages, partitionTotals, topicParts, workersOf } from './partition-counts.ts';
 import type { AnswerOf, PartitionQuery, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 import { answerRanking, measureQueue } from './rank-queues.ts';
 import { inboxCounts, readInboxes } from './read-inboxes.ts';
 import { readRetained } from './retained-pages.ts';
+import { sampleFailures } from './sample-failures.ts';
 import { storedBytes } from './stored-bytes.ts';
 import { readNewest, readTopicPage } from './topic-pages.ts';
 import { troubledGroups } from './troubled-groups.ts';
@@ -30,10 +31,12 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   totals: partitionTotals,
   storedBytes,
   consumers: consumersOf,
+  workers: workersOf,
   oldest: oldestMessages,
   browse: browseGroup,
   finished: finishedMessages,
   historyStart,
+  failureSample: sampleFailures,
   status: messageStatus,
   ends: messageEnds,
   locate: locateMessage,

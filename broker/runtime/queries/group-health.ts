@@ -2,6 +2,7 @@
 import { firstLine } from '../../../proto/error-pattern.ts';
 import { isSqsConsumer } from '../../../proto/sqs-workers.ts';
 import { fullness, type Health, type Symptoms } from '../../../proto/verdict.ts';
+import { workerName } from '../../../proto/worker-name.ts';
 import type { Lease } from '../../core/dispatch/lease.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { needsDeadTo } from '../../core/group/moved-letters.ts';
@@ -108,7 +109,12 @@ function heldSymptom({ leader, partition }: QuerySource, lease: Lease): Symptoms
   const { consumer, offset, deadline } = lease;
   const since = Math.max(leader!.activity.since, lease.grantedAt ?? 0);
   const hidden = isSqsConsumer(consumer) && { hiddenMs: lease.hiddenMs ?? Math.round(deadline - since) };
-  return { held: { consumer, message: formatMessageId(partition, offset), since, ...hidden } };
+  const message = formatMessageId(partition, offset);
+  const worker = workerName(lease);
+  return {
+    held: { consumer, message, since, ...hidden },
+    ...(worker !== consumer && { holders: { [message]: worker } }),
+  };
 }
 
 /** Finds a ready message whose end a caller waits for. */

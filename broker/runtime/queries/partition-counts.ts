@@ -149,6 +149,9 @@ export function consumersOf(source: QuerySource, { group }: QueryOf<'consumers'>
   return [...consumers.values()];
 }
 
+export const workersOf = (source: QuerySource, { group }: QueryOf<'workers'>): Answers['workers'] =>
+  source.leader?.workers(groupIn(source, group).id, source.now) ?? { workers: [], rounds: [] };
+
 /** The distinct names of the consumers that wait or hold leases. */
 export function consumerNames(dispatcher: GroupDispatcher | undefined): string[] {
   if (dispatcher === undefined) return [];

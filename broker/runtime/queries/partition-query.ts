@@ -2,6 +2,8 @@ import type { GroupSort } from '../../../proto/list-search.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
 import type { Symptoms } from '../../../proto/verdict.ts';
 import type { Actor } from '../../core/catalog/may.ts';
+import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';
+import type { WorkerReport } from '../../core/diagnosis/worker-counts.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { MessageResult } from '../../core/partition/partition-input.ts';
 import type { InboxCounts } from '../../core/session/inbox.ts';
@@ -121,6 +123,8 @@ export type PartitionQuery =
   | { readonly type: 'inboxCounts'; readonly ids: readonly number[] }
   | { readonly type: 'schedules'; readonly ids: readonly number[] }
   | { readonly type: 'consumers'; readonly group: number }
+  /** Gets the attempts of a group's workers. Needs feature level 7. */
+  | { readonly type: 'workers'; readonly group: number }
   /** Gets the publish time of the oldest unsettled message of each group. */
   | { readonly type: 'oldest'; readonly ids: readonly number[] }
   /** Lists a page of the messages of a group that are in one state, from offset `from` on. */
@@ -142,6 +146,16 @@ export type PartitionQuery =
       readonly until: PageLimits;
     })
   | { readonly type: 'historyStart' }
+  /**
+   * Samples a group's failed messages and their neighbours, or else its messages of a `period`. `share` is this
+   * partition's part of the sample, from 0 to 1. Needs feature level 7.
+   */
+  | {
+      readonly type: 'failureSample';
+      readonly group: number;
+      readonly share: number;
+      readonly period?: { readonly from: number; readonly to: number };
+    }
   /** Gets the delivery state of a message, and with `history` its past retries, acks and other events. */
   | { readonly type: 'status'; readonly offset: number; readonly history: boolean }
   /**
@@ -416,10 +430,12 @@ export interface Answers extends AddressAnswers {
   /** The bytes that count for quotas, by owner or by the id of an automatic topic. Older leaders ignore `inParts`. */
   readonly storedBytes: ReadonlyMap<string | number, number> | readonly StoredPart[];
   readonly consumers: readonly ConsumerPart[];
+  readonly workers: WorkerReport;
   readonly oldest: readonly OldestMessage[];
   readonly browse: PageOf<BrowsedRow>;
   readonly finished: PageOf<FinishedRow>;
   readonly historyStart: number;
+  readonly failureSample: FailureSample;
   readonly status: { readonly bytes: Uint8Array; readonly groups: readonly StatusInGroup[] };
   readonly ends: readonly EndReport[];
   /**

@@ -20,7 +20,9 @@ export interface QuerySource {
   readonly partition: number;
   readonly log: Pick<PartitionLog<GroupFold>, 'epochs' | 'floor' | 'fold' | 'highWatermark' | 'leaderEpoch'>;
   /** The state that only the partition's leader has: leases, waiting consumers and rates. Undefined on a follower. */
-  readonly leader: Pick<QueuePartition, 'activity' | 'dispatcher' | 'isRateUsedUp' | 'rates' | 'totals'> | undefined;
+  readonly leader:
+    | Pick<QueuePartition, 'activity' | 'dispatcher' | 'isRateUsedUp' | 'rates' | 'totals' | 'workers'>
+    | undefined;
   readonly redelivered: Pick<RateMeter, 'rate'>;
   readonly storage: Pick<StorageAdapter, 'read' | 'readBlocks' | 'readOffsets' | 'readStreams'>;
   readonly hooks: Pick<NodeHooks, 'webhookSymptoms'>;

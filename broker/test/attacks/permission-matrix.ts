@@ -63,6 +63,7 @@ const groupRows = (noun: 'Queue' | 'Subscription'): Record<string, Row> => ({
   [`receiveFrom${noun}`]: { needs: 'consume', json: () => ({ waitMs: 0 }) },
   [`settle${noun}`]: { needs: 'consume', json: () => ({ ack: ['no lease'] }) },
   [`list${noun}Consumers`]: { needs: 'see' },
+  [`list${noun}Workers`]: { needs: 'consume' },
   [`explain${noun}`]: { needs: 'see' },
   [`${noun.toLowerCase()}History`]: { needs: 'see' },
   [`browse${noun}`]: { needs: 'consume' },

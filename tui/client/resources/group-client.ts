@@ -9,7 +9,7 @@ import type {
   SettleRequest,
   TakeBackResult,
 } from '../../../proto/http/messages.ts';
-import type { Consumer, PurgeRequest, PurgeResult, QueueOptionsPatch } from '../../../proto/http/queues.ts';
+import type { Consumer, PurgeRequest, PurgeResult, QueueOptionsPatch, WorkerInfo } from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Reason } from '../../../proto/verdict.ts';
 import { knownOptions, type Usage } from '../known-options.ts';
@@ -30,7 +30,7 @@ import { RetryBudget } from '../transport/retry-budget.ts';
 import { eitherSignal } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupMessages, type RetryOptions, type SearchOptions, type TakeBackOptions } from './group-messages.ts';
-import type { Groups } from './groups.ts';
+import type { Groups, WhyOptions } from './groups.ts';
 import type { Messages } from './messages.ts';
 import { type RedriveOptions, type RedriveStep, redriveLetters } from './redrive-at-rate.ts';
 
@@ -191,7 +191,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   }
 
   /** Diagnoses why the queue or subscription is stuck. Returns at least one finding, worst first. */
-  why(options?: CallOptions): Promise<Reason[]> {
+  why(options?: WhyOptions): Promise<Reason[]> {
     return this.#groups.why(this.name, options);
   }
 
@@ -216,6 +216,11 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
   /** Lists the current consumers. */
   consumers(options?: CallOptions): Promise<Consumer[]> {
     return this.#groups.consumers(this.name, options);
+  }
+
+  /** Lists the acks, failures and run time of each process, also of those that have left. */
+  workers(options?: CallOptions): Promise<WorkerInfo[]> {
+    return this.#groups.workers(this.name, options);
   }
 
   /** Deletes the waiting messages (default), the dead letters, or both. */

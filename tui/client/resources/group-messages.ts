@@ -20,6 +20,7 @@ import { limits } from '../../../proto/limits.ts';
 import { printRejection } from '../callbacks.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
+import { processName } from '../receive/process-name.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions, OwnCallOptions, RestCall } from '../transport/call.ts';
@@ -79,9 +80,12 @@ export class GroupMessages {
     return await this.#receive('receiveJson', group, request, knownOptions(options, receiveUsage));
   }
 
-  /** Works like `receive`, but each `payload` may be the stored bytes, which saves parsing and base64. */
+  /**
+   * Works like `receive`, but names this process. Each `payload` may be the stored bytes, which saves parsing and base64.
+   */
   static receiveRaw(from: GroupMessages, group: string, request: ReceiveRequest, options: OwnCallOptions) {
-    return from.#receive('receive', group, request, options);
+    const process = from.#calls.takesProcess ? processName() : undefined;
+    return from.#receive('receive', group, process ? { process, ...request } : request, options);
   }
 
   async #receive(kind: MessageCall['kind'], group: string, request: ReceiveRequest, options: OwnCallOptions) {

@@ -6,12 +6,23 @@ import type {
   PurgeRequest,
   PurgeResult,
   QueueOptionsPatch,
+  WorkerInfo,
+  WorkerList,
 } from '../../../proto/http/queues.ts';
 import type { Reason } from '../../../proto/verdict.ts';
+import { ChasquiError } from '../chasqui-error.ts';
+import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import { type AuthorizedCalls, RestCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { GroupMessages } from './group-messages.ts';
+
+export interface WhyOptions extends CallOptions {
+  /** Adds `causes`: the failures by cause, and what sets each apart from the successes. The node reads a sample. */
+  readonly compare?: boolean | undefined;
+}
+
+const whyUsage: Usage<WhyOptions> = { call: 'why(…)', takes: { compare: true, ...callOptions } };
 
 /** REST calls that queues and subscriptions share. */
 export class Groups<View> extends RestCalls {
@@ -34,8 +45,15 @@ export class Groups<View> extends RestCalls {
   }
 
   /** Says why a queue or subscription is stuck: at least one finding, worst first. */
-  why(name: string, options: CallOptions = {}): Promise<Reason[]> {
-    return this.calls.ask({ ...options, method: 'GET', path: this.paths.why(name), repeatable: true });
+  async why(name: string, given: WhyOptions = {}): Promise<Reason[]> {
+    const { compare, ...options } = knownOptions(given, whyUsage);
+    const call = { ...options, method: 'GET', path: this.paths.why(name), repeatable: true } as const;
+    if (!compare) return await this.calls.ask(call);
+    return await this.calls.ask<Reason[]>({ ...call, query: { compare } }).catch((error: unknown) => {
+      // A node of an older release refuses the parameter.
+      if (error instanceof ChasquiError && error.code === 'invalid_request') return this.calls.ask<Reason[]>(call);
+      throw error;
+    });
   }
 
   /** Fetches the backlog and the counts of a queue or subscription over time, with events and errors. */
@@ -69,6 +87,12 @@ export class Groups<View> extends RestCalls {
   async consumers(name: string, options: CallOptions = {}): Promise<Consumer[]> {
     const path = this.paths.consumers(name);
     return (await this.calls.ask<ConsumerList>({ ...options, method: 'GET', path, repeatable: true })).consumers;
+  }
+
+  /** Lists the attempts of each worker, also of those that have left. @throws ChasquiError `forbidden`. */
+  async workers(name: string, options: CallOptions = {}): Promise<WorkerInfo[]> {
+    const path = this.paths.workers(name);
+    return (await this.calls.ask<WorkerList>({ ...options, method: 'GET', path, repeatable: true })).workers;
   }
 
   /** Deletes the queue or subscription with its messages. @throws ChasquiError `forbidden`. */

@@ -1,4 +1,5 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
+import { takesProcessHeader } from '../../../proto/http/paths.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { callSafely } from '../callbacks.ts';
 import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
@@ -70,6 +71,8 @@ const noNodes: ReadonlySet<Node> = new Set();
 
 /** Sends calls to the nodes round robin, with failover. It retries only where that cannot repeat an effect. */
 export class Transport {
+  /** Whether a node has said that its cluster takes the field `process` in a receive. */
+  takesProcess = false;
   readonly #nodes: NodeList;
   readonly #leaders = new Leaders();
   readonly #options: TransportOptions;
@@ -269,6 +272,7 @@ export class Transport {
       };
       const answer = await (call.leases && call.signal ? exchangePoll(node, request) : exchange(node.pool, request));
       node.pool.noteAnswer?.(answer);
+      this.takesProcess ||= answer.header(takesProcessHeader.name) === takesProcessHeader.value;
       return this.#classify(node, call, answer, performance.now() - begun);
     } catch (error) {
       return this.#lost(node, error, timeoutMs);

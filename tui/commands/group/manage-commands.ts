@@ -1,14 +1,14 @@
-import type { Consumer, ErrorCode, MessageStatus, PurgeResult } from '../../client/client.ts';
+import type { ErrorCode, MessageStatus, PurgeResult } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
 import { waitingIn } from '../../operations/group-view.ts';
 import { hasCode } from '../../operations/has-code.ts';
-import { ageText, countText } from '../../text/numbers.ts';
+import { countText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
 import { choice, flag, many } from '../option.ts';
 import type { Refused } from '../print/report-error.ts';
-import { table, text } from '../print/view.ts';
+import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import type { GroupKind } from './group-kind.ts';
 
@@ -67,27 +67,6 @@ const pauseCommand = (verb: 'pause' | 'resume', summary: string, done: string) =
 
 export const pause = pauseCommand('pause', 'Pause delivery from a', 'is paused');
 export const resume = pauseCommand('resume', 'Resume delivery from a paused', 'delivers messages');
-
-export const consumers = (kind: GroupKind) =>
-  defineCommand({
-    name: `${kind.noun} consumers`,
-    summary: `List the consumers of a ${kind.word}`,
-    arguments: { name: kind.argument },
-    options: {},
-    examples: [`chasqui ${kind.noun} consumers ${kind.example}`],
-    client: true,
-    view: () =>
-      table<Consumer>(`This ${kind.word} has no consumers.`, [
-        { title: 'CONSUMER', cell: ({ consumer }) => consumer },
-        { title: 'USER', cell: ({ user }) => user },
-        { title: 'WAITING', align: 'right', cell: ({ waiting }) => String(waiting) },
-        { title: 'LEASED', align: 'right', cell: ({ leased }) => String(leased) },
-        { title: 'LEASE LEFT', cell: ({ leaseUntil }) => ageText(leaseUntil, -1) },
-      ]),
-    async *run({ args, context }) {
-      yield* await kind.calls(await context.client()).consumers(args.name, context.call);
-    },
-  });
 
 /** Defines the `delete` command, which deletes messages of a queue or subscription by id. */
 export const deleteMessages = (kind: GroupKind) =>

@@ -2,18 +2,19 @@ import { limits } from '../../../proto/limits.ts';
 import { type Cause, type Reason, verdict } from '../../../proto/verdict.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { healthFromCounts } from '../../operations/lists-and-totals.ts';
-import { safeText } from '../../text/safe-text.ts';
 import { shellLine } from '../../text/shell-line.ts';
 import { defineCommand } from '../command.ts';
 import { flagName } from '../option-flags.ts';
 import { text } from '../print/view.ts';
+import { reasonText, withAdvice } from './cause-advice.ts';
 import type { GroupKind } from './group-kind.ts';
 
 export const why = (kind: GroupKind) =>
   defineCommand({
     name: `${kind.noun} why`,
     summary: `Say why a ${kind.word} is stuck, and which command helps`,
-    details: 'The worst cause comes first. The exit code is 0 even if the command finds a problem.',
+    details:
+      'The worst cause comes first. Failed messages are grouped by their error, and compared with the successes of the same time. The exit code is 0 even if the command finds a problem.',
     arguments: { name: kind.argument },
     options: {},
     examples: [
@@ -21,13 +22,10 @@ export const why = (kind: GroupKind) =>
       `chasqui ${kind.noun} why ${kind.example} --json | jq -r '.cause'`,
     ],
     client: true,
-    view: () =>
-      text(({ sentence, command }: Reason & { readonly command: string | undefined }) =>
-        command === undefined ? safeText(sentence) : `${safeText(sentence)}\n  ${command}`,
-      ),
+    view: () => text(reasonText),
     async *run({ args: { name }, context: { client, call, common } }) {
       const groups = kind.calls(await client());
-      const reasons = await groups.why(name, call).catch(async (error: unknown) => {
+      const reasons = await groups.why(name, { ...call, compare: true }).catch(async (error: unknown) => {
         if (!hasCode(error, 'route_not_found')) throw error;
         return verdict(healthFromCounts(await groups.info(name, call)));
       });
@@ -35,9 +33,11 @@ export const why = (kind: GroupKind) =>
       const where = (['context', 'url', 'ca'] as const).flatMap((key) =>
         common[key] ? [`--${key}`, common[key]] : [],
       );
+      const own = (verb: string, ...flags: string[]) => [kind.noun, verb, name, ...flags];
+      const lineOf = (words: readonly string[]) => shellLine(['chasqui', ...words, ...where]);
       for (const reason of reasons) {
-        const words = wayOut(reason, (verb, ...flags) => [kind.noun, verb, name, ...flags]);
-        yield { ...reason, command: words && shellLine(['chasqui', ...words, ...where]) };
+        const words = wayOut(reason, own);
+        yield withAdvice(reason, words && lineOf(words), (...parts) => lineOf(own(...parts)));
       }
     },
   });
@@ -61,7 +61,7 @@ function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]
     dead_not_moved: facts.reason === 'setter_has_no_right' ? own('update', '--dead-to', `${facts.target}`) : undefined,
     no_consumers: own('receive'),
     deadlock: own('browse', '--state', 'leased'),
-    held_too_long: ['message', 'status', String(facts.message)],
+    held_too_long: own('take-back', String(facts.message)),
     blocked_key: own('browse', '--state', 'blocking'),
     failing: facts.retrying ? own('retry') : own('consumers'),
     rate_limited: own('info'),

@@ -4,10 +4,12 @@ import type { ErrorCode } from '../../../../proto/error-catalogue.ts';
 import { EventsHeaders, EventsQuery } from '../../../../proto/http/events.ts';
 import { FinishedPage, FinishedQuery } from '../../../../proto/http/finished.ts';
 import * as schemas from '../../../../proto/http/messages.ts';
-import { pollHeader } from '../../../../proto/http/paths.ts';
-import { ConsumerList, PurgeRequest, PurgeResult, Verdict } from '../../../../proto/http/queues.ts';
+import { pollHeader, takesProcessHeader } from '../../../../proto/http/paths.ts';
+import { ConsumerList, PurgeRequest, PurgeResult, WorkerList } from '../../../../proto/http/queues.ts';
 import { exact, QueueName } from '../../../../proto/http/shared.ts';
+import { ComparedVerdict, WhyQuery } from '../../../../proto/http/why.ts';
 import { limits } from '../../../../proto/limits.ts';
+import type { GroupCalls } from '../../../router/group-types.ts';
 import { apiExamples } from '../api-examples.ts';
 import { MessageId, routesOf } from '../describe-route.ts';
 import { streamHeaders } from '../events/event-format.ts';
@@ -58,6 +60,7 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       handle: async (edge, { identity, params, headers, body }, reply) => {
         const pollId = (headers[pollHeader] ?? headers['x-request-id'])?.toString();
         const call: ReceiveCall = { identity, body, groups: tag, name: params.name, pollId };
+        announceProcess(edge.router[tag], reply);
         onUnsent(reply, () => call.onLeave?.());
         return (await receive(edge, call)).body;
       },
@@ -195,8 +198,9 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       summary: `Say why a ${noun} is stuck`,
       description:
         'Also answers while the partition has no leader. Errors and keys are shown only to callers who may read the messages.',
-      answers: { 200: { description: 'At least one finding, worst first', schema: Verdict } },
-      handle: ({ router }, { identity, params }) => router.overview.why(identity, noun, params.name),
+      querystring: WhyQuery,
+      answers: { 200: { description: 'At least one finding, worst first', schema: ComparedVerdict } },
+      handle: ({ router }, { identity, params, query }) => router.overview.why(identity, noun, params.name, query),
     }),
 
     route(`GET /v1/${tag}/:name/consumers`, `list${Noun}Consumers`, {
@@ -204,6 +208,16 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       answers: { 200: { description: 'Consumers that wait or hold leases', schema: ConsumerList } },
       handle: async ({ router }, { identity, params }) => ({
         consumers: (await router[tag].consumers(identity, params.name)).map(withInstants),
+      }),
+    }),
+
+    route(`GET /v1/${tag}/:name/workers`, `list${Noun}Workers`, {
+      summary: `List the workers of a ${noun}, also those that have left`,
+      description: 'Each process of a consumer is one worker. The counts begin again after a change of leader.',
+      answers: { 200: { description: 'The workers, by falling number of failures', schema: WorkerList } },
+      errors: ['upgrade_needed'],
+      handle: async ({ router }, { identity, params }) => ({
+        workers: (await router[tag].workers(identity, params.name)).map(withInstants),
       }),
     }),
 
@@ -222,6 +236,11 @@ function deliveryRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       handle: ({ router }, { identity, params }) => router[tag].pause(identity, params.name, false),
     }),
   ];
+}
+
+/** Tells a worker that it may name its process. A worker asks for the options of its group before its first receive. */
+export function announceProcess({ takesProcess }: GroupCalls, reply: FastifyReply): void {
+  if (takesProcess === true) reply.header(takesProcessHeader.name, takesProcessHeader.value);
 }
 
 /** Calls `callback` if the connection closes before the whole HTTP response was flushed. */

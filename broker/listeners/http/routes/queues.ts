@@ -2,6 +2,7 @@ import * as schemas from '../../../../proto/http/queues.ts';
 import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
+import { announceProcess } from './group.ts';
 
 const route = routesOf('queues');
 
@@ -32,7 +33,10 @@ export const queueRoutes = [
   route('GET /v1/queues/:name', 'getQueue', {
     summary: 'A queue: options, counts, rates',
     answers: { 200: { description: 'The queue', schema: schemas.Queue } },
-    handle: async ({ router }, { identity, params }) => withInstants(await router.getQueue(identity, params.name)),
+    handle: async ({ router }, { identity, params }, reply) => {
+      announceProcess(router.queues, reply);
+      return withInstants(await router.getQueue(identity, params.name));
+    },
   }),
 
   route('PATCH /v1/queues/:name', 'updateQueue', {

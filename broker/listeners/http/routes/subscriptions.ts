@@ -4,6 +4,7 @@ import type { SubscriptionView } from '../../../router/lists/view-types.ts';
 import { routesOf } from '../describe-route.ts';
 import { toInstant, withInstants } from '../instant.ts';
 import { toListJson, toListQuery } from '../list-query.ts';
+import { announceProcess } from './group.ts';
 
 const route = routesOf('subscriptions');
 const owner = 'the owner of the subscription or an admin';
@@ -42,7 +43,10 @@ export const subscriptionRoutes = [
   route('GET /v1/subscriptions/:name', 'getSubscription', {
     summary: 'A subscription: filter, options, counts, rates',
     answers: { 200: { description: 'The subscription', schema: schemas.Subscription } },
-    handle: async ({ router }, { identity, params }) => toJson(await router.subscriptions.get(identity, params.name)),
+    handle: async ({ router }, { identity, params }, reply) => {
+      announceProcess(router.subscriptions, reply);
+      return toJson(await router.subscriptions.get(identity, params.name));
+    },
   }),
 
   route('PATCH /v1/subscriptions/:name', 'updateSubscription', {

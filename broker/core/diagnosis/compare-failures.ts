@@ -1,0 +1,93 @@
+import { mergeErrors } from '../../../proto/error-pattern.ts';
+import { type FailureCause, listedCausesMax, type SharedValue } from '../../../proto/failure-causes.ts';
+import { failuresMin, type Steps } from './chance.ts';
+import { type CausePart, comparedCausesMax, type FailureSample } from './failure-sample.ts';
+import { causeText, noteText, sharedText } from './finding-text.ts';
+import { type ComparedMessage, type FailedState, hasTrait, periodOf, sharedTraits } from './shared-traits.ts';
+
+export type CausesByState = Readonly<Record<FailedState, readonly FailureCause[]>>;
+
+/** The comparison of one cause. Its dead letters and its retrying messages are compared together. */
+interface Comparison {
+  readonly period: readonly ComparedMessage[];
+  readonly terms: readonly string[];
+}
+
+/** Groups the failed messages of a queue or subscription by cause, and compares each cause with the successes. */
+export function* compareFailures(samples: readonly FailureSample[]): Steps<CausesByState> {
+  const causes = mergeCauses(samples.flatMap((sample) => sample.causes));
+  const messages = yield* inOrderOfSends(samples);
+  const ids = [...new Set(causes.map(({ id }) => id))].slice(0, comparedCausesMax);
+  const comparisons = new Map<string, Comparison>();
+  for (const id of ids) {
+    const period = periodOf(messages, id);
+    comparisons.set(id, { period, terms: yield* sharedTraits(period, id, ids.length) });
+  }
+  const hasAllSuccesses = samples.every(({ isComplete }) => isComplete);
+  const listOf = (state: FailedState) => {
+    const own = causes.filter((cause) => cause.state === state);
+    const context = { hasAllSuccesses, isOnlyCause: own.length === 1 };
+    return own.slice(0, listedCausesMax).map((cause) => describe(cause, comparisons.get(cause.id), context));
+  };
+  return { dead: listOf('dead'), retrying: listOf('retrying') };
+}
+
+/** Adds up the causes of all partitions. The commonest comes first. */
+function mergeCauses(parts: readonly CausePart[]): CausePart[] {
+  const merged = Array.from(Map.groupBy(parts, ({ state, id }) => `${state} ${id}`).values(), (same) => ({
+    ...same[0]!,
+    error: same.map(({ error }) => error).reduce(mergeErrors),
+    count: Math.round(same.reduce((sum, { count }) => sum + count, 0)),
+    isEstimate: same.some(({ isEstimate }) => isEstimate),
+  }));
+  return merged.sort((a, b) => b.count - a.count);
+}
+
+/** Merges the samples by time. The messages of one batch have one date, so their partitions take turns. */
+function* inOrderOfSends(samples: readonly FailureSample[]): Steps<ComparedMessage[]> {
+  const all: (ComparedMessage & { readonly sentAt: number; readonly turn: number })[] = [];
+  for (const { messages } of samples) {
+    let turn = 0;
+    for (const [index, message] of messages.entries()) {
+      if (index % 100 === 0) yield;
+      turn = message.sentAt === messages[index - 1]?.sentAt ? turn + 1 : 0;
+      all.push({ ...message, terms: new Set(message.terms.split('\n').filter(Boolean)), turn });
+    }
+  }
+  return samples.length === 1 ? all : all.sort((a, b) => a.sentAt - b.sentAt || a.turn - b.turn);
+}
+
+function describe(
+  cause: CausePart,
+  comparison: Comparison | undefined,
+  { hasAllSuccesses, isOnlyCause }: { readonly hasAllSuccesses: boolean; readonly isOnlyCause: boolean },
+): FailureCause {
+  const { id, state, error, count, isEstimate } = cause;
+  const { period = [], terms = [] } = comparison ?? {};
+  const failed = period.filter((message) => message.cause === id && message.state === state);
+  const acked = period.filter((message) => message.state === 'acked');
+  const failedCount = { of: failed.length, isAll: !isEstimate && failed.length === count };
+  const ackedCount = { of: acked.length, isAll: hasAllSuccesses };
+  const shared = terms.map((term): SharedValue => {
+    const having = (messages: readonly ComparedMessage[]) => messages.filter((one) => hasTrait(one, term)).length;
+    return {
+      search: isOnlyCause && !isEstimate ? term : `cause:${id} ${term}`,
+      failed: having(failed),
+      acked: having(acked),
+      sentence: sharedText(term, { ...failedCount, having: having(failed) }, { ...ackedCount, having: having(acked) }),
+    };
+  });
+  const needsNote = comparison !== undefined && terms.length === 0 && count >= failuresMin;
+  const note = needsNote && noteText(failedCount, ackedCount);
+  return {
+    id,
+    error,
+    count,
+    isEstimate,
+    sentence: causeText(cause),
+    compared: { failed: failed.length, acked: acked.length, isSample: !(failedCount.isAll && ackedCount.isAll) },
+    shared: shared.filter((value) => value.failed > 0),
+    workers: [],
+    ...(note && { note }),
+  };
+}

@@ -1,0 +1,30 @@
+import fc from 'fast-check';
+import type { Steps } from '../chance.ts';
+
+export type Random = () => number;
+
+/** Runs `test` with `runs` seeded sources of numbers in [0, 1). Returns the share of the runs in which it returned true. */
+export function shareOf(runs: number, test: (random: Random) => boolean): number {
+  const seeds = fc.sample(fc.noBias(fc.integer()), runs);
+  return seeds.filter((seed) => test(randomFrom(seed))).length / runs;
+}
+
+function randomFrom(seed: number): Random {
+  let state = seed;
+  return () => {
+    state = (state + 0x9e3779b9) | 0;
+    const mixed = Math.imul(state ^ (state >>> 16), 0x85ebca6b);
+    const again = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
+    return ((again ^ (again >>> 16)) >>> 0) / 2 ** 32;
+  };
+}
+
+export const between = (random: Random, low: number, high: number): number =>
+  low + Math.floor(random() * (high - low + 1));
+
+export function resultOf<Result>(steps: Steps<Result>): Result {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
+}

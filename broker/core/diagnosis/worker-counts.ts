@@ -1,0 +1,212 @@
+import { causeIdOf, firstLine, mergeErrors } from '../../../proto/error-pattern.ts';
+import { type WorkerIdentity, workerKey } from '../../../proto/worker-name.ts';
+import type { Lease } from '../dispatch/lease.ts';
+
+/** The attempts of one worker in one partition. */
+export interface WorkerTally extends WorkerIdentity {
+  /** The dates of the first and the last counted attempt, in ms. */
+  readonly since: number;
+  lastAt: number;
+  acks: number;
+  failures: number;
+  /** The acks since the last failure. */
+  acksInRow: number;
+  /** The sum of the times from delivery to end, over all attempts. */
+  runMs: number;
+  readonly causes: { readonly id: string; error: string; count: number }[];
+}
+
+/** The acks of one request, or the first failure of one delivery. The messages of a batch often share their fate. */
+export interface Trial<Worker> {
+  readonly worker: Worker;
+  /** The id of a failure's cause. Undefined for acks. */
+  readonly cause: string | undefined;
+  readonly messages: number;
+}
+
+/** A leader's counts for one group. The trials of a round were close together in time. */
+export interface WorkerReport {
+  readonly workers: readonly (WorkerTally & { readonly isConnected: boolean })[];
+  /** The latest rounds with both acks and failures. A trial has the index of its worker. */
+  readonly rounds: readonly (readonly Trial<number>[])[];
+}
+
+export const workerLimits = {
+  workersOfGroup: 500,
+  roundsOfGroup: 64,
+  /** The workers and rounds of all groups of a partition. The group that was used longest ago is forgotten first. */
+  recordsOfPartition: 4_000,
+  causesOfWorker: 8,
+  rememberedFailures: 32,
+};
+const roundLength = 8;
+
+interface CountedWorker extends WorkerTally {
+  /** The messages that failed last. A message that fails again is no new evidence. */
+  readonly failedOffsets: number[];
+  /** The date of the newest delivery that had a failure. */
+  failedDeliveryAt: number;
+}
+
+class GroupWorkers {
+  readonly workers = new Map<string, CountedWorker>();
+  readonly rounds: Trial<CountedWorker>[][] = [];
+  #round: Trial<CountedWorker>[] = [];
+  #last: CountedWorker | undefined;
+
+  get size(): number {
+    return this.workers.size + this.rounds.length;
+  }
+
+  addAcks(leases: readonly Lease[], now: number): void {
+    let messages = 0;
+    for (const [index, lease] of leases.entries()) {
+      const worker = this.#attemptOf(lease, now);
+      if (worker === undefined) continue;
+      worker.acks += 1;
+      worker.acksInRow += 1;
+      messages += 1;
+      if (index + 1 < leases.length && isSameWorker(worker, leases[index + 1]!)) continue;
+      this.#addTrial({ worker, cause: undefined, messages });
+      messages = 0;
+    }
+  }
+
+  addFailure(lease: Lease, id: string, error: string, now: number): void {
+    const worker = this.#attemptOf(lease, now);
+    if (worker === undefined) return;
+    worker.failures += 1;
+    worker.acksInRow = 0;
+    countCause(worker, id, error);
+    const { failedOffsets } = worker;
+    if (failedOffsets.includes(lease.offset)) return;
+    if (failedOffsets.push(lease.offset) > workerLimits.rememberedFailures) failedOffsets.shift();
+    if (lease.grantedAt === worker.failedDeliveryAt) return;
+    worker.failedDeliveryAt = lease.grantedAt!;
+    this.#addTrial({ worker, cause: id, messages: 1 });
+  }
+
+  /** Counts the time of an attempt. Returns undefined for a lease of an earlier leader, whose worker is not known. */
+  #attemptOf(lease: Lease, now: number): CountedWorker | undefined {
+    if (lease.grantedAt === undefined) return undefined;
+    if (this.#last === undefined || !isSameWorker(this.#last, lease))
+      this.#last = this.workers.get(workerKey(lease)) ?? this.#addWorker(lease, now);
+    this.#last.lastAt = now;
+    this.#last.runMs += Math.max(0, now - lease.grantedAt);
+    return this.#last;
+  }
+
+  #addWorker({ user, consumer, process }: Lease, now: number): CountedWorker {
+    if (this.workers.size >= workerLimits.workersOfGroup) {
+      const quietest = [...this.workers.values()].reduce((a, b) => (b.lastAt < a.lastAt ? b : a));
+      this.workers.delete(workerKey(quietest));
+    }
+    const worker: CountedWorker = {
+      user,
+      consumer,
+      process,
+      since: now,
+      lastAt: now,
+      acks: 0,
+      failures: 0,
+      acksInRow: 0,
+      runMs: 0,
+      causes: [],
+      failedOffsets: [],
+      failedDeliveryAt: -1,
+    };
+    this.workers.set(workerKey(worker), worker);
+    return worker;
+  }
+
+  #addTrial(trial: Trial<CountedWorker>): void {
+    if (this.#round.push(trial) < roundLength) return;
+    const round = this.#round;
+    this.#round = [];
+    const isMixed = round.some(({ cause }) => cause) && round.some(({ cause }) => !cause);
+    if (isMixed && this.rounds.push(round) > workerLimits.roundsOfGroup) this.rounds.shift();
+  }
+}
+
+const isSameWorker = (a: WorkerIdentity, b: WorkerIdentity): boolean =>
+  a.process === b.process && a.consumer === b.consumer && a.user === b.user;
+
+/** Counts a failure by its cause. A new cause replaces the rarest one if there are too many. */
+function countCause({ causes }: WorkerTally, id: string, error: string): void {
+  const known = causes.find((cause) => cause.id === id);
+  if (known === undefined) {
+    causes.sort((a, b) => b.count - a.count).splice(workerLimits.causesOfWorker - 1, 1, { id, error, count: 1 });
+    return;
+  }
+  known.count += 1;
+  if (known.error !== error) known.error = mergeErrors(known.error, error);
+}
+
+/** Counts the attempts of a partition's workers. The counts are in the leader's memory only, and delivery never uses them. */
+export class WorkerCounts {
+  /** The groups by id. The one that was used longest ago comes first. */
+  readonly #groups = new Map<number, GroupWorkers>();
+  #records = 0;
+  #lastGroup: GroupWorkers | undefined;
+  /** The cause of the last error. The failures of a batch mostly have one text. */
+  #lastCause = { text: '', id: '', error: '' };
+
+  addAcks(group: number, leases: readonly Lease[], now: number): void {
+    const own = this.#open(group);
+    own.addAcks(leases, now);
+    this.#close(own);
+  }
+
+  /** Counts a failed attempt. `text` is the worker's error, or else the broker's reason. */
+  addFailure(lease: Lease, text: string, now: number): void {
+    if (text !== this.#lastCause.text) this.#lastCause = { text, id: causeIdOf(text), error: firstLine(text) };
+    const own = this.#open(lease.group);
+    own.addFailure(lease, this.#lastCause.id, this.#lastCause.error, now);
+    this.#close(own);
+  }
+
+  remove(group: number): void {
+    this.#records -= this.#groups.get(group)?.size ?? 0;
+    this.#groups.delete(group);
+  }
+
+  /** Copies the counts of a group. `connected` are the workers that wait or hold leases. They may have no attempt yet. */
+  report(group: number, connected: Iterable<WorkerIdentity>, now: number): WorkerReport {
+    const { workers: counted = new Map<string, CountedWorker>(), rounds = [] } = this.#groups.get(group) ?? {};
+    const present = new Map<string, WorkerIdentity>();
+    let last: WorkerIdentity | undefined;
+    for (const worker of connected) {
+      if (last === undefined || !isSameWorker(last, worker)) present.set(workerKey(worker), worker);
+      last = worker;
+    }
+    const workers = Array.from(counted, ([key, { failedOffsets: _offsets, failedDeliveryAt: _at, ...tally }]) => ({
+      ...tally,
+      causes: tally.causes.map((cause) => ({ ...cause })),
+      isConnected: present.delete(key),
+    }));
+    const none = { since: now, lastAt: now, acks: 0, failures: 0, acksInRow: 0, runMs: 0, causes: [] };
+    for (const { user, consumer, process } of [...present.values()].slice(0, workerLimits.workersOfGroup))
+      workers.push({ ...none, user, consumer, process, isConnected: true });
+    const indexes = new Map(Array.from(counted.values(), (worker, index) => [worker, index]));
+    const withIndex = (trial: Trial<CountedWorker>) =>
+      indexes.has(trial.worker) ? [{ ...trial, worker: indexes.get(trial.worker)! }] : [];
+    return { workers, rounds: rounds.map((round) => round.flatMap(withIndex)) };
+  }
+
+  /** Gets a group's counts for a change. `#close` must follow. */
+  #open(group: number): GroupWorkers {
+    const own = this.#groups.get(group) ?? new GroupWorkers();
+    if (own !== this.#lastGroup) {
+      this.#groups.delete(group);
+      this.#groups.set(group, own);
+      this.#lastGroup = own;
+    }
+    this.#records -= own.size;
+    return own;
+  }
+
+  #close(own: GroupWorkers): void {
+    this.#records += own.size;
+    while (this.#records > workerLimits.recordsOfPartition) this.remove(this.#groups.keys().next().value!);
+  }
+}

@@ -1,0 +1,228 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
+import { refusalOf } from '../../test/rig/refusal-of.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
+import type { MessageToSend } from '../messages/message-types.ts';
+
+const ann = { user: 'ann', admin: false };
+const publisher: Actor = { ...ann, scope: { pattern: '*', rights: ['publish'] } };
+const { signal } = new AbortController();
+const nothing = { ack: [], nack: [], reject: [], extend: [], release: [] };
+const blank = { queue: 'q', key: '', contentType: 'application/json', headers: [], dueAt: 0, sequence: undefined };
+
+type Payment = { readonly n: number; readonly currency: string };
+const rejectYen = ({ n, currency }: Payment) => (currency === 'JPY' ? `amount ${n} is not valid` : undefined);
+
+function tools({ router, clock }: RuntimeRig, kind: 'queue' | 'subscription' = 'queue') {
+  const groups = kind === 'queue' ? router.queues : router.subscriptions;
+  const take = (max: number, process?: string) =>
+    groups.receive(ann, 'q', { max, waitMs: 0, leaseMs: 60_000, consumer: 'ann', process }, signal);
+  const why = (actor: Actor = ann) => router.overview.why(actor, kind, 'q', { compare: true });
+  return {
+    take,
+    why,
+    causes: async () => (await why()).flatMap(({ causes = [] }) => causes),
+    /** Sends payments. Every third is in yen. */
+    async send(length: number, to: (payment: Payment) => Partial<MessageToSend> = () => ({})) {
+      const payments = Array.from({ length }, (_, n) => ({ n, currency: n % 3 ? 'EUR' : 'JPY' }));
+      const messages = payments.map((one) => ({ ...blank, payload: Buffer.from(JSON.stringify(one)), ...to(one) }));
+      while (messages.length > 0) await router.send(ann, messages.splice(0, 500), {});
+    },
+    /** Handles all ready messages in batches. A message with an error becomes a dead letter, or waits for a retry. */
+    async work(errorOf: (payment: Payment) => string | undefined, delayMs?: number) {
+      for (let taken = await take(100); taken.length > 0; taken = await take(100)) {
+        const ends = taken.map(({ lease, payload }) => ({
+          lease,
+          error: errorOf(JSON.parse(`${Buffer.from(payload)}`)),
+        }));
+        const failed = ends.flatMap(({ lease, error }) => (error ? [{ lease, error, reason: error }] : []));
+        const ack = ends.flatMap(({ lease, error }) => (error ? [] : [lease]));
+        const nack = failed.map(({ lease, error }) => ({ lease, error, delayMs: delayMs ?? 0 }));
+        const reject = failed.map(({ lease, reason }) => ({ lease, reason }));
+        await groups.settle(ann, 'q', { ...nothing, ack, ...(delayMs === undefined ? { reject } : { nack }) });
+      }
+    },
+    /** Lets four processes take turns. The last one fails each job, which is ready again at once. */
+    async workWithSickWorker() {
+      for (let turn = 0; ; turn++) {
+        clock.tick(1);
+        const [{ lease = '' } = {}] = await take(1, `web-${turn % 4}:7`);
+        if (lease === '') return;
+        const end = turn % 4 === 3 ? { nack: [{ lease, error: 'EROFS', delayMs: 0 }] } : { ack: [lease] };
+        await groups.settle(ann, 'q', { ...nothing, ...end });
+      }
+    },
+    async found(search: string, state: 'dead' | 'retrying' = 'dead') {
+      return (await groups.browse(ann, 'q', { state, search, limit: 100, withErrors: true })).items.length;
+    },
+  };
+}
+
+test('each cause has its own count and finding, and its search selects its messages, also after a restart', async () => {
+  const node = { storage: new MemoryStorageAdapter(), clock: new TestClock() };
+  const check = async (rig: RuntimeRig) => {
+    const { causes, found } = tools(rig);
+    const [yen, timeout] = await causes();
+    assert.equal(
+      [yen!.sentence, timeout!.sentence],
+      ['86 dead letters: amount # is not valid.', '43 dead letters: timeout.'],
+    );
+    assert.is(yen!.shared[0]!.sentence, 'All 86 have currency JPY. None of 169 successes of the same time has.');
+    assert.equal([await found(yen!.shared[0]!.search), await found(`cause:${timeout!.id}`)], [86, 43]);
+    assert.equal([timeout!.shared, timeout!.note], [[], undefined]);
+  };
+  await withRuntime(async (rig) => {
+    const { send, work } = tools(rig);
+    await rig.router.createQueue(ann, 'q', {});
+    await send(300);
+    await work((payment) => (payment.n % 7 === 2 ? 'timeout' : rejectYen(payment)));
+    await check(rig);
+  }, node);
+  await withRuntime(check, node);
+});
+
+test('messages that wait for a retry are compared, and those that later succeeded are left out', () =>
+  withRuntime(async (rig) => {
+    const { send, work, causes, found } = tools(rig);
+    await rig.router.createQueue(ann, 'q', {});
+    await send(90);
+    await work(() => 'amount 1 is not valid', 60_000);
+    await rig.router.queues.retry(ann, 'q', {});
+    await work(rejectYen, 60_000);
+    const [{ count, shared }] = (await causes()) as [Awaited<ReturnType<typeof causes>>[number]];
+    assert.equal([count, shared[0]!.failed, await found(shared[0]!.search, 'retrying')], [30, 30, 30]);
+  }));
+
+test('one bad message that is retried 100 times is one failure, and no finding', () =>
+  withRuntime(async (rig) => {
+    const { send, work, causes } = tools(rig);
+    await rig.router.createQueue(ann, 'q', { maxAttempts: 100 });
+    await send(60);
+    await work(({ n }) => (n === 30 ? 'bad' : undefined), 0);
+    assert.equal(
+      (await causes()).map(({ count, shared, workers }) => [count, shared, workers]),
+      [[1, [], []]],
+    );
+  }));
+
+test('many dead letters are sampled, and the answer says so', () =>
+  withRuntime(async (rig) => {
+    const { send, work, causes } = tools(rig);
+    await rig.router.createQueue(ann, 'q', {});
+    await send(9_000);
+    await work(rejectYen);
+    const [cause] = await causes();
+    assert.is(cause!.sentence, 'About 3,000 dead letters: amount # is not valid.');
+    assert.match(
+      cause!.shared[0]!.sentence,
+      /^(\d+) of \1 sampled have currency JPY\. None of [\d,]+ sampled successes/,
+    );
+    assert.ok(cause!.compared.isSample && cause!.compared.failed + cause!.compared.acked <= 2_800);
+  }));
+
+test('a trimmed history leaves nothing to compare with', () =>
+  withRuntime(
+    async (rig) => {
+      const { send, work, causes } = tools(rig);
+      await rig.router.createQueue(ann, 'q', {});
+      await send(90);
+      await work(rejectYen);
+      const cause = await waitUntil('the history is trimmed', async () => {
+        rig.clock.tick(60_000);
+        return (await causes()).find(({ compared }) => compared.acked === 0);
+      });
+      assert.equal([cause.count, cause.shared], [30, []]);
+      assert.match(cause.note!, 'nothing to compare with');
+    },
+    { maintenance: { checkpointEntries: 10, checkpointMs: 0, history: { bytes: 1, ms: 1 } } },
+  ));
+
+test("a subscription's failures are compared with its own successes in all partitions", () =>
+  withRuntime(async (rig) => {
+    const { send, work, causes, found } = tools(rig, 'subscription');
+    await rig.router.topics.create(ann, 'shop', { partitions: 3 });
+    await rig.router.subscriptions.put(ann, 'q', { filter: 'shop/paid/#' }, {});
+    const to = (path: string, key: string) => ({ queue: '', key, topic: { name: 'shop', path } });
+    for (let batch = 0; batch < 20; batch++) {
+      rig.clock.tick(10);
+      await send(3, ({ n, currency }) => to(`paid/${currency}`, 'abc'[n]!));
+      await send(3, ({ n }) => to('viewed', 'abc'[n]!));
+    }
+    await work(rejectYen);
+    const [{ search = '', failed = 0, acked = 1 } = {}] = (await causes())[0]!.shared;
+    assert.equal([search, failed, acked, await found(search)], ['address:shop/paid/JPY', 20, 0, 20]);
+    const { compared } = (await causes())[0]!;
+    assert.ok(compared.acked >= 38 && compared.acked <= 40, `${compared.acked}`);
+  }));
+
+test('a sick worker is a cause even if the others have finished its messages', () =>
+  withRuntime(async (rig) => {
+    const { send, workWithSickWorker, why } = tools(rig);
+    await rig.router.createQueue(ann, 'q', {});
+    await send(60);
+    await workWithSickWorker();
+    const reasons = await why();
+    assert.equal(
+      reasons.map(({ sentence }) => sentence),
+      ['Failing: EROFS.'],
+    );
+    const { sentence } = reasons[0]!.causes![0]!.workers[0]!;
+    assert.match(sentence, 'All 19 failures were on web-3:7. The other 3 workers had none in 60 jobs.');
+    rig.clock.tick(5_000);
+    assert.equal(
+      (await why()).map(({ cause }) => cause),
+      ['keeping_up'],
+    );
+    assert.equal(await rig.router.queues.consumers(ann, 'q'), []);
+    const [{ name = '', failures = 0, hasLeft = false } = {}] = await rig.router.queues.workers(ann, 'q');
+    assert.equal([name, failures, hasLeft], ['web-3:7', 19, true]);
+  }));
+
+test('only readers learn values, errors, processes and their counts', () =>
+  withRuntime(async (rig) => {
+    const { send, work, workWithSickWorker, take, why } = tools(rig);
+    const { queues } = rig.router;
+    await rig.router.createQueue(ann, 'q', { leaseMs: 1_000 });
+    await send(90);
+    await work(rejectYen);
+    await send(60);
+    await workWithSickWorker();
+    await send(1);
+    await take(1, 'web-9:1');
+    rig.clock.tick(3_000);
+    const seenBy = async (actor: Actor) => JSON.stringify([await why(actor), await queues.consumers(actor, 'q')]);
+    for (const secret of ['JPY', 'amount', 'EROFS', 'web-3:7', 'web-9:1 has held', '"processes"', '"failures"']) {
+      assert.match(await seenBy(ann), secret);
+      assert.not.match(await seenBy(publisher), secret);
+    }
+    assert.not.match(await seenBy(publisher), 'web-');
+    assert.is(await refusalOf(queues.workers(publisher, 'q')), 'forbidden');
+  }));
+
+test('below feature level 7, nothing is compared and no process is passed on', () =>
+  withRuntime(
+    async (rig) => {
+      const { send, work, take, why } = tools(rig);
+      await rig.router.createQueue(ann, 'q', { leaseMs: 1_000 });
+      await send(90);
+      await work(rejectYen);
+      await send(1);
+      await take(1, 'web-9:1');
+      rig.clock.tick(3_000);
+      assert.equal(
+        (await why()).map(({ cause, causes }) => [cause, causes]),
+        [
+          ['dead_letters', undefined],
+          ['held_too_long', undefined],
+        ],
+      );
+      assert.not.match(JSON.stringify(await why()), 'web-9');
+      assert.is(await refusalOf(rig.router.queues.workers(ann, 'q')), 'upgrade_needed');
+    },
+    { maxFeatureLevel: 6 },
+  ));
+
+test.run();

@@ -1,0 +1,78 @@
+import { comparisonFeatureLevel } from '../../../proto/feature-level.ts';
+import type { Reason } from '../../../proto/verdict.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
+import type { Actor } from '../../core/catalog/may.ts';
+import { isAllowed } from '../../core/catalog/resource-access.ts';
+import type { Steps } from '../../core/diagnosis/chance.ts';
+import { compareFailures } from '../../core/diagnosis/compare-failures.ts';
+import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';
+import { mergeWorkers } from '../../core/diagnosis/merge-workers.ts';
+import { sickWorkers } from '../../core/diagnosis/sick-workers.ts';
+import { withCauses } from '../../core/diagnosis/with-causes.ts';
+import { Pace } from '../../runtime/queries/paced-reader.ts';
+import type { PartitionQuery } from '../../runtime/queries/partition-query.ts';
+import type { Directory } from '../directory.ts';
+import type { LeaderSurvey } from '../lists/leader-survey.ts';
+import type { PartitionPort } from '../partition-ports.ts';
+
+/** Whether every leader has the data of a comparison, and the actor may see values, errors and worker names. */
+export const mayCompare = (catalog: Directory['catalog'], actor: Actor, record: GroupRecord): boolean =>
+  catalog.featureLevel >= comparisonFeatureLevel && isAllowed(catalog, actor, 'browse', record);
+
+/**
+ * Adds the causes and their comparisons to the reasons `failing` and `dead_letters`. The reasons stay as they are if a
+ * partition does not answer, because the counts would be too low.
+ */
+export async function explainFailures(
+  survey: LeaderSurvey,
+  record: GroupRecord,
+  reasons: readonly Reason[],
+): Promise<readonly Reason[]> {
+  const { ports, runtime } = survey.directory;
+  const query = { type: 'workers', group: record.id } as const;
+  const reports = await Promise.all(ports.ofRecord(record).map((port) => askIfDefined(survey, port, query)));
+  const workers = mergeWorkers(reports.filter((report) => report !== undefined));
+  const sick = await inTurns(sickWorkers(workers, runtime.now));
+  const hasFailures = sick.length > 0 || reasons.some(({ cause }) => cause === 'failing' || cause === 'dead_letters');
+  const samples = hasFailures ? await gatherSamples(survey, record) : [];
+  if (survey.missing.size > 0) return reasons;
+  return withCauses(reasons, await inTurns(compareFailures(samples)), sick);
+}
+
+/** Asks a partition, which may not know a new group yet. */
+function askIfDefined<Q extends PartitionQuery>(survey: LeaderSurvey, port: PartitionPort, query: Q) {
+  return survey.ask(port, query).catch((error: unknown) => {
+    if (error instanceof BrokerError && error.code === 'queue_not_found') return undefined;
+    throw error;
+  });
+}
+
+/** Samples each partition in proportion to its failures. The other partitions add their successes of that time. */
+async function gatherSamples(survey: LeaderSurvey, record: GroupRecord): Promise<FailureSample[]> {
+  const counted = await Promise.all(
+    survey.directory.ports.ofRecord(record).map(async (port) => {
+      const [part] = (await survey.ask(port, { type: 'groups', ids: [record.id] })) ?? [];
+      return part ? [{ port, failed: part.counts.dead + (part.retrying ?? 0) }] : [];
+    }),
+  );
+  const { failing = [], quiet = [] } = Object.groupBy(counted.flat(), ({ failed }) => (failed ? 'failing' : 'quiet'));
+  const total = failing.reduce((sum, { failed }) => sum + failed, 0);
+  const query = { type: 'failureSample', group: record.id } as const;
+  const asked = failing.map(({ port, failed }) => askIfDefined(survey, port, { ...query, share: failed / total }));
+  const samples = (await Promise.all(asked)).filter((sample) => sample !== undefined);
+  const times = samples.flatMap(({ messages }) => messages.map(({ sentAt }) => sentAt));
+  if (times.length === 0) return samples;
+  const period = { from: Math.min(...times), to: Math.max(...times) };
+  const others = quiet.map(({ port }) => askIfDefined(survey, port, { ...query, share: 0.5 / quiet.length, period }));
+  return [...samples, ...(await Promise.all(others)).filter((sample) => sample !== undefined)];
+}
+
+async function inTurns<Result>(steps: Steps<Result>): Promise<Result> {
+  const pace = new Pace();
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+    await pace.giveWay();
+  }
+}

@@ -1,0 +1,40 @@
+import { workerName } from '../../../proto/worker-name.ts';
+import { hasLeft, mergeWorkers, sumOf, type Worker } from '../../core/diagnosis/merge-workers.ts';
+import type { Target } from '../directory.ts';
+import type { AttemptCounts, ConsumerView, WorkerView } from '../lists/view-types.ts';
+
+/** Reads the counts of a group's workers from the leaders of its partitions. */
+export async function gatherWorkers(target: Target): Promise<readonly Worker[]> {
+  const reports = await target.askAll((port) => port.query({ type: 'workers', group: target.record.id }));
+  return mergeWorkers(reports).workers;
+}
+
+/** Describes each worker. The one with the most failures comes first. */
+export function workerViews(workers: readonly Worker[], now: number): WorkerView[] {
+  const views = workers.map((worker) => {
+    const { consumer, user, process, lastAt } = worker;
+    const identity = { name: workerName(worker), consumer, user, process };
+    return { ...identity, ...attemptCounts([worker]), lastAt, hasLeft: hasLeft(worker, now) };
+  });
+  return views.sort((a, b) => b.failures - a.failures || a.name.localeCompare(b.name));
+}
+
+/** Adds to each consumer the counts of all workers that have its name. */
+export function withAttempts(consumers: readonly ConsumerView[], workers: readonly Worker[]): ConsumerView[] {
+  const keyOf = ({ user, consumer }: Pick<Worker, 'user' | 'consumer'>) => `${user}/${consumer}`;
+  const byName = Map.groupBy(workers, keyOf);
+  return consumers.map((view) => {
+    const own = byName.get(keyOf(view));
+    if (own === undefined) return view;
+    const processes = own.flatMap(({ process, isConnected }) => (isConnected && process) || []);
+    return { ...view, ...attemptCounts(own), processes };
+  });
+}
+
+function attemptCounts(workers: readonly Worker[]): AttemptCounts {
+  const acks = sumOf(workers, (worker) => worker.acks);
+  const failures = sumOf(workers, (worker) => worker.failures);
+  const meanRunMs =
+    acks + failures > 0 ? Math.round(sumOf(workers, ({ runMs }) => runMs) / (acks + failures)) : undefined;
+  return { acks, failures, meanRunMs, since: Math.min(...workers.map(({ since }) => since)) };
+}

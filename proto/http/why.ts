@@ -1,0 +1,50 @@
+import { type Static, Type } from 'typebox';
+import { Verdict } from './queues.ts';
+import { Counter, exact, Instant, optionalBoolean, optionalString } from './shared.ts';
+
+/** `GET /v1/queues/{name}/why` */
+export const WhyQuery = exact({
+  compare: optionalBoolean({
+    description: 'true: add `causes` to the reasons `failing` and `dead_letters`. The node reads a sample of messages',
+  }),
+});
+export type WhyQuery = Static<typeof WhyQuery>;
+
+const SharedValue = exact({
+  search: Type.String({ description: 'The search that selects the failed messages with this value' }),
+  failed: { ...Counter, description: 'The compared failed messages that have it' },
+  acked: { ...Counter, description: 'The compared successes that have it' },
+  sentence: Type.String(),
+});
+
+const SickWorker = exact({
+  name: Type.String({ description: 'The name that the program chose, or host:pid, or a host' }),
+  processes: Counter,
+  failures: { ...Counter, description: 'The failed attempts with this cause' },
+  attempts: Counter,
+  others: exact({ workers: Counter, failures: Counter, attempts: Counter }),
+  since: { ...Instant, description: 'When the counts began' },
+  isFailing: Type.Boolean({ description: 'false: the worker has left or recovered' }),
+  sentence: Type.String(),
+});
+
+const FailureCause = exact({
+  id: Type.String({ description: 'The search `cause:ID` selects the messages' }),
+  error: Type.String({ description: 'The first line of the errors, with # where they differ' }),
+  count: { ...Counter, description: 'The dead letters, or the messages that wait for a retry' },
+  isEstimate: Type.Boolean({ description: 'true: `count` is estimated from a sample' }),
+  sentence: Type.String(),
+  compared: exact({ failed: Counter, acked: Counter, isSample: Type.Boolean() }),
+  shared: Type.Array(SharedValue, { description: 'Empty if chance would explain every pattern' }),
+  workers: Type.Array(SickWorker, { description: 'The workers that failed far more often than the others' }),
+  note: optionalString({ description: 'A remark on a comparison without a result' }),
+});
+
+const causes = Type.Array(FailureCause, {
+  description: 'The commonest causes. Absent without the right to read the messages, and below feature level 7',
+});
+
+export const ComparedVerdict = {
+  ...Verdict,
+  items: exact({ ...Verdict.items.properties, causes: Type.Optional(causes) }),
+};

@@ -1,0 +1,19 @@
+/** The fields that tell one worker from another. */
+export interface WorkerIdentity {
+  readonly user: string;
+  readonly consumer: string;
+  /** `host:pid`, if the worker reported it. */
+  readonly process?: string | undefined;
+}
+
+export const workerKey = ({ user, consumer, process = '' }: WorkerIdentity): string =>
+  `${user}/${consumer.length}/${consumer}${process}`;
+
+/** Whether the program chose a name. The default name of a consumer is that of its user. */
+export const isNamed = ({ user, consumer }: WorkerIdentity): boolean => consumer !== user;
+
+/** The name that the program chose, or else `host:pid`, or else the user's name. */
+export const workerName = (worker: WorkerIdentity): string =>
+  isNamed(worker) ? worker.consumer : (worker.process ?? worker.consumer);
+
+export const hostOf = ({ process }: WorkerIdentity): string | undefined => process?.replace(/:\d+$/, '');

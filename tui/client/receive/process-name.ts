@@ -1,0 +1,23 @@
+import { limits } from '../../../proto/limits.ts';
+
+let name: string | undefined;
+
+/** `host:pid` of this process. Empty in a browser, and in a runtime that does not tell its host. */
+export function processName(): string {
+  name ??= readName();
+  return name;
+}
+
+function readName(): string {
+  try {
+    const pid = `:${process.pid}`;
+    return (
+      process
+        .getBuiltinModule('node:os')
+        .hostname()
+        .slice(0, limits.consumerLengthMax - pid.length) + pid
+    );
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,133 @@
+import { execFileSync } from 'node:child_process';
+import { hostname } from 'node:os';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
+import { type Chasqui, connect } from '../../client/client.ts';
+import { withCommands } from '../test/with-commands.ts';
+
+const onTerminal = { terminal: { stdout: true } };
+const ownProcess = `${hostname()}:${process.pid}`;
+
+/** Splits a suggested command as a shell does, and drops `chasqui`. */
+const wordsOf = (command: string): string[] =>
+  execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' })
+    .trimEnd()
+    .split('\n')
+    .slice(1);
+
+/** Sends 90 payments to `q`. Two workers take turns, and reject the payments for which `errorOf` returns a text. */
+async function pay(chasqui: Chasqui, badCurrency: string, errorOf: (n: number, consumer: string) => string | false) {
+  const queue = chasqui.queue('q');
+  await Promise.all(
+    Array.from({ length: 90 }, (_, n) => queue.send({ payload: { n, currency: n % 3 ? 'EUR' : badCurrency } })),
+  );
+  for (let n = 0; n < 90; n++) {
+    const consumer = n % 2 ? 'web-1' : 'web-2';
+    const [message] = await queue.receiveBatch({ consumer });
+    const error = errorOf(n, consumer);
+    await (error ? message!.reject(error) : message!.ack());
+  }
+}
+
+test('why shows each cause with its own advice, and a redrive at once only without a finding', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    await using chasqui = await connect({ context: 'ana' });
+    await pay(chasqui, 'JPY', (n) => (n % 3 === 0 && 'amount is not valid') || (n === 1 && 'timeout'));
+    const { out } = await run('queue why q', onTerminal);
+    assert.equal(out.replace(/cause:\w{8}/g, 'cause:ID').split('\n'), [
+      '30 dead letters: amount is not valid.',
+      '  All 30 have currency JPY. None of 57 successes of the same time has.',
+      "  chasqui queue browse q --state dead --search 'cause:ID json.currency:JPY'",
+      '  Make the workers accept such messages, then: chasqui queue redrive q --search cause:ID',
+      '1 dead letter: timeout.',
+      '  chasqui queue redrive q --search cause:ID',
+      '',
+    ]);
+    const [{ cause, facts, command, causes }] = (await run('queue why q')).rows;
+    assert.equal([cause, facts.dead, command], ['dead_letters', 31, causes[0].command]);
+    assert.is((await run(wordsOf(causes[1].command))).rows[0].redriven, 1);
+  }));
+
+test('a hostile value is escaped on the terminal, and its suggested command still selects its messages', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    await using chasqui = await connect({ context: 'ana' });
+    await pay(chasqui, '\u001b[2J\u202e\'"$(echo x)\n*', (n) => n % 3 === 0 && 'bad \u001b[2J');
+    const { out } = await run('queue why q', onTerminal);
+    assert.not(out.includes('\u001b') || out.includes('\u202e'));
+    assert.is((await run(wordsOf(out.split('\n')[2]!))).rows.length, 30);
+  }));
+
+test('why names a sick worker, and the list of workers shows its failures', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q');
+    await using chasqui = await connect({ context: 'ana' });
+    await chasqui.queue('q').info();
+    await pay(chasqui, 'JPY', (_n, consumer) => consumer === 'web-2' && 'EROFS');
+    const { out } = await run('queue why q', onTerminal);
+    assert.match(
+      out,
+      '45 dead letters: EROFS.\n  All 45 failures were on web-2. The other worker had none in 45 jobs.',
+    );
+    await chasqui.queue('q').send({ payload: 1 });
+    await chasqui.queue('q').receiveBatch({ consumer: 'web-2' });
+    const advice = 'consumers q --workers\n  Stop or repair web-2, then: chasqui queue redrive q\n';
+    assert.match((await run('queue why q', onTerminal)).out, advice);
+    const { rows } = await run('queue consumers q --workers');
+    assert.equal(
+      rows.map(({ name, acks, failures }) => [name, acks, failures]),
+      [
+        ['web-2', 0, 45],
+        ['web-1', 45, 0],
+      ],
+    );
+    const table = (await run('queue consumers q', onTerminal)).out;
+    assert.match(table, /ACKS +FAILURES +RUN TIME.*\nweb-2 +ana +0 +1 +\S+ +0 +45 /);
+    assert.equal((await run('queue consumers q')).rows[0].processes, [ownProcess]);
+  }));
+
+test('a hung worker is named by its process, and the advice takes its message back', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q --lease 1s');
+    const [{ id }] = (await run('queue send q 1')).rows;
+    await using chasqui = await connect({ context: 'ana' });
+    const finish = Promise.withResolvers<void>();
+    const stop = new AbortController();
+    const worker = chasqui
+      .queue('q')
+      .work(() => finish.promise, { signal: stop.signal, leaseMs: 60_000, onError: () => {} });
+    try {
+      const held = await waitUntil('the message is held too long', async () =>
+        (await run('queue why q')).rows.find(({ cause }) => cause === 'held_too_long'),
+      );
+      assert.equal(held.facts, { consumer: 'ana', message: id, worker: ownProcess });
+      assert.match(held.sentence, `${ownProcess} has held ${id}`);
+      assert.is((await run(wordsOf(held.command))).rows[0].state, 'ready');
+    } finally {
+      stop.abort();
+      finish.resolve();
+      await worker;
+    }
+  }));
+
+test('a node asks workers for their process only at feature level 7', async () => {
+  for (const maxFeatureLevel of [6, 7]) {
+    await withCommands(
+      async ({ url, run }) => {
+        await run('queue create q');
+        const answer = await fetch(`${url}/v1/queues/q`, {
+          headers: { authorization: `Bearer ${await tokenOf(run)}` },
+        });
+        assert.is(answer.headers.get('chasqui-takes'), maxFeatureLevel === 7 ? 'process' : null);
+      },
+      { maxFeatureLevel },
+    );
+  }
+});
+
+const tokenOf = async (run: (line: string) => Promise<{ out: string }>): Promise<string> =>
+  (await run('token create t --for q --consume --raw')).out.trim();
+
+test.run();

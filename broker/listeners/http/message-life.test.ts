@@ -198,7 +198,8 @@ test('a waiting consumer is listed and gets a later message', () =>
   withQueue(async (alice, { as }) => {
     const bob = await as('bob');
     const waiting = receive(bob, { waitMs: 10_000, consumer: 'worker-7' });
-    assert.equal(await waiters(alice), [{ consumer: 'worker-7', user: 'bob', waiting: 1, leased: 0 }]);
+    const attempts = { acks: 0, failures: 0, since: '1970-01-01T00:16:40.000Z', processes: [] };
+    assert.equal(await waiters(alice), [{ consumer: 'worker-7', user: 'bob', waiting: 1, leased: 0, ...attempts }]);
     await send(alice, { payload: 'now' });
     assert.equal(
       (await waiting).map(({ payload }) => payload),

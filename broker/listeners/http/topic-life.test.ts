@@ -119,7 +119,8 @@ test('a consumer of many partitions waits in all of them, and keeps no more than
       const { body } = await alice('GET', '/v1/subscriptions/any/consumers');
       return body.consumers.length > 0 && body;
     });
-    assert.equal(consumers, [{ consumer: 'alice', user: 'alice', waiting: 1, leased: 0 }]);
+    const attempts = { acks: 0, failures: 0, since: '1970-01-01T00:16:40.000Z', processes: [] };
+    assert.equal(consumers, [{ consumer: 'alice', user: 'alice', waiting: 1, leased: 0, ...attempts }]);
     await publish(alice, { payload: 1 }, { payload: 2 });
     const [got] = await waiting;
     assert.is(got?.payload, 1);

@@ -60,10 +60,12 @@ test('a receive call gets its defaults and returns the deliveries', () => {
         leaseUntil: '1970-01-01T00:00:30.000Z',
       },
     ]);
-    await call('POST', path, { json: { max: 5, waitMs: 60_000, leaseMs: 1000, consumer: 'worker-1' } });
+    await call('POST', path, {
+      json: { max: 5, waitMs: 60_000, leaseMs: 1000, consumer: 'worker-1', process: 'web:7' },
+    });
     assert.equal(asked, [
-      ['orders', { max: 1, waitMs: 0, leaseMs: undefined, consumer: 'alice', outlivesNode: true }],
-      ['orders', { max: 5, waitMs: 60_000, leaseMs: 1000, consumer: 'worker-1', outlivesNode: true }],
+      ['orders', { max: 1, waitMs: 0, leaseMs: undefined, consumer: 'alice', process: undefined, outlivesNode: true }],
+      ['orders', { max: 5, waitMs: 60_000, leaseMs: 1000, consumer: 'worker-1', process: 'web:7', outlivesNode: true }],
     ]);
   });
 });

@@ -10,13 +10,9 @@ export function processName(): string {
 
 function readName(): string {
   try {
-    const pid = `:${process.pid}`;
-    return (
-      process
-        .getBuiltinModule('node:os')
-        .hostname()
-        .slice(0, limits.consumerLengthMax - pid.length) + pid
-    );
+    const host = globalThis.process.getBuiltinModule('node:os').hostname();
+    const pid = `:${globalThis.process.pid}`;
+    return host.slice(0, limits.consumerLengthMax - pid.length) + pid;
   } catch {
     return '';
   }

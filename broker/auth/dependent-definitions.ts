@@ -1,6 +1,7 @@
 import type { Affected } from '../../proto/http/users.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord } from '../core/catalog/catalog-record.ts';
+import { ordersOf, type StandingOrder } from '../core/catalog/standing-orders.ts';
 import { webhookStop } from '../core/catalog/webhook-rights.ts';
 import { destinationOf } from '../core/schedule/schedule-rights.ts';
 
@@ -17,11 +18,12 @@ export function affectedOf(catalog: CatalogFold, records: readonly DefinitionRec
   });
 }
 
-/** The definitions that depend on a user: as their owner, through a webhook's URL, or through a schedule's token. */
+/** The definitions with a standing order that runs on this user's rights. */
+export const setUpBy = (catalog: CatalogFold, user: string): DefinitionRecord[] =>
+  [...catalog.definitions()].filter((record) => ordersOf(catalog, record).some(({ setBy }) => setBy === user));
+
+/** The definitions that depend on a user: as their owner, or through a webhook or schedule that the user set up. */
 export function dependingOn(catalog: CatalogFold, user: string): DefinitionRecord[] {
-  return [...catalog.definitions()].filter((record) => {
-    if (record.owner === user) return true;
-    if (record.kind === 'schedule') return catalog.sessions.get(record.token ?? '')?.user === user;
-    return record.kind !== 'topic' && record.options.webhook?.setBy === user;
-  });
+  const isOwn = ({ use, setBy }: StandingOrder) => use !== 'dead_to' && setBy === user;
+  return [...catalog.definitions()].filter((record) => record.owner === user || ordersOf(catalog, record).some(isOwn));
 }

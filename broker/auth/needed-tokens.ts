@@ -1,5 +1,6 @@
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord, SessionRecord } from '../core/catalog/catalog-record.ts';
+import { ordersOf } from '../core/catalog/standing-orders.ts';
 import type { ExpiringToken } from '../runtime/time/expiry-watch.ts';
 
 const dayMs = 24 * 3_600_000;
@@ -41,16 +42,15 @@ export class NeededTokens {
   }
 }
 
+const orderNames = { schedule: '', webhook: 'the webhook of ', dead_to: '--dead-to of ' };
+
 type AddToken = (id: string, use: string, dependent: string) => void;
 
 /** Calls `add` for each token with whose rights a definition works. */
-function addTokensOf({ sessions }: CatalogFold, record: DefinitionRecord, add: AddToken): void {
-  const { kind, name } = record;
-  if (kind === 'schedule' && record.token && !record.paused) add(record.token, 'schedule', `the schedule ${name}`);
-  if (kind === 'schedule' || kind === 'topic') return;
-  const { webhook, deadTo, deadRoute } = record.options;
-  if (webhook?.token) add(webhook.token, 'webhook', `the webhook of the ${kind} ${name}`);
-  // A RedrivePolicy needs its token only to exist.
-  if (deadRoute?.isSqsPolicy && sessions.get(deadRoute.token ?? '')) return;
-  if (deadTo && deadRoute?.token) add(deadRoute.token, 'dead_to', `--dead-to of the ${kind} ${name}`);
+function addTokensOf(catalog: CatalogFold, record: DefinitionRecord, add: AddToken): void {
+  if (record.kind === 'schedule' && record.paused) return;
+  for (const { use, token, survivesExpiry } of ordersOf(catalog, record)) {
+    if (token === undefined || (survivesExpiry && catalog.sessions.get(token))) continue;
+    add(token, use, `${orderNames[use]}the ${record.kind} ${record.name}`);
+  }
 }

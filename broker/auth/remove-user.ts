@@ -7,7 +7,7 @@ import { clientsOf } from '../core/catalog/removed-user.ts';
 import { pause } from '../runtime/time/clock.ts';
 import { agreeMs } from '../runtime/time/compare-clocks.ts';
 import type { AuthEnvironment } from './auth-environment.ts';
-import { affectedOf, dependingOn } from './dependent-definitions.ts';
+import { affectedOf, dependingOn, setUpBy } from './dependent-definitions.ts';
 
 /** Ends an MQTT session and publishes its will. */
 export type EndClient = (user: string, client: string) => Promise<void>;
@@ -81,14 +81,6 @@ export async function freeName(env: AuthEnvironment, user: UserRecord): Promise<
 /** The definitions that a user owns. An automatic topic counts for its first user. */
 export function ownedBy(catalog: CatalogFold, user: string): DefinitionRecord[] {
   return [...catalog.definitions()].filter((one) => ('firstUser' in one ? one.firstUser : one.owner) === user);
-}
-
-/** The queues and subscriptions whose webhook or dead-letter target runs on this user's rights. */
-function setUpBy(catalog: CatalogFold, user: string): DefinitionRecord[] {
-  const groups = [...catalog.queues.values(), ...catalog.subscriptions.values()];
-  return groups.filter(
-    ({ options }) => options.webhook?.setBy === user || (options.deadTo && options.deadRoute?.setBy === user),
-  );
 }
 
 function mustOwnNothing({ catalog }: AuthEnvironment, name: string): void {

@@ -1,5 +1,5 @@
 import type { GroupKind, GroupRecord } from '../core/catalog/catalog-record.ts';
-import { isDeadToStopped, sqsIgnoresMaxAttempts } from '../core/catalog/dead-to-rights.ts';
+import { isDeadToOutdated, isDeadToStopped, sqsIgnoresMaxAttempts } from '../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { isShownTo } from '../core/catalog/resource-access.ts';
 import type { Directory } from './directory.ts';
@@ -12,6 +12,8 @@ import { groupView } from './lists/views.ts';
 export interface QueueDefinition extends Pick<QueueView, 'name' | 'id' | 'createdAt' | 'options'> {
   /** The option `deadTo` is set, but a right or its target is missing. */
   readonly isDeadToStopped?: boolean;
+  /** The caller should set `deadTo` again, to take it over. */
+  readonly deadToOutdated?: boolean;
   /** The option `maxAttempts` does not apply to SQS deliveries. */
   readonly ignoresMaxAttempts?: boolean;
 }
@@ -31,7 +33,8 @@ export class QueueDefinitions {
     if (fresh) await directory.catchUp();
     const record = await directory.retryIfOutdated(() => directory.find(actor, 'see', kind, name));
     const ignoresMaxAttempts = sqsIgnoresMaxAttempts(directory.catalog, record, directory.runtime.now);
-    return { ...this.#view(record), isDeadToStopped: this.#isStopped(record), ignoresMaxAttempts };
+    const deadToOutdated = isDeadToOutdated(directory.catalog, actor, record, directory.runtime.now);
+    return { ...this.#view(record), isDeadToStopped: this.#isStopped(record), deadToOutdated, ignoresMaxAttempts };
   }
 
   /** Finds out whether a name means a queue or a subscription, with the changes that were made through other nodes. */

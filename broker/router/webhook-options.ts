@@ -2,19 +2,21 @@
 import { teamsFeatureLevel } from '../../proto/feature-level.ts';
 import { limits } from '../../proto/limits.ts';
 import type { GroupOptions } from '../../proto/options.ts';
-import type { WebhookStop } from '../../proto/verdict.ts';
 import { webhookHeadersFault } from '../../proto/webhook-headers.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { type GroupRecord, groupOf, type TopicRecord } from '../core/catalog/catalog-record.ts';
+import { isDeadToOutdated } from '../core/catalog/dead-to-rights.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { allowed } from '../core/catalog/resource-access.ts';
-import { maySetWebhook, replacesToken, webhookStop } from '../core/catalog/webhook-rights.ts';
+import { orderOf, replacesToken } from '../core/catalog/standing-orders.ts';
+import { maySetWebhook, webhookStop } from '../core/catalog/webhook-rights.ts';
 import { concurrencyOf, type Webhook } from '../core/group/group-options.ts';
 import type { NodeRuntime } from '../runtime/node-runtime.ts';
 import type { AddressGuard } from '../webhook-security/address-guard.ts';
 import { parseSecrets } from '../webhook-security/signature.ts';
 import { invalidField } from './input-checks.ts';
+import type { GroupView } from './lists/view-types.ts';
 
 type WebhookPatch = { readonly [K in keyof GroupOptions & `webhook${string}`]: GroupOptions[K] };
 
@@ -62,25 +64,32 @@ export function shownWebhook(webhook: Webhook | undefined): Partial<GroupOptions
   return { webhook: webhook.url, ...(webhook.concurrency && { webhookConcurrency: webhook.concurrency }) };
 }
 
-/** Returns a definition as the actor sees it, with its webhook's state. The URL's path and the headers need a right. */
+/** Returns a definition as the actor sees it, with the state of its standing orders. A URL's path and the headers need a right. */
 export function seenBy<R extends GroupRecord | TopicRecord>(runtime: NodeRuntime, actor: Actor, record: R): R {
-  if (record.kind === 'topic' || !record.options.webhook) return record;
+  if (record.kind === 'topic') return record;
   const catalog = runtime.catalog.log.fold;
-  const { webhook } = record.options;
+  const { webhook, deadRoute } = record.options;
+  // Only SQS takes a RedrivePolicy over. Set over REST, it would stop at its token's expiry.
+  const deadToOutdated = !deadRoute?.isSqsPolicy && isDeadToOutdated(catalog, actor, record, runtime.now);
+  if (!webhook) return deadToOutdated ? { ...record, deadToOutdated } : record;
   const { origin, href } = new URL(webhook.url);
   const hidden = { ...webhook, url: href === `${origin}/` ? webhook.url : origin + hiddenPath, headers: undefined };
   const maySet = maySetWebhook(catalog, actor, record);
   const options = { ...record.options, webhook: maySet ? webhook : hidden };
-  const tokenOutdated = maySet && replacesToken(catalog, actor, webhook.token);
-  return { ...record, options, webhookStopped: webhookStop(catalog, record, runtime.now), tokenOutdated };
+  const tokenOutdated = maySet && replacesToken(catalog, actor, orderOf(catalog, record, 'webhook'));
+  const webhookStopped = webhookStop(catalog, record, runtime.now);
+  return { ...record, options, webhookStopped, tokenOutdated, deadToOutdated };
 }
 
-/** The fields about the webhook in the view of a record that `seenBy` returned. */
-export function webhookState(record: GroupRecord & { webhookStopped?: WebhookStop; tokenOutdated?: boolean }) {
-  const { options, webhookStopped, tokenOutdated } = record;
+/** The fields about standing orders in the view of a record that `seenBy` returned. */
+export function orderState(
+  record: GroupRecord & Pick<GroupView, 'webhookStopped' | 'tokenOutdated' | 'deadToOutdated'>,
+) {
+  const { options, webhookStopped, tokenOutdated, deadToOutdated } = record;
   const setter = options.webhook?.setBy && { webhookSetBy: options.webhook.setBy };
   const names = options.webhook?.headers && { webhookHeaderNames: options.webhook.headers.map(({ name }) => name) };
-  return { ...setter, ...names, ...(webhookStopped && { webhookStopped }), ...(tokenOutdated && { tokenOutdated }) };
+  const outdated = { ...(tokenOutdated && { tokenOutdated }), ...(deadToOutdated && { deadToOutdated }) };
+  return { ...setter, ...names, ...(webhookStopped && { webhookStopped }), ...outdated };
 }
 
 /**

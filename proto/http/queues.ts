@@ -74,6 +74,9 @@ export const groupView = {
   pending: Type.Boolean(),
   webhookSetBy: optionalString({ description: 'The user who set the URL of the webhook' }),
   tokenOutdated: optionalBoolean({ description: 'true: the webhook stops with your older token. Set its URL again' }),
+  deadToOutdated: optionalBoolean({
+    description: 'true: `deadTo` has stopped, or stops with your older token. Set it again',
+  }),
   webhookHeaderNames: Type.Optional(Type.Array(Type.String(), { description: 'Only if you may set the webhook' })),
   webhookStopped: Type.Optional(
     exact(

@@ -2,10 +2,15 @@ import { sqsRulesFeatureLevel } from '../../../proto/feature-level.ts';
 import type { IEntry } from '../../../proto/log-messages.ts';
 import { arnLabel, deadChainOf } from '../../../proto/options.ts';
 import type { CatalogFold } from './catalog-fold.ts';
-import { definedAnew, type GroupRecord } from './catalog-record.ts';
-import { may } from './may.ts';
+import { definedAnew, type GroupRecord, type QueueRecord } from './catalog-record.ts';
+import { type Actor, may } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
-import { hasTokenEnded, maySetWebhook } from './webhook-rights.ts';
+import { hasTokenEnded, orderOf, replacesToken, setterFault } from './standing-orders.ts';
+import { maySetWebhook } from './webhook-rights.ts';
+
+/** Whether the actor may move dead letters to `target`. That passes messages on, so it needs the rights of a webhook too. */
+const maySetDeadTo = (catalog: CatalogFold, actor: Actor, record: GroupRecord, target: QueueRecord) =>
+  maySetWebhook(catalog, actor, record) && may(actor, 'send', target);
 
 /** The queue to which a record with `deadTo` moves its dead letters, or the reason why it may not. */
 export function deadTargetOf(catalog: CatalogFold, record: GroupRecord, now: number) {
@@ -15,14 +20,24 @@ export function deadTargetOf(catalog: CatalogFold, record: GroupRecord, now: num
   const target = catalog.queues.get(deadTo);
   // Anybody may take the name of a deleted target.
   if (!target || (target.id !== deadRoute?.queueId && target.owner !== record.owner)) return 'queue_not_found';
-  const token = deadRoute?.token || undefined;
-  const hasEnded = !deadRoute?.isSqsPolicy && hasTokenEnded(catalog, token, now);
-  const setter = hasEnded ? undefined : storedActor(catalog, deadRoute?.setBy ?? '', token);
-  // The option passes messages on, so it needs the same rights as a webhook.
-  if (!maySetWebhook(catalog, setter, record) || !may(setter!, 'send', target)) return 'setter_has_no_right';
+  const hasRights = (setter: Actor) => maySetDeadTo(catalog, setter, record, target);
+  if (setterFault(catalog, orderOf(catalog, record, 'dead_to')!, now, hasRights)) return 'setter_has_no_right';
   const owner = storedActor(catalog, record.owner);
   if (!owner || !isAllowed(catalog, owner, 'receive', record)) return 'owner_may_not_receive';
   return may(owner, 'send', target) ? target : 'owner_may_not_send';
+}
+
+/**
+ * Whether the actor should take a record's `deadTo` over, by setting it again. That ties it to today's queue of the name, so
+ * it is never due for a queue that another user has created in place of the target.
+ */
+export function isDeadToOutdated(catalog: CatalogFold, actor: Actor, record: GroupRecord, now: number): boolean {
+  const target = catalog.queues.get(record.options.deadTo ?? '');
+  if (!target || !maySetDeadTo(catalog, actor, record, target)) return false;
+  const fault = deadTargetOf(catalog, record, now);
+  if (fault === 'queue_not_found') return target.owner === actor.user;
+  if (fault === 'cycle') return false;
+  return fault === 'setter_has_no_right' || replacesToken(catalog, actor, orderOf(catalog, record, 'dead_to'));
 }
 
 /** Whether a record has a `deadTo` that cannot move letters, because a right or the target is missing. */

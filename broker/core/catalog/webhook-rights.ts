@@ -6,6 +6,7 @@ import type { CatalogFold } from './catalog-fold.ts';
 import { definedAnew, type GroupRecord } from './catalog-record.ts';
 import type { Action, Actor } from './may.ts';
 import { isAllowed, storedActor } from './resource-access.ts';
+import { orderOf, setterFault } from './standing-orders.ts';
 
 function mayAll(catalog: CatalogFold, actor: Actor | undefined, actions: readonly Action[], record: GroupRecord) {
   return actor !== undefined && actions.every((action) => isAllowed(catalog, actor, action, record));
@@ -15,27 +16,14 @@ function mayAll(catalog: CatalogFold, actor: Actor | undefined, actions: readonl
 export const maySetWebhook = (catalog: CatalogFold, actor: Actor | undefined, record: GroupRecord): boolean =>
   mayAll(catalog, actor, ['alter', 'receive'], record);
 
-/** Whether a token was deleted or has expired. An expired token stays in the catalog until the next sweep. */
-export const hasTokenEnded = ({ sessions }: CatalogFold, token: string | undefined, now: number): boolean =>
-  token !== undefined && (sessions.get(token)?.expiresAt ?? 0) <= now;
-
-/** Whether the actor has a newer token of the same user, with the same name or with at least as long a life. */
-export function replacesToken({ sessions }: CatalogFold, actor: Actor, id: string | undefined): boolean {
-  const old = id && sessions.get(id);
-  const own = actor.token && sessions.get(actor.token.id);
-  if (!old || !own || own.user !== old.user || own.offset <= old.offset) return false;
-  return own.token?.name === old.token?.name || own.expiresAt >= old.expiresAt;
-}
-
 /** The reason why a webhook may not push. Undefined if it may, or if the record has no webhook. */
 export function webhookStop(catalog: CatalogFold, record: GroupRecord, now: number): WebhookStop | undefined {
-  const { owner, options } = record;
-  if (options.webhook === undefined) return undefined;
-  const { setBy, token } = options.webhook;
+  const { owner } = record;
+  const order = orderOf(catalog, record, 'webhook');
+  if (order === undefined) return undefined;
   if (!mayAll(catalog, storedActor(catalog, owner, undefined), ['receive'], record)) return { owner };
-  if (setBy === undefined) return undefined;
-  if (hasTokenEnded(catalog, token, now)) return { owner, setBy, endedToken: token! };
-  return maySetWebhook(catalog, storedActor(catalog, setBy, token), record) ? undefined : { owner, setBy };
+  const fault = setterFault(catalog, order, now, (setter) => maySetWebhook(catalog, setter, record));
+  return fault && { owner, setBy: order.setBy!, ...(fault === 'token_ended' && { endedToken: order.token! }) };
 }
 
 /** The entry that records the owner as the user who set a webhook's URL. Undefined if none is needed or possible. */

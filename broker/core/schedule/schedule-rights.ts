@@ -2,7 +2,7 @@ import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { CatalogFold } from '../catalog/catalog-fold.ts';
 import { type Actor, may } from '../catalog/may.ts';
 import { storedActor } from '../catalog/resource-access.ts';
-import { hasTokenEnded } from '../catalog/webhook-rights.ts';
+import { orderOf, setterFault } from '../catalog/standing-orders.ts';
 import type { ScheduleRecord } from './schedule-record.ts';
 
 /** The actions on a schedule. `pause` includes resuming it and running it now. */
@@ -33,13 +33,12 @@ export function queueOf(catalog: CatalogFold, { id, owner, queue: name, queueId 
 
 /** The id of the queue to which a schedule sends, or the reason why it cannot send. */
 export function destinationOf(catalog: CatalogFold, schedule: ScheduleRecord, now: number) {
-  const { owner, token } = schedule;
   const queue = queueOf(catalog, schedule);
   if (queue === undefined) return { stream: 0, reason: 'queue_not_found' };
-  if (hasTokenEnded(catalog, token, now)) return { stream: 0, reason: 'token_ended' };
-  const actors = [storedActor(catalog, owner, undefined)];
-  // The token may be that of an admin or of an earlier owner.
-  if (token) actors.push(storedActor(catalog, catalog.sessions.get(token)!.user, token));
-  const maySend = actors.every((actor) => actor && may(actor, 'send', queue));
-  return maySend ? { stream: queue.id, reason: '' } : { stream: 0, reason: 'forbidden' };
+  const maySend = (actor: Actor | undefined) => actor !== undefined && may(actor, 'send', queue);
+  const reason = setterFault(catalog, orderOf(catalog, schedule, 'schedule')!, now, maySend);
+  if (reason) return { stream: 0, reason };
+  return maySend(storedActor(catalog, schedule.owner))
+    ? { stream: queue.id, reason: '' }
+    : { stream: 0, reason: 'forbidden' };
 }

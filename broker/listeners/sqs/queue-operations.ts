@@ -55,10 +55,15 @@ const createQueue: Operation = async (call) => {
   }
   const [other] = [...given].find(([attribute, value]) => attributeOf(queue, attribute, region) !== value) ?? [];
   if (other) throw new SqsError('QueueNameExists', `A queue of this name exists, with another value for ${other}.`);
-  const policy = queue.isDeadToStopped && given.get('RedrivePolicy');
-  if (policy) await update(call, queue, toPatch([['RedrivePolicy', policy]], {}));
+  const policy = given.get('RedrivePolicy');
+  if (policy && (await mustSetPolicy(call, queue))) await update(call, queue, toPatch([['RedrivePolicy', policy]], {}));
   return { QueueUrl: urlOf(call, name) };
 };
+
+/** Whether CreateQueue sets an existing RedrivePolicy again: to take it over, or to report that its target is missing. */
+async function mustSetPolicy(call: SqsCall, { deadToOutdated, isDeadToStopped, options }: QueueDefinition) {
+  return deadToOutdated || (isDeadToStopped && (await lookUp(call, options.deadTo!, false)) === undefined);
+}
 
 function checkName(name: string, fifo: boolean): void {
   if (/^(?=.{1,80}$)[\w-]+(?:\.fifo)?$/.test(name) && fifo === name.endsWith('.fifo')) return;

@@ -27,6 +27,7 @@ export interface GroupView extends ResourceView {
   readonly paused: boolean;
   /** `true` while the newest settings of the queue or subscription have not reached all of its partitions. */
   readonly pending: boolean;
+  readonly deadToOutdated?: boolean;
   readonly webhookSetBy?: string;
   readonly webhookHeaderNames?: string[];
   readonly webhookStopped?: WebhookStop;

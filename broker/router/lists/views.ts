@@ -23,7 +23,7 @@ import type {
 } from '../../runtime/queries/partition-query.ts';
 import type { Directory } from '../directory.ts';
 import type { PartitionPorts } from '../partition-ports.ts';
-import { shownWebhook, webhookState } from '../webhook-options.ts';
+import { orderState, shownWebhook } from '../webhook-options.ts';
 import type { LeaderSurvey } from './leader-survey.ts';
 import type { ConsumerView, GroupView, SubscriptionStart, TopicView, ViewsByKind } from './view-types.ts';
 
@@ -165,7 +165,7 @@ export function groupView<R extends GroupRecord>(
     ...(sendToAck && { sendToAck }),
     paused,
     pending,
-    ...webhookState(record),
+    ...orderState(record),
   };
   const view = { name, id, owner, createdAt, options, counts, bytes, rates, consumers, ...state };
   if (record.kind === 'queue') return { ...view, partition: partitions[0], ...age } as ViewsByKind[R['kind']];

@@ -5,7 +5,7 @@ import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { mustTakeName } from '../../core/catalog/creation.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { mayCreate } from '../../core/catalog/resource-access.ts';
-import { replacesToken } from '../../core/catalog/webhook-rights.ts';
+import { orderOf, replacesToken } from '../../core/catalog/standing-orders.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';
 import { messageOfRun, type ScheduleRecord, scheduleOf } from '../../core/schedule/schedule-record.ts';
 import { destinationOf, mayUseSchedule, queueOf, type ScheduleAction } from '../../core/schedule/schedule-rights.ts';
@@ -182,7 +182,8 @@ export class RoutedSchedules implements api.ScheduleCalls {
       const paused = record.paused || stopped === 'queue_not_found';
       const view = viewOf({ ...record, paused }, parts.get(record.id), this.#portOf(record).partition);
       const may = (action: ScheduleAction) => mayUseSchedule(catalog, actor, action, record);
-      const outdated = replacesToken(catalog, actor, record.token) && may('alter') && { tokenOutdated: true };
+      const isReplaced = replacesToken(catalog, actor, orderOf(catalog, record, 'schedule'));
+      const outdated = isReplaced && may('alter') && { tokenOutdated: true };
       return { ...view, ...(stopped && { stopped }), ...outdated, ...(!may('browse') && hidden) };
     });
   }

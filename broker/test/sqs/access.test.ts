@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert';
 import { BrokerError } from '../../core/broker-error.ts';
 import { toListenAddress } from '../../listeners/server-setup.ts';
 import { replace } from '../mqtt/mqtt-node.ts';
+import { registerUser } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { withNode } from '../rig/with-node.ts';
 import {
@@ -147,6 +148,26 @@ test('below feature level 5 there are no keys and no labels, and queues work as 
 test('SQS without TLS is refused beyond loopback, and with TLS it needs a certificate', async () => {
   assert.throws(() => toListenAddress(new URL('sqs://0.0.0.0'), { insecure: false }), /Use sqss:/);
   assert.match(await withNode({ listen: ['sqss://127.0.0.1:0'] }, async () => '').catch(String), 'needs a certificate');
+});
+
+sqsTest("CreateQueue moves a RedrivePolicy to the next key, but not to another user's new queue", async (node) => {
+  const { address, token } = node.node;
+  const target = await node.queue();
+  const RedrivePolicy = JSON.stringify({ deadLetterTargetArn: target.arn, maxReceiveCount: 1 });
+  const declare = (sqs = node.sqs) => sqs.createQueue({ QueueName: 'declared', Attributes: { RedrivePolicy } });
+  const old = await createKey(address, token, { name: 'rotated' });
+  const { QueueUrl } = await declare(sqsClient(node.endpoint, old));
+  const hasPolicy = async () =>
+    'RedrivePolicy' in (await node.sqs.getQueueAttributes({ QueueUrl, AttributeNames: ['All'] })).Attributes!;
+  await declare(sqsClient(node.endpoint, await createKey(address, token, { name: 'rotated' })));
+  await node.rest('DELETE', `/tokens/${old.id}`);
+  assert.ok(await hasPolicy());
+
+  await node.sqs.deleteQueue(target.at);
+  assert.is(await errorOf(declare()), 'InvalidParameterValue');
+  await node.rest('POST', '/queues', { name: target.name }, await registerUser(address, 'squatter'));
+  await declare();
+  assert.not(await hasPolicy());
 });
 
 test.run();

@@ -57,9 +57,9 @@ function topicContent({ pending, kept, retained }: Topic): string | undefined {
 }
 
 function foundGroup(group: Queue | Subscription): Found {
-  const { name, owner, options, webhookStopped, webhookHeaderNames, tokenOutdated } = group;
+  const { name, owner, options, webhookStopped, webhookHeaderNames, tokenOutdated, deadToOutdated } = group;
   const item = { name, owner, webhookStopped, ...('filter' in group && { filter: group.filter }), ...options };
-  return { item: { ...item, webhookHeaderNames, tokenOutdated }, whyNotEmpty: groupContent(group) };
+  return { item: { ...item, webhookHeaderNames, tokenOutdated, deadToOutdated }, whyNotEmpty: groupContent(group) };
 }
 
 function foundTopic(topic: Topic): Found {

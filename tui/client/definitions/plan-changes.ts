@@ -2,7 +2,6 @@
 import { everyUser, nameOfPattern } from '../../../proto/address-pattern.ts';
 import { firstLevel, reservedTopic } from '../../../proto/mqtt-names.ts';
 import { deadChainOf } from '../../../proto/options.ts';
-import type { WebhookStop } from '../../../proto/verdict.ts';
 import { isSecretSent, Secret } from './secret.ts';
 import {
   type DefinitionSet,
@@ -19,6 +18,7 @@ import {
   unsetValue,
   withoutDefaults,
 } from './sections.ts';
+import { fieldsToTakeOver } from './take-over.ts';
 
 export interface FieldChange {
   readonly field: string;
@@ -103,7 +103,7 @@ function compare(kind: Kind, given: Item, state: BrokerState, find: Lookup): Cha
   const createsQueue = find('queue', item.queue) !== undefined && !existingItem(state, 'queue', item.queue);
   const differences = existing && [
     ...differencesOf(kind, existing.item, item),
-    ...restartsOf(existing.item, item, createsQueue && kind === 'schedule'),
+    ...restartsOf(existing.item, item, createsQueue && kind === 'schedule', state),
   ];
   if (differences?.length === 0) return undefined;
   const named = { kind, name: nameOf(kind, item) };
@@ -238,17 +238,20 @@ function planRemovals(extra: ReadonlyMap<string, Existing>, wanted: DefinitionSe
 }
 
 /**
- * The fields to send although they do not differ, because sending them takes over a webhook or restarts a schedule.
+ * The fields to send although they do not differ, because sending them takes over or restarts a webhook, `deadTo` or schedule.
  * `createsQueue` is true if the same plan creates the queue of this schedule.
  */
-function restartsOf(before: Item, after: Item, createsQueue: boolean) {
-  const { webhook, paused, missed = 'once', owner = before.owner } = after;
-  // A hand-over usually takes the right from the user who set the URL.
-  const losesSetter = (before.webhookStopped as WebhookStop | undefined)?.setBy || !isSameUser(owner, before.owner);
-  const same = (field: string, to: unknown) => (to && to === before[field] ? [{ field, from: to, to }] : []);
-  if (webhook) return losesSetter || before.tokenOutdated ? same('webhook', webhook) : [];
+function restartsOf(before: Item, after: Item, createsQueue: boolean, state: BrokerState): FieldChange[] {
+  const { paused, owner = before.owner } = after;
   const resumes = before.paused ? createsQueue && paused === undefined : before.stopped === 'token_ended' && !paused;
-  return resumes
-    ? [{ field: 'paused', from: before.paused, to: false }]
-    : same('missed', before.tokenOutdated && missed);
+  if (resumes) return [{ field: 'paused', from: before.paused, to: false }];
+  const due = new Set(fieldsToTakeOver(before));
+  // A hand-over usually takes the right from the user who set them. Another user's queue may be a new one of the old name.
+  if (!isSameUser(owner, before.owner)) {
+    due.add('webhook');
+    if (existingItem(state, 'queue', before.deadTo)?.owner === before.owner) due.add('deadTo');
+  }
+  const wanted: Item = { missed: 'once', ...after };
+  const same = [...due].filter((field) => before[field] && before[field] === wanted[field]);
+  return same.map((field) => ({ field, from: before[field], to: before[field] }));
 }

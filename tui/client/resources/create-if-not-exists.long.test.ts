@@ -1,5 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { registerUser } from '../../../broker/test/rig/test-users.ts';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { password, withBrokerEdge } from '../../../broker/test/rig/with-broker-edge.ts';
 import { withNode } from '../../../broker/test/rig/with-node.ts';
 import { type Chasqui, connect, type DefinitionSet } from '../client.ts';
@@ -140,6 +142,62 @@ for (const [how, start] of Object.entries({
       await using last = await clientOf('other', 1);
       await start(last);
       assert.equal(await stops(), [false, false, false]);
+    }));
+}
+
+const deadTo = 'failed';
+const declarations = {
+  async ifNotExists({ queues, subscriptions }: Chasqui) {
+    await queues.create({ name: 'jobs', ...hook, deadTo }, ifNotExists);
+    await subscriptions.put('all', { filter: '#', deadTo }, ifNotExists);
+  },
+  apply: (one: Chasqui) =>
+    one.definitions.apply({
+      queues: [{ name: 'jobs', ...hook, deadTo }],
+      subscriptions: [{ name: 'all', filter: '#', deadTo }],
+    }),
+};
+
+for (const [how, declare] of Object.entries(declarations)) {
+  test(`${how} moves deadTo to the next token, also after a revocation, and leaves a user's webhook alone`, () =>
+    withAdmin(async (admin, nodes) => {
+      const deploy = async () => {
+        const { id, token } = await admin.tokens.create({ name: 'shop', rights: ['admin', 'publish', 'consume'] });
+        await using program = await connect({ nodes, token });
+        await declare(program);
+        return id;
+      };
+      const stops = async () => {
+        const queue = await admin.queues.info('jobs');
+        const subscription = await admin.subscriptions.info('all');
+        return [queue.deadToOutdated, subscription.deadToOutdated, queue.webhookStopped].map(Boolean);
+      };
+      await admin.queues.create({ name: deadTo });
+      const first = await deploy();
+      await admin.queues.update('jobs', { webhook: hook.webhook });
+      const second = await deploy();
+      await admin.tokens.remove(first);
+      assert.equal(await stops(), [false, false, false]);
+      await admin.tokens.remove(second);
+      assert.equal(await stops(), [true, true, false]);
+      await deploy();
+      assert.equal(await stops(), [false, false, false]);
+    }));
+
+  test(`${how} does not move deadTo to a queue that another user has created under the target's name`, () =>
+    withAdmin(async (admin, nodes) => {
+      await using stranger = await connect({ nodes, token: await registerUser(nodes, 'leo') });
+      await admin.queues.create({ name: deadTo });
+      await declare(admin);
+      await admin.queues.remove(deadTo);
+      await stranger.queues.create({ name: deadTo });
+      await declare(admin);
+      await admin.topics.create({ name: 'sales' });
+      await admin.topic('sales').publish('eu', { payload: 1 });
+      const subscription = admin.subscription('all');
+      await (await subscription.receiveBatch({ max: 1, waitMs: 20_000 }))[0]!.reject();
+      const isRefused = async () => JSON.stringify(await subscription.why()).includes('queue_not_found');
+      await waitUntil('the dead letter stays', isRefused);
     }));
 }
 

@@ -1,6 +1,7 @@
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { fieldsOf, type Item, type Kind, unsetValue } from '../definitions/sections.ts';
+import { fieldsToTakeOver } from '../definitions/take-over.ts';
 import { callOptions, knownOptions } from '../known-options.ts';
 import { isUnknown } from '../send/send-errors.ts';
 import type { CallOptions } from '../transport/transport.ts';
@@ -8,8 +9,8 @@ import type { CallOptions } from '../transport/transport.ts';
 export interface CreateOptions extends CallOptions {
   /**
    * Succeed if the resource already exists with the same options. If an option differs, the error names it. Omitted
-   * options, secrets and `paused` are not compared. If your previous token set up the webhook or schedule, your current
-   * token takes it over.
+   * options, secrets and `paused` are not compared. If your previous token set up the webhook, `deadTo` or schedule,
+   * your current token takes it over.
    */
   readonly ifNotExists?: boolean;
 }
@@ -54,11 +55,11 @@ export async function createIfNotExists<View extends Item>(creation: Creation<Vi
     const [detail] = Object.keys(wanted).flatMap((name) => differenceOf(kind, name, optionsOf(found), wanted));
     const { code, about, status, requestId } = refusal;
     if (detail) throw new ChasquiError(code, { about, status, requestId, detail, cause: error });
-    // Giving a schedule's queue or a webhook's URL again changes nothing but the token on which it depends.
-    const { queue, webhook } = wanted;
-    const isDue = found.tokenOutdated || found.stopped === 'token_ended' || found.webhookStopped;
-    if (!isDue || !(queue || webhook)) return found;
-    return (await update?.({ queue, webhook }).catch(ignoring('forbidden'))) ?? found;
+    // A program takes over only the options that it declares. It declares a schedule as a whole.
+    const due = fieldsToTakeOver(found).filter((field) => kind === 'schedule' || wanted[field]);
+    if (due.length === 0) return found;
+    const patch = Object.fromEntries(due.map((field) => [field, wanted[field] ?? optionsOf(found)[field]]));
+    return (await update?.(patch).catch(ignoring('forbidden'))) ?? found;
   }
 }
 

@@ -41,7 +41,7 @@ export const deadTo: Row = {
         await rejectHalf();
         cell.inBackground(source.work(() => Promise.reject(new Reject('unfit')), { leaseMs, onError: () => {} }));
       },
-      deploy: (client) => client.queue(source.name).update({ deadTo: target.name }),
+      deploy: ({ queues }) => queues.create({ name: source.name, deadTo: target.name }, { ifNotExists: true }),
       renew: () => source.update({ deadTo: target.name }),
     };
   },

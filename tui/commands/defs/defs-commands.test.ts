@@ -128,6 +128,7 @@ test('a RabbitMQ file is applied as far as it has an equivalent, and the rest is
     assert.equal(
       rows.filter(({ action }) => action === 'skip').map(({ kind, name }) => `${kind} ${name}`),
       [
+        'user ops',
         'exchange by-header',
         'binding shop → by-header',
         'queue mail:out',
@@ -136,7 +137,11 @@ test('a RabbitMQ file is applied as far as it has an equivalent, and the rest is
         'queue audit',
         'queue audit',
         'queue audit',
+        'queue mail:out',
         'permission billing',
+        'permission billing',
+        'permission billing',
+        'file permissions',
         'policy all',
         'policy short',
         'topic_permission billing',
@@ -146,18 +151,14 @@ test('a RabbitMQ file is applied as far as it has an equivalent, and the rest is
     const [{ users, queues, subscriptions, grants }] = (await run('defs export --json')).rows;
     const own = { owner: 'admin', private: true };
     assert.equal(users.slice(-3), [{ name: 'billing' }, { name: 'bob' }, { name: 'ops', admin: true }]);
-    assert.equal(queues, [
-      { name: 'mail-out', ...own, ttlMs: 60_000, expiredTo: 'dead', maxLength: 100, overflow: 'drop-oldest' },
-    ]);
+    assert.equal(queues, [{ name: 'mail-out', ...own, ttlMs: 60_000, expiredTo: 'dead', maxLength: 100 }]);
     assert.equal(subscriptions, [
       { name: 'audit', ...own, filter: 'shop/#/refunded' },
       { name: 'audit.2', ...own, filter: 'amq.fanout/#' },
       { name: 'invoices', ...own, filter: 'shop/*/paid', maxAttempts: 3 },
     ]);
-    assert.equal(
-      grants,
-      ['mail.*', 'shop'].map((pattern) => ({ user: 'billing', pattern, rights: ['publish'] })),
-    );
+    assert.equal(grants, [{ user: 'billing', pattern: 'mail.*', rights: ['publish'] }]);
+    assert.match(out, 'a part of shop. To give it anyway: chasqui grant add billing shop --publish');
     assert.is((await run(command)).err, 'Nothing to change.\n');
   }));
 

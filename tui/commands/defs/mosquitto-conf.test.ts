@@ -97,6 +97,45 @@ test("one user's deny takes a pattern only from that user, and without an ACL ev
     assert.equal(await grantsOf({ conf: `${open}\nplugin security.so` }), []);
   }));
 
+test('nobody gets # if a setting may limit rights in an unknown way, and the plan has the command instead', () =>
+  withAdmin(async ({ apply }) => {
+    const planWith = (lines: string) => {
+      const files = { passwd: passwords('a'), acl: 'user a\ntopic #\ntopic read shop/#' };
+      return apply({ conf: `listener 1883\npassword_file passwd\n${lines}`, ...files }, '--dry-run');
+    };
+    for (const lines of ['plugin_load rights r.so\nplugin_use rights', 'mount_point a/', 'setting_of_2030 on']) {
+      const plan = await planWith(lines);
+      assert.equal(namesOf(plan, 'grant'), [], lines);
+      assert.match(plan.out, "chasqui grant add a '#' --publish --consume");
+    }
+    assert.equal(namesOf(await planWith('acl_file acl\nplugin r.so'), 'grant'), ['a/shop/#']);
+    assert.equal(namesOf(await planWith('max_keepalive 60\nrequire_certificate false'), 'grant'), ['a/#']);
+  }));
+
+test("a listener's own setting decides whether anonymous clients get a user", () =>
+  withAdmin(async ({ apply }) => {
+    const usersOf = async (text: string) => namesOf(await apply({ conf: text }, '--dry-run'), 'user');
+    const closed = 'allow_anonymous true\nlistener 1883\nlistener_allow_anonymous false';
+    assert.equal(await usersOf(closed), []);
+    assert.equal(await usersOf(`${closed}\nlistener 1884`), ['mqtt-anonymous']);
+    assert.equal(await usersOf('listener 1883\nlistener_allow_anonymous true'), ['mqtt-anonymous']);
+  }));
+
+test("a copied folder is never mixed up with this machine's, and the plan lists the files that were read", () =>
+  withAdmin(async ({ apply, folder }) => {
+    const local = join(folder, 'etc/conf.d');
+    const copy = { 'copy/mosquitto.conf': `include_dir ${local}/` };
+    const alone = await apply({ ...copy, 'etc/conf.d/README': '' }, '--dry-run');
+    assert.equal(namesOf(alone, 'grant'), []);
+    assert.match(alone.out, `mosquitto.conf, ${local}/`);
+    const included = 'listener 1883\npassword_file /etc/elsewhere/conf.d/passwd';
+    const both = await apply({ ...copy, 'copy/conf.d/a.conf': included, 'copy/conf.d/passwd': passwords('a') });
+    assert.match(both.err, /mosquitto.conf:1: include_dir can mean this machine's .*, or its copy/);
+    const corrected = await apply({ 'copy/mosquitto.conf': 'include_dir conf.d' }, '--dry-run');
+    assert.equal(namesOf(corrected, 'grant'), ['a/#']);
+    assert.match(corrected.out, /conf.d\/a.conf, \S+copy\/conf.d\/passwd/);
+  }));
+
 test('a file that cannot be imported is refused with its place and the way out, and changes nothing', () =>
   withAdmin(async ({ apply, run }) => {
     const refusals: [Record<string, string>, RegExp][] = [

@@ -1,6 +1,6 @@
 // Finds and reads the files of Mosquitto: `mosquitto.conf`, the files that it includes, its ACL and its passwords.
-import { existsSync, readdirSync } from 'node:fs';
-import { basename, dirname, isAbsolute, join } from 'node:path';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { invalid } from './conversion.ts';
 
 /** A line that is neither empty nor a comment. `at` is its `file:line`. */
@@ -20,6 +20,10 @@ export interface MosquittoFiles {
   readonly start: string;
   /** Undefined if only an ACL file was given. */
   readonly settings?: readonly MosquittoSetting[];
+  /** The files and folders that were read. Undefined if only an ACL file was given. */
+  readonly paths?: readonly string[];
+  /** An `include_dir` outside the folder of `mosquitto.conf`. If that file is a copy, it may be the wrong machine's. */
+  readonly foreignFolder?: MosquittoSetting | undefined;
   readonly acl?: readonly MosquittoLine[] | undefined;
   readonly passwords?: readonly MosquittoLine[] | undefined;
 }
@@ -28,7 +32,7 @@ type ReadText = (file: string) => Promise<string>;
 
 const yamlField = /^[ \t{"'-]*\w+["']?:/m;
 const usualSetting =
-  /^[ \t]*(?:listener|port|include_dir|allow_anonymous|password_file|acl_file|persistence|pid_file|log_dest|plugin)\s/m;
+  /^[ \t]*(?:listener|port|include_dir|allow_anonymous|password_file|acl_file|persistence|pid_file|log_dest|(?:global_)?plugin|plugin_load)\s/m;
 const passwordFile =
   'This is a password file of Mosquitto. Apply the mosquitto.conf that names it, or a file with the line "password_file PATH".';
 
@@ -48,18 +52,30 @@ export async function readMosquitto(file: string, text: string, read: ReadText):
   if (/^[^"']+:\$\w+\$/.test(lines[0]?.words ?? '')) throw invalid(file, passwordFile);
   if (!usualSetting.test(text) || yamlField.test(text)) return isAclFile(text) ? { start, acl: lines } : undefined;
   const settings: MosquittoSetting[] = [];
+  const paths = [file];
+  let foreignFolder: MosquittoSetting | undefined;
   for (const setting of settingsOf(file, text)) {
-    if (setting.key !== 'include_dir') settings.push(setting);
-    else for (const other of filesIn(setting, file)) settings.push(...settingsOf(other, await read(other)));
+    if (setting.key !== 'include_dir') {
+      settings.push(setting);
+      continue;
+    }
+    const folder = locate(setting, file);
+    const included = filesIn(folder, setting);
+    if (!isInside(dirname(file), folder)) foreignFolder ??= setting;
+    paths.push(join(folder, sep), ...included);
+    for (const other of included) settings.push(...settingsOf(other, await read(other)));
   }
   const linesNamedBy = async (key: string) => {
     const named = settings.filter((setting) => setting.key === key);
     const [path, other] = new Set(named.map((setting) => locate(setting, file)));
     const cause = `Chasqui has one set of users and rights for all listeners. Join the files of ${key}, or remove one.`;
     if (other !== undefined) throw invalid(named.at(-1)!.at, cause);
-    return path === undefined ? undefined : linesOf(path, await read(path));
+    if (path === undefined) return undefined;
+    paths.push(path);
+    return linesOf(path, await read(path));
   };
-  return { start, settings, acl: await linesNamedBy('acl_file'), passwords: await linesNamedBy('password_file') };
+  const acl = await linesNamedBy('acl_file');
+  return { start, settings, paths, foreignFolder, acl, passwords: await linesNamedBy('password_file') };
 }
 
 function settingsOf(file: string, text: string): MosquittoSetting[] {
@@ -73,17 +89,25 @@ function settingsOf(file: string, text: string): MosquittoSetting[] {
 
 /**
  * Finds the path that a setting names. A relative one is tried beside `mosquitto.conf`, then in the working folder. Last
- * comes its name alone beside `mosquitto.conf`, for the paths of a container or another machine.
+ * come the ends of the path beside `mosquitto.conf`, for the paths of a container or another machine.
  */
 function locate({ key, value, at }: MosquittoSetting, conf: string): string {
   const beside = join(dirname(conf), basename(value));
-  const found = [isAbsolute(value) ? value : join(dirname(conf), value), value, beside].find(existsSync);
+  const copy = value
+    .split('/')
+    .filter(Boolean)
+    .map((_, index, steps) => join(dirname(conf), ...steps.slice(index)))
+    .find(existsSync);
+  const found = [isAbsolute(value) ? value : join(dirname(conf), value), value].find(existsSync) ?? copy;
   if (found === undefined) throw invalid(at, `There is no ${key} ${value}. Correct the path, or copy it to ${beside}.`);
-  return found;
+  if (copy === undefined || isInside(dirname(conf), found) || realpathSync(found) === realpathSync(copy)) return found;
+  const wayOut = 'For the second one, write its path here. For the first one, move the second one away.';
+  throw invalid(at, `${key} can mean this machine's ${found}, or its copy ${copy}. ${wayOut}`);
 }
 
-function filesIn(setting: MosquittoSetting, conf: string): string[] {
-  const folder = locate(setting, conf);
+const isInside = (folder: string, path: string) => join(resolve(path), sep).startsWith(join(resolve(folder), sep));
+
+function filesIn(folder: string, setting: MosquittoSetting): string[] {
   try {
     const names = readdirSync(folder).filter((name) => name.endsWith('.conf'));
     return names.sort(new Intl.Collator('en', { caseFirst: 'upper' }).compare).map((name) => join(folder, name));

@@ -10,6 +10,7 @@ const reasons: Readonly<Record<string, string>> = {
   plugin,
   auth_plugin: plugin,
   global_plugin: plugin,
+  plugin_load: plugin,
   connection: 'Chasqui opens no bridges. Let the other broker connect to Chasqui.',
   mount_point: 'Chasqui adds no prefix to topic names. These clients must write it themselves.',
   require_certificate: 'Chasqui also lets in a client with a password and no certificate.',
@@ -17,19 +18,35 @@ const reasons: Readonly<Record<string, string>> = {
 };
 /** The settings that are converted, or that only concern Mosquitto's own process. */
 const unlisted =
-  /^(?:listener|port|bind_address|protocol|(?:ca|cert|key)file|allow_anonymous|per_listener_settings|(?:acl|password|pid)_file|user|(?:log|persistence|autosave).*)$/;
+  /^(?:listener|port|bind_address|protocol|(?:ca|cert|key)file|(?:listener_)?allow_anonymous|per_listener_settings|(?:acl|password|pid)_file|user|(?:log|persistence|autosave).*)$/;
+/** The other settings that are known to leave rights alone: limits, details of connections, and bridges. */
+const withoutRights = [
+  /^(?:(?:global_)?max_|tls_|ciphers|websockets_|retain_|queue_|persistent_|upgrade_|store_|set_|sys_|socket_|packet_)/,
+  /^(?:memory_limit|message_size_limit|retry_interval|connection_messages|capath|dhparamfile|bind_interface|http_dir)$/,
+  /^(?:allow_duplicate_messages|allow_zero_length_clientid|(?:listener_)?auto_id_prefix|check_retain_source)$/,
+  /^(?:bridge_|remote_|local_|notification)/,
+  /^(?:connection|address(?:es)?|topic|cleansession|try_private|start_type|round_robin|threshold)$/,
+  /^(?:restart_timeout|idle_timeout|keepalive_interval)$/,
+];
 
 const lastValue = (settings: readonly MosquittoSetting[], key: string) =>
   settings.findLast((one) => one.key === key)?.value;
 const isListener = ({ key }: MosquittoSetting) => key === 'listener' || key === 'port';
 
-export const hasPlugin = (settings: readonly MosquittoSetting[]) => settings.some(({ key }) => reasons[key] === plugin);
+/** The first setting that may limit rights in a way that the import does not understand. */
+export const unknownAccessSetting = (settings: readonly MosquittoSetting[]) =>
+  settings.find(
+    ({ key, value }) => value !== 'false' && ![unlisted, ...withoutRights].some((known) => known.test(key)),
+  );
 
 /** Whether any listener lets anonymous clients in. Mosquitto does so by default only without a listener. */
 export function allowsAnonymous(settings: readonly MosquittoSetting[]): boolean {
-  if (lastValue(settings, 'per_listener_settings') === 'true')
-    return settings.some(({ key, value }) => key === 'allow_anonymous' && value === 'true');
-  return (lastValue(settings, 'allow_anonymous') ?? String(!settings.some(isListener))) === 'true';
+  const listeners = listenersOf(settings);
+  if (listeners.length === 0) return (lastValue(settings, 'allow_anonymous') ?? 'true') === 'true';
+  const isPerListener = lastValue(settings, 'per_listener_settings') === 'true';
+  const valueFor = (own: readonly MosquittoSetting[]) =>
+    lastValue(own, 'listener_allow_anonymous') ?? lastValue(isPerListener ? own : settings, 'allow_anonymous');
+  return listeners.some(({ own }) => valueFor(own) === 'true');
 }
 
 /** Lists the listeners, and the settings without an equivalent. It repeats no value that may be a password. */

@@ -1,11 +1,12 @@
 // Converts the files of Mosquitto. A line without an exact equivalent is left out, so that it never allows more.
+import type { Right } from '../../../proto/access-table.ts';
 import { addressPatternFault, everyUser, isAddressPattern, topicOfPattern } from '../../../proto/address-pattern.ts';
 import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/mosquitto-hash.ts';
 import type { DefinitionSet } from '../../client/client.ts';
 import { type Item, itemsOf, type Kind, keyOf } from '../../client/internal.ts';
-import { Conversion } from './conversion.ts';
+import { Conversion, grantByHand } from './conversion.ts';
 import type { MosquittoFiles, MosquittoLine, MosquittoSetting } from './mosquitto-files.ts';
-import { allowsAnonymous, anonymous, hasPlugin, notesOn } from './mosquitto-settings.ts';
+import { allowsAnonymous, anonymous, notesOn, unknownAccessSetting } from './mosquitto-settings.ts';
 
 /** A `topic` or `pattern` line. */
 interface Rule {
@@ -49,11 +50,15 @@ export const fromMosquitto = (files: MosquittoFiles, broker: DefinitionSet): Con
 
 class MosquittoConversion extends Conversion {
   readonly #files: MosquittoFiles;
+  /** A setting that may limit rights in an unknown way. If there is one, nobody gets a grant for `#`. */
+  readonly #doubt: MosquittoSetting | undefined;
   readonly #existing = new Map<string, Item>();
 
   constructor(files: MosquittoFiles, broker: DefinitionSet) {
     super();
     this.#files = files;
+    this.#doubt = unknownAccessSetting(files.settings ?? []) ?? (files.acl ? undefined : files.foreignFolder);
+    if (files.paths) this.skip('files', 'read', files.start, files.paths.join(', '));
     for (const kind of ['user', 'topic'] as const)
       for (const item of itemsOf(broker, kind) ?? []) this.#existing.set(keyOf(kind, item), item);
     this.definitions.grants = [];
@@ -103,9 +108,8 @@ class MosquittoConversion extends Conversion {
       this.skip('allow_anonymous', 'true', start, `${reasons.allowAnonymous}${passwords ? '' : ` ${reasons.anyName}`}`);
     }
     this.skip('messages', 'retained', start, reasons.messages);
-    // A plugin may hold the rights.
-    if (acl || hasPlugin(settings)) return;
-    this.skip('file', 'acl_file', start, reasons.noAcl);
+    if (acl) return;
+    if (!this.#doubt) this.skip('file', 'acl_file', start, reasons.noAcl);
     for (const user of this.#userNames()) this.#grant({ user, access: 'readwrite', filter: '#', at: start });
   }
 
@@ -167,7 +171,8 @@ class MosquittoConversion extends Conversion {
     if (fault !== undefined) note(`Left out. ${fault}`);
     if (fault !== undefined || access === 'deny') return;
     if (user === anonymous && this.define('user', this.#asOnBroker('user', user), at)) note(reasons.anonymous);
-    if (name === undefined) note('It holds for all topics, also private ones, but fences no public topic.');
+    if (name === undefined && !this.#isWithheld(filter))
+      note('It holds for all topics, also private ones, but fences no public topic.');
     if (/[^/]%[uc]|%[uc][^/]/.test(filter)) note('Chasqui fills in %u and %c inside a level. Mosquitto 2.1 does not.');
     const users = user === everyUser ? this.#usersOfPattern(rule, denials) : [user];
     for (const one of users) this.#grant({ ...rule, user: one });
@@ -191,8 +196,19 @@ class MosquittoConversion extends Conversion {
   }
 
   #grant({ user, access, filter, at }: Omit<Rule, 'kind'>): void {
-    if (access !== 'read') this.grant(user, filter, 'publish', at);
-    if (access !== 'write') this.grant(user, filter, 'consume', at);
+    const rights: Right[] =
+      access === 'readwrite' ? ['publish', 'consume'] : [access === 'read' ? 'consume' : 'publish'];
+    if (!this.#isWithheld(filter)) {
+      for (const right of rights) this.grant(user, filter, right, at);
+      return;
+    }
+    const cause = `Left out, because the import cannot tell how ${this.#doubt!.key} limits rights.`;
+    this.skip('grant', `${user}/${filter}`, this.#doubt!.at, `${cause} ${grantByHand(user!, filter, rights)}`);
+  }
+
+  /** Whether a filter stands for all topics, and the files leave a doubt about rights. */
+  #isWithheld(filter: string): boolean {
+    return this.#doubt !== undefined && /^(?:\+\/)*#$/.test(filter);
   }
 }
 

@@ -2,6 +2,7 @@
 import { limits } from '../../../proto/limits.ts';
 import { groupOptions } from '../../../proto/options.ts';
 import { type Item, isMapping, readValue } from '../../client/internal.ts';
+import type { DeadLetterRoute } from './rabbitmq-dead-letters.ts';
 
 /** The option for each numeric setting of a queue. If an argument and a policy both set one, the lower value wins. */
 const numbers = new Map<string, keyof typeof groupOptions>([
@@ -25,11 +26,17 @@ const unfitKeys = new Map(
   }).map(([type, keys]) => [type, new RegExp(`^(?:${keys.replaceAll(' ', '|')}|selector-field.*)$`)]),
 );
 const hints = new Map([
-  ['dead-letter-exchange', 'Dead letters stay in their queue, and can be redriven.'],
+  ['overflow', 'A full subscription drops its oldest message, which RabbitMQ kept.'],
   ['single-active-consumer', 'maxLeased: 1 hands out one message at a time.'],
   ['max-priority', `Every queue has the priorities 0 to ${limits.priorityMax}.`],
   ['queue-type', 'A topic can be read again, as a stream can.'],
 ]);
+
+/** The notes for a length limit together with a dead letter exchange. */
+const overflowNotes = {
+  queue: 'RabbitMQ makes dead letters of the overflow. Here the full queue refuses new messages, so that none is lost.',
+  subscription: 'RabbitMQ makes dead letters of the overflow. Here it is lost. To keep it, remove the length limit.',
+};
 
 /** The pattern of a policy. Undefined if JavaScript cannot read this regular expression. */
 export function patternOf({ pattern }: Item): RegExp | undefined {
@@ -92,9 +99,24 @@ export function queueOptions(queue: Item, policies: readonly Item[], kind: 'queu
       notes.push(`${noteOn(key, value)} It becomes the highest ${option}, ${options[option]}.`);
     } else if (!needsNoNote(key, value, kind)) notes.push(noteOn(key, value));
   }
-  if ((options.maxLength || options.maxBytes) && !rejects(settings.get('overflow'))) options.overflow = 'drop-oldest';
-  if (options.ttlMs && settings.has('dead-letter-exchange')) options.expiredTo = 'dead';
-  return { options, notes };
+  const deadRoute = deadRouteOf(settings);
+  if (options.maxLength || options.maxBytes) Object.assign(options, overflowOf(settings, kind, notes));
+  if (options.ttlMs && deadRoute) options.expiredTo = 'dead';
+  return { options, notes, deadRoute };
+}
+
+/** The option for the overflow of a length limit. Adds a note if RabbitMQ makes dead letters of the overflow. */
+function overflowOf(settings: ReadonlyMap<string, unknown>, kind: 'queue' | 'subscription', notes: string[]): Item {
+  const overflow = settings.get('overflow');
+  const isKept = deadRouteOf(settings) !== undefined && overflow !== 'reject-publish';
+  if (isKept) notes.push(overflowNotes[kind]);
+  return rejects(overflow) || (isKept && kind === 'queue') ? {} : { overflow: 'drop-oldest' };
+}
+
+function deadRouteOf(settings: ReadonlyMap<string, unknown>): DeadLetterRoute | undefined {
+  const exchange = settings.get('dead-letter-exchange');
+  const key = settings.get('dead-letter-routing-key');
+  return typeof exchange === 'string' ? { exchange, key: typeof key === 'string' ? key : undefined } : undefined;
 }
 
 /** Whether an option that cannot be switched off needs more than its highest value. RabbitMQ writes -1 for no limit. */
@@ -108,7 +130,7 @@ function needsNoNote(key: string, value: unknown, kind: 'queue' | 'subscription'
   if (key === 'queue-type') return value !== 'stream';
   if (key === 'max-priority') return Number(value) <= limits.priorityMax;
   if (key === 'overflow') return kind === 'queue' || !rejects(value);
-  return aboutStorage.test(key);
+  return key === 'dead-letter-exchange' || key === 'dead-letter-routing-key' || aboutStorage.test(key);
 }
 
 /**

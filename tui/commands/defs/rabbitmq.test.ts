@@ -1,7 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { Skipped } from './conversion.ts';
 import { fromRabbitMq, isRabbitMq } from './rabbitmq.ts';
 import { grantPatterns } from './rabbitmq-rules.ts';
+
+const notesOf = (skipped: readonly Skipped[]) => skipped.map(({ reason }) => reason).join('\n');
 
 test('a permission becomes grants only if they allow no more than it does', () => {
   const expected = {
@@ -42,7 +45,7 @@ test('several virtual hosts become prefixes, which also confine the grants', () 
   );
   assert.equal(definitions.users, [{ name: 'old', admin: true }]);
   assert.equal(definitions.grants, [{ user: 'old', pattern: 'default.*', rights: ['publish', 'consume'] }]);
-  assert.is(skipped.at(-1)!.reason, 'Another definition has taken the name default.b-.');
+  assert.match(notesOf(skipped), 'Another definition has taken the name default.b-.');
 });
 
 test('a star in the key of a direct exchange does not become a wildcard', () => {
@@ -53,7 +56,7 @@ test('a star in the key of a direct exchange does not become a wildcard', () => 
   assert.equal(definitions.subscriptions, [{ name: 'a', filter: 'amq.direct/eu/paid' }]);
   assert.equal(
     skipped.map(({ path }) => path),
-    ['/bindings/0'],
+    ['/bindings/0', ''],
   );
 });
 
@@ -122,7 +125,72 @@ test('a permission follows a queue to all its subscriptions, and a grant that co
     definitions.grants!.map(({ user, pattern }) => `${user} ${pattern}`),
     ['worker audit', 'worker audit.2', 'other audit.*'],
   );
-  assert.is(skipped.at(-1)!.reason, 'audit.2 comes from audit, which read did not match. Narrow the grant.');
+  assert.match(notesOf(skipped), 'audit.2 comes from audit, which read did not match. Narrow the grant.');
+});
+
+/** Converts a file in which `intern` may read `read` in the virtual host `shop`. */
+function convertIntern(file: object, read = '.*') {
+  const permissions = [{ user: 'intern', vhost: 'shop', read }];
+  const { definitions, skipped } = fromRabbitMq({ users: [{ name: 'intern' }], permissions, ...file });
+  return { patterns: (definitions.grants ?? []).map(({ pattern }) => pattern), notes: notesOf(skipped) };
+}
+
+test('a grant never reaches into another virtual host whose prefix begins alike', () => {
+  const orders = { name: 'orders', vhost: 'shop' };
+  const queues = [orders, { name: 'cards', vhost: 'shop.prod' }];
+  const { patterns, notes } = convertIntern({ queues });
+  assert.equal(patterns, ['shop.orders']);
+  assert.match(notes, /reach into the virtual host shop.prod.*chasqui grant add intern 'shop.\*' --consume/);
+  assert.equal(convertIntern({ queues }, '^prod\\.cards$').patterns, []);
+  assert.equal(convertIntern({ queues: [orders], vhosts: [{ name: 'shop.prod' }] }).patterns, ['shop.orders']);
+  assert.equal(convertIntern({ queues: [{ name: 'cards', vhost: '/' }] }).patterns, []);
+});
+
+test('a grant for * comes with a warning, and is left out if a topic permission limits its user', () => {
+  const file = { queues: [{ name: 'orders', vhost: 'shop' }], exchanges: [{ name: 'sales', vhost: 'shop' }] };
+  const limitedTo = (read: string) =>
+    convertIntern({ ...file, topic_permissions: [{ user: 'intern', vhost: 'shop', exchange: 'sales', read }] });
+  assert.equal(limitedTo('.*').patterns, ['*']);
+  assert.match(limitedTo('.*').notes, 'A grant for * also holds for names that are not in this file');
+  assert.equal(limitedTo('^eu').patterns, ['orders']);
+  assert.match(limitedTo('^eu').notes, "chasqui grant add intern '*' --consume");
+});
+
+test('an overflow that RabbitMQ keeps as dead letters is refused by a queue, and named as lost for a subscription', () => {
+  const given = { 'x-max-length': 2, 'x-dead-letter-exchange': 'dlx' };
+  const { options, notes } = convertQueue(given);
+  assert.equal(options, { maxLength: 2 });
+  assert.match(notes[0]!, 'refuses new messages');
+  const bindings = [{ source: 'amq.fanout', destination: 'q' }];
+  assert.match(notesOf(fromRabbitMq({ queues: [{ name: 'q', arguments: given }], bindings }).skipped), 'it is lost');
+});
+
+test('a dead letter exchange becomes deadTo only if every dead letter goes to one queue', () => {
+  const cases: [exchange: string, key: string | undefined, bound: Record<string, string>, deadTo?: string][] = [
+    ['', 'a', {}, 'a'],
+    ['', undefined, {}],
+    ['', 'missing', {}],
+    ['', 'q', {}],
+    ['amq.fanout', undefined, { a: '' }, 'a'],
+    ['amq.fanout', 'k', { a: '', b: '' }],
+    ['amq.direct', 'k', { a: 'other', b: 'k' }, 'b'],
+    ['amq.direct', undefined, { a: 'k' }],
+    ['amq.topic', undefined, { a: '#' }, 'a'],
+    ['amq.topic', undefined, { a: '#', b: 'eu.*' }],
+    ['amq.topic', 'eu.paid.late', { a: 'eu.*', b: '#.paid.#' }, 'b'],
+    ['amq.topic', 'eu.paid', { a: 'eu.*', b: '#.paid.#' }],
+  ];
+  for (const [source, key, bound, deadTo] of cases) {
+    const given = { 'x-dead-letter-exchange': source, 'x-dead-letter-routing-key': key };
+    const { definitions, skipped } = fromRabbitMq({
+      queues: [{ name: 'q', arguments: given }, { name: 'a' }, { name: 'b' }],
+      bindings: Object.entries(bound).map(([destination, routing_key]) => ({ source, destination, routing_key })),
+    });
+    const label = JSON.stringify([source, key, bound]);
+    assert.is(definitions.queues![0]!.deadTo, deadTo, label);
+    assert.is(notesOf(skipped).includes('set deadTo'), deadTo === undefined, label);
+    if (deadTo) assert.ok(definitions.queues!.map(({ name }) => name).includes(deadTo), label);
+  }
 });
 
 test('our own file with a wrong list is not mistaken for a RabbitMQ file', () => {

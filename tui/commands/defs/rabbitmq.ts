@@ -1,13 +1,24 @@
 // Converts a definitions file of RabbitMQ, as `rabbitmqctl export_definitions` writes it.
+import type { Right } from '../../../proto/access-table.ts';
 import { limits } from '../../../proto/limits.ts';
+import { deadChainOf } from '../../../proto/options.ts';
 import { type Item, isMapping, type Kind } from '../../client/internal.ts';
-import { Conversion } from './conversion.ts';
+import { Conversion, grantByHand } from './conversion.ts';
+import { type DeadLetterRoute, onlyQueueOf } from './rabbitmq-dead-letters.ts';
 import { grantPatterns, patternOf, policiesFor, queueOptions } from './rabbitmq-rules.ts';
 
 interface ConvertedItem {
   readonly item: Item;
   readonly path: string;
   readonly vhost: string;
+}
+
+/** A queue of the file, and the queue or the subscriptions that it has become. */
+interface ConvertedQueue {
+  readonly entry: ConvertedItem;
+  readonly kind: 'queue' | 'subscription';
+  readonly names: readonly string[];
+  readonly deadRoute: DeadLetterRoute | undefined;
 }
 
 /** The sections that are converted, each with the fields that its entries must have. */
@@ -25,6 +36,12 @@ const builtInExchanges = new Map(['direct', 'fanout', 'topic'].map((type) => [`a
 /** Global parameters that only describe the RabbitMQ cluster. */
 const clusterFacts = ['cluster_name', 'internal_cluster_id', 'cluster_tags'];
 const rightsOf = { write: 'publish', read: 'consume', configure: 'admin' } as const;
+const reasons = {
+  admin: 'An administrator becomes an admin, who may use everything on this broker, also what is not in this file.',
+  open: 'The file has none. Unless the broker is closed, every user may use the imported queues and topics.',
+  wider:
+    "write for a queue's name also allows sending to it, and read for an exchange's name also allows reading its messages.",
+};
 
 /** Whether a parsed file is RabbitMQ's: it names a version or a virtual host, and has no list that only Chasqui knows. */
 export function isRabbitMq(value: unknown): value is Item {
@@ -45,7 +62,13 @@ class RabbitMqConversion extends Conversion {
   readonly #topics = new Map<string, { readonly name: string | undefined; readonly type: unknown }>();
   /** The bindings of the queues that are not converted yet, by `vhost/queue`. */
   readonly #bindings = new Map<string, (ConvertedItem & { readonly filter: string })[]>();
-  readonly #hasSeveralHosts: boolean;
+  /** The converted queues, by `vhost/queue`. */
+  readonly #queues = new Map<string, ConvertedQueue>();
+  /** The name and the virtual host of each topic, queue and subscription. */
+  readonly #named: { readonly name: string; readonly vhost: string }[] = [];
+  /** The queues of the file that have become both a subscription and a queue. */
+  readonly #twins = new Set<ConvertedItem>();
+  readonly #hosts: ReadonlySet<string>;
   /** RabbitMQ denies access by default. So if the file has permissions, everything in it is private. */
   readonly #privacy: Item;
 
@@ -55,7 +78,7 @@ class RabbitMqConversion extends Conversion {
     const hosts = ['queues', 'exchanges', 'bindings'].flatMap((section) =>
       this.#all(section).map(({ vhost }) => vhost),
     );
-    this.#hasSeveralHosts = new Set([...hosts, ...this.#all('vhosts').map(({ item }) => item.name)]).size > 1;
+    this.#hosts = new Set([...hosts, ...this.#all('vhosts').map(({ item }) => String(item.name))]);
     this.#privacy = this.#all('permissions').length > 0 ? { private: true } : {};
     for (const user of this.#all('users')) this.#convertUser(user);
     // The default exchange has the empty name, and only sends to queues by their names.
@@ -65,6 +88,7 @@ class RabbitMqConversion extends Conversion {
     for (const queue of this.#all('queues')) this.#convertQueue(queue);
     for (const binding of [...this.#bindings.values()].flat())
       this.#skip('binding', binding, 'Its queue is not in the file.');
+    this.#convertDeadLetters();
     this.#convertPermissions();
     this.#skipTheRest();
   }
@@ -94,7 +118,7 @@ class RabbitMqConversion extends Conversion {
 
   /** The start of all names of a virtual host. It is empty unless the file has several. */
   #prefixOf(vhost: string): string {
-    return this.#hasSeveralHosts ? `${validName(vhost.replace(/^\//, '') || 'default')}.` : '';
+    return this.#hosts.size > 1 ? `${validName(vhost.replace(/^\//, '') || 'default')}.` : '';
   }
 
   /** Defines a topic, queue or subscription under a valid name. Returns that name, or undefined if it is taken. */
@@ -108,13 +132,16 @@ class RabbitMqConversion extends Conversion {
     if (!name.endsWith(given)) this.#skip(word, entry, `The name is not valid in Chasqui, and becomes ${name}.`);
     const original = this.#prefixOf(entry.vhost) + (entry.item.name ?? given);
     if (name !== original) this.#renamed.push({ original, name });
+    this.#named.push({ name, vhost: entry.vhost });
     return name;
   }
 
   #convertUser(entry: ConvertedItem): void {
     const { name, tags, limits: userLimits } = entry.item;
     const admin = /(?:^|,)\s*administrator\s*(?:,|$)/.test(String(tags));
-    if (this.defineUser({ name, admin }, entry.path) && isMapping(userLimits) && Object.keys(userLimits).length > 0)
+    if (!this.defineUser({ name, admin }, entry.path)) return;
+    if (admin) this.#skip('user', entry, reasons.admin);
+    if (isMapping(userLimits) && Object.keys(userLimits).length > 0)
       this.#skip('user', entry, 'Chasqui has no limits for a single user.');
   }
 
@@ -157,41 +184,121 @@ class RabbitMqConversion extends Conversion {
     const bindings = this.#bindings.get(`${entry.vhost}/${name}`) ?? [];
     this.#bindings.delete(`${entry.vhost}/${name}`);
     const kind = bindings.length > 0 ? 'subscription' : 'queue';
-    const { options, notes } = queueOptions(entry.item, this.#policies(entry), kind);
+    const { options, notes, deadRoute } = queueOptions(entry.item, this.#policies(entry), kind);
     for (const note of notes) this.#skip('queue', entry, note);
-    if (kind === 'queue') this.#defineNamed(kind, entry, name, options);
     const names = bindings.flatMap(({ filter }, index) => {
       const numbered = index === 0 ? name : `${name}.${index + 1}`;
       return this.#defineNamed('subscription', entry, numbered, { filter, ...options }) ?? [];
     });
+    const own = kind === 'queue' && this.#defineNamed(kind, entry, name, options);
+    this.#queues.set(`${entry.vhost}/${name}`, { entry, kind, names: own ? [own] : names, deadRoute });
     if (bindings.length > 1)
       this.#skip('queue', entry, `A subscription has one filter, so its bindings become ${names.join(', ')}.`);
   }
 
+  /** Sets `deadTo` where all dead letters go to one queue, and never come back. */
+  #convertDeadLetters(): void {
+    const sources = [...this.#queues.values()].filter(({ deadRoute }) => deadRoute !== undefined);
+    const targets = new Map(sources.map((source) => [source, this.#deadLetterQueueOf(source)]));
+    const keyOf = ({ entry }: ConvertedQueue) => `${entry.vhost}/${entry.item.name}`;
+    const links = new Map([...targets].map(([from, to]) => [keyOf(from), { deadTo: to && keyOf(to) }]));
+    const moves = [...targets].flatMap(([source, target]) => {
+      const returns = deadChainOf(links.get(keyOf(source)), (key) => links.get(key)).has(keyOf(source));
+      const deadTo = target && !returns ? this.#asQueue(target) : undefined;
+      if (deadTo !== undefined) return [{ source, deadTo }];
+      const cause = returns ? 'leads back to this queue' : 'does not lead to exactly one queue';
+      const outcome = 'Dead letters stay in their queue, and can be redriven. To move them to a queue, set deadTo.';
+      this.#skip('queue', source.entry, `dead-letter-exchange "${source.deadRoute!.exchange}" ${cause}. ${outcome}`);
+      return [];
+    });
+    for (const { source, deadTo } of moves) {
+      for (const name of source.names) Object.assign(this.find(source.kind, { name })!, { deadTo });
+      if (this.#twins.has(source.entry)) Object.assign(this.find('queue', { name: source.names[0] })!, { deadTo });
+    }
+  }
+
+  #deadLetterQueueOf({ entry: { vhost }, deadRoute }: ConvertedQueue): ConvertedQueue | undefined {
+    const { exchange } = deadRoute!;
+    const bindings = this.#all('bindings').filter((one) => one.vhost === vhost && one.item.source === exchange);
+    const items = bindings.map(({ item }) => item);
+    const name = onlyQueueOf(deadRoute!, this.#topics.get(`${vhost}/${exchange}`)?.type, items);
+    return name === undefined ? undefined : this.#queues.get(`${vhost}/${name}`);
+  }
+
+  /** The name of the queue that takes dead letters for `target`. A subscription cannot, so it gets a queue of its name. */
+  #asQueue({ entry, kind, names: [name] }: ConvertedQueue): string | undefined {
+    if (name === undefined || kind === 'queue' || this.#twins.has(entry)) return name;
+    const { options } = queueOptions(entry.item, this.#policies(entry), 'queue');
+    if (!this.define('queue', { name, ...options, ...this.#privacy }, entry.path)) return undefined;
+    this.#twins.add(entry);
+    this.#skip('queue', entry, `The queue ${name} gets the dead letters. The subscription gets published messages.`);
+    return name;
+  }
+
   #convertPermissions(): void {
     for (const entry of this.#all('permissions')) {
-      const { user } = entry.item;
-      if (!this.find('user', { name: user })) {
+      if (!this.find('user', { name: entry.item.user }))
         this.#skip('permission', entry, 'Its user has no equivalent, or is not in the file.');
-        continue;
-      }
-      for (const [field, right] of Object.entries(rightsOf)) {
-        for (const pattern of this.#withRenamed(entry, field)) this.grant(user, pattern, right, entry.path);
+      else if (this.#hosts.size === 1 && !this.#hosts.has(entry.vhost))
+        this.#skip('permission', entry, `Its virtual host ${entry.vhost} is not in the file.`);
+      else this.#convertPermission(entry);
+    }
+  }
+
+  #convertPermission(entry: ConvertedItem): void {
+    const openEnded = new Set<string>();
+    for (const [field, right] of Object.entries(rightsOf)) {
+      for (const pattern of this.#withinBounds(entry, field, right)) {
+        this.grant(entry.item.user, pattern, right, entry.path);
+        if (pattern.endsWith('*')) openEnded.add(pattern);
       }
     }
+    const reach = "also holds for names that are not in this file, such as other teams' private queues.";
+    if (openEnded.size > 0) this.#skip('permission', entry, `A grant for ${[...openEnded].join(' or ')} ${reach}`);
+  }
+
+  /** The grant patterns for one field of a permission. A pattern that allows too much is replaced by the allowed names. */
+  #withinBounds(entry: ConvertedItem, field: string, right: Right): string[] {
+    const barred = this.#barredNames(entry, field);
+    const own = this.#named.flatMap(({ name, vhost }) => (vhost === entry.vhost && !barred.has(name) ? [name] : []));
+    return this.#withRenamed(entry, field).flatMap((pattern) => {
+      const [, cause] = [...barred].find(([name]) => covers(pattern, name)) ?? [];
+      if (cause === undefined) return [pattern];
+      const names = own.filter((name) => covers(pattern, name));
+      const instead = names.length > 0 ? ' The allowed names of this file get a grant each.' : '';
+      const byHand = grantByHand(String(entry.item.user), pattern, [right]);
+      this.#skip('permission', entry, `${field} for ${pattern} is left out: ${cause}.${instead} ${byHand}`);
+      return names;
+    });
+  }
+
+  /** The names and prefixes that one field of a permission must not reach, each with the reason. */
+  #barredNames({ item, vhost }: ConvertedItem, field: string): Map<string, string> {
+    const barred = new Map<string, string>();
+    const bar = (name: string, host: string) => barred.set(name, `it would reach into the virtual host ${host}`);
+    // The `*` makes sure that only a prefix covers it.
+    for (const host of this.#hosts) if (host !== vhost) bar(`${this.#prefixOf(host)}*`, host);
+    for (const other of this.#named) if (other.vhost !== vhost) bar(other.name, other.vhost);
+    for (const { item: limit, vhost: host } of this.#all('topic_permissions')) {
+      const isOwn = limit.user === item.user && host === vhost;
+      if (!isOwn || !(field in limit) || grantPatterns(String(limit[field]))?.includes('*')) continue;
+      const name = this.#topics.get(`${vhost}/${limit.exchange}`)?.name;
+      const topic = name ?? this.#prefixOf(vhost) + validName(String(limit.exchange));
+      barred.set(topic, `a topic permission allows only a part of ${topic}`);
+    }
+    return barred;
   }
 
   /** The grant patterns for one field of a permission, and the new names of the things that it matched. */
   #withRenamed(entry: ConvertedItem, field: string): string[] {
     const patterns = this.#patternsOf(entry, field);
-    const covers = (name: string) =>
-      patterns.some((pattern) => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern));
-    const changed = this.#renamed.filter(({ original, name }) => covers(original) !== covers(name));
+    const isCovered = (name: string) => patterns.some((pattern) => covers(pattern, name));
+    const changed = this.#renamed.filter(({ original, name }) => isCovered(original) !== isCovered(name));
     for (const { original, name } of changed) {
-      const outcome = covers(name) ? 'did not match. Narrow the grant' : 'matched. It gets a grant too';
+      const outcome = isCovered(name) ? 'did not match. Narrow the grant' : 'matched. It gets a grant too';
       this.#skip('permission', entry, `${name} comes from ${original}, which ${field} ${outcome}.`);
     }
-    return [...patterns, ...changed.map(({ name }) => name).filter((name) => !covers(name))];
+    return [...patterns, ...changed.map(({ name }) => name).filter((name) => !isCovered(name))];
   }
 
   /** The grant patterns for one regular expression of a permission. */
@@ -210,6 +317,8 @@ class RabbitMqConversion extends Conversion {
   }
 
   #skipTheRest(): void {
+    if (this.#all('permissions').length > 0) this.skip('file', 'permissions', '/permissions', reasons.wider);
+    else if (this.#named.length > 0) this.skip('file', 'permissions', '', reasons.open);
     for (const entry of this.#all('vhosts')) {
       const prefix = this.#prefixOf(String(entry.item.name));
       if (prefix) this.#skip('vhost', entry, `Chasqui has no virtual hosts. Its names get the prefix "${prefix}".`);
@@ -227,6 +336,9 @@ class RabbitMqConversion extends Conversion {
     }
   }
 }
+
+const covers = (pattern: string, name: string): boolean =>
+  pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern;
 
 const validName = (name: string): string => name.replace(/[^\w.-]/g, '-').replace(/^\.{0,2}$/, '-');
 

@@ -33,6 +33,8 @@ export const mysqlClientFolder = '/opt/chasqui-test/mysql-client';
 const celeryFolder = '/opt/chasqui-test/celery';
 const celeryLibraries = ['boto3', 'pycurl', 'certifi'];
 export const celeryPython = join(celeryFolder, 'bin/python');
+const generatorFolder = '/opt/chasqui-test/openapi-ts';
+export const clientGenerator = join(generatorFolder, 'node_modules/@hey-api/openapi-ts/bin/run.js');
 const nodeRedFolder = '/opt/chasqui-test/node-red';
 export const nodeRedProgram = join(nodeRedFolder, 'node_modules/node-red/red.js');
 
@@ -179,6 +181,14 @@ export const systemPackages: readonly SystemPackage[] = [
     why: 'it is an SQS client of a node',
   },
   { package: 'golang-go', brings: { command: 'go' }, neededBy: /python-and-go/, why: 'it runs a sample of the manual' },
+  {
+    // It needs the programming interface of TypeScript 5.
+    package: '@hey-api/openapi-ts@0.99.0',
+    installer: ['npm', 'install', '--prefix', generatorFolder, '--ignore-scripts', '--no-audit', 'typescript@5.9.3'],
+    brings: { file: clientGenerator },
+    neededBy: /generated-client/,
+    why: 'it generates a client from the OpenAPI document',
+  },
   {
     package: 'node-red@5.0.7',
     installer: ['npm', 'install', '--prefix', nodeRedFolder, '--ignore-scripts', '--no-audit', '--omit=optional'],

@@ -56,6 +56,23 @@ const withDocument = (body: (document: Document) => void) =>
 test('the document is OpenAPI 3.1 and needs no token', () =>
   withDocument(({ openapi }) => assert.is(openapi, '3.1.0')));
 
+test('every choice is an enum, and every integer that may exceed 32 bits is int64', () =>
+  withDocument((document) => {
+    let large = 0;
+    JSON.stringify(document, (key, schema) => {
+      assert.not.ok(
+        schema?.anyOf?.some((member: object) => 'const' in member),
+        key,
+      );
+      if (schema?.type !== 'integer') return schema;
+      const fits = schema.maximum < 2 ** 31;
+      assert.is(schema.format, fits ? undefined : 'int64', key);
+      if (!fits) large++;
+      return schema;
+    });
+    assert.ok(large > 0);
+  }));
+
 test('every route says what it does, who may call it, and what it answers, errors included', () =>
   withDocument(({ paths }) => {
     const ids = new Set<string>();

@@ -21,6 +21,7 @@ import { limits } from '../../../proto/limits.ts';
 import { apiExamples } from './api-examples.ts';
 import { exampleOf } from './describe-route.ts';
 import { toProblem } from './error-responses.ts';
+import { inGeneratorForms } from './generator-forms.ts';
 
 const mebibyte = 1024 * 1024;
 const description = `A durable message broker. Send a token as \`Authorization: Bearer …\`. The command \`chasqui token create NAME --publish --consume --admin\` makes one, also for the first admin, who has no password.
@@ -115,7 +116,7 @@ function generateDocument(app: FastifyInstance, routes: readonly RouteOptions[],
   createRequire(import.meta.url)('@fastify/swagger')(standIn, options, () => {});
   for (const route of routes) given.onRoute!(route);
   given.onReady!(() => {});
-  return given.swagger!();
+  return inGeneratorForms(given.swagger!());
 }
 
 function documentOptions(version: string): SwaggerOptions {

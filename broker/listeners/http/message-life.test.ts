@@ -166,7 +166,9 @@ test('a paused queue accepts messages and settlements but delivers nothing until
     await send(alice, { payload: 'a' }, { payload: 'b' });
     const [a] = await receive(alice);
     assert.is((await (await edge.as('bob'))('POST', '/v1/queues/orders/pause')).body.code, 'forbidden');
-    assert.is((await alice('POST', '/v1/queues/orders/pause')).status, 204);
+    assert.is((await alice('POST', '/v1/queues/orders/pause', { json: { for: '1h' } })).body.code, 'invalid_request');
+    for (const json of [undefined, {}])
+      assert.is((await alice('POST', '/v1/queues/orders/pause', { json })).status, 204);
     assert.is((await alice('GET', '/v1/queues/orders')).body.paused, true);
     await send(alice, { payload: 'c' });
     assert.equal(await settle(alice, { ack: [a?.lease] }), [{ outcome: 'acked' }]);

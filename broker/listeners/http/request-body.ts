@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { getHeapStatistics } from 'node:v8';
 import AjvCompiler, { type BuildCompilerFromPool } from '@fastify/ajv-compiler';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -133,7 +134,7 @@ function parseOnlyJson(app: FastifyInstance, read: ReadJson): void {
 }
 
 /**
- * Accepts only JSON bodies, and treats a missing body as `{}`. Fastify's own parser is replaced because it refuses
+ * Accepts only JSON bodies, and treats a missing body and `{}` alike. Fastify's own parser is replaced because it refuses
  * `__proto__` as a field name, even in payloads. The name is harmless here: no body is merged into another object.
  */
 export function parseJsonBodies(app: FastifyInstance): void {
@@ -141,7 +142,8 @@ export function parseJsonBodies(app: FastifyInstance): void {
   app.addHook('preValidation', (request, _reply, done) => {
     const takesBody = request.routeOptions.schema?.body !== undefined;
     if (takesBody) request.body ??= request.body === undefined ? {} : null;
-    else if (request.body !== undefined) throw invalidField('/body', 'is not taken by this call');
+    else if (request.body !== undefined && !isDeepStrictEqual(request.body, {}))
+      throw invalidField('/body', 'is not taken by this call');
     done();
   });
 }

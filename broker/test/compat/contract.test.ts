@@ -38,6 +38,13 @@ test('a field, a list item or a value that is gone is named with its path', () =
   assert.equal(missingEntries(frozen, { a: { c: ['x'] }, d: 3 }), ['/a/b', '/a/c: "y"', '/d: 2 is now 3']);
 });
 
+test('a union may be nested differently, but may not lose a member', () => {
+  const frozen = { anyOf: [{ anyOf: ['a', 'b'] }, 'c'] };
+  assert.equal(missingEntries(frozen, { anyOf: ['a', { anyOf: ['b', 'c'] }] }), []);
+  assert.equal(missingEntries(frozen, { anyOf: [{ anyOf: ['a', 'd'] }] }), ['/anyOf: "b"', '/anyOf: "c"']);
+  assert.is(missingEntries(frozen, 'string').length, 1);
+});
+
 test('a message option that is too long fails with invalid_request', () =>
   withCommands(async ({ run }) => {
     await run('queue create q');

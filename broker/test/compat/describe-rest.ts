@@ -6,6 +6,7 @@ interface Schema {
   readonly items?: Schema;
   readonly anyOf?: readonly Schema[];
   readonly const?: unknown;
+  readonly enum?: readonly string[];
 }
 
 type Content = Readonly<Record<string, { readonly schema: Schema }>>;
@@ -30,8 +31,9 @@ export function describeRest({ paths, components }: OpenApiDocument): Record<str
     schema.$ref === undefined ? schema : components.schemas[schema.$ref.split('/').at(-1)!]!;
 
   const describe = (given: Schema, side: 'request' | 'answer'): unknown => {
-    const { type, properties, required = [], items, anyOf, const: only } = resolve(given);
+    const { type, properties, required = [], items, anyOf, const: only, enum: words } = resolve(given);
     if (only !== undefined) return JSON.stringify(only);
+    if (words !== undefined) return { anyOf: words.map((word) => JSON.stringify(word)) };
     if (anyOf !== undefined) return { anyOf: anyOf.map((one) => describe(one, side)) };
     if (items !== undefined) return { items: describe(items, side) };
     if (properties === undefined) return type ?? 'any';

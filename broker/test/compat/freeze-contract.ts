@@ -25,6 +25,7 @@ for (const [name, current] of Object.entries(kept)) {
 /** Keeps the frozen keys in their places, so that a diff of the contract shows only additions. */
 function inFrozenOrder(frozen: unknown, current: unknown): unknown {
   const isRecord = (value: unknown): value is Record<string, unknown> => value?.constructor === Object;
+  if (Array.isArray(frozen) && missingEntries(current, frozen).length === 0) return frozen;
   if (!isRecord(frozen) || !isRecord(current)) return current === undefined ? frozen : current;
   const keys = Object.keys({ ...frozen, ...current });
   return Object.fromEntries(keys.map((key) => [key, inFrozenOrder(frozen[key], current[key])]));

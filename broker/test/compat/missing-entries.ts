@@ -1,11 +1,12 @@
 /**
  * Where `current` lacks something that `frozen` has, as paths. Fields and list items may be added, never removed or changed; the order
- * of a list does not count.
+ * of a list does not count, nor does the nesting of unions.
  */
 export function missingEntries(frozen: unknown, current: unknown, path = ''): string[] {
   if (Array.isArray(frozen)) {
-    const items: readonly unknown[] = Array.isArray(current) ? current : [];
+    const items: readonly unknown[] = Array.isArray(current) ? current.flatMap(membersOf) : [];
     return frozen
+      .flatMap(membersOf)
       .filter((wanted) => !items.some((item) => missingEntries(wanted, item).length === 0))
       .map((wanted) => `${path}: ${JSON.stringify(wanted)}`);
   }
@@ -17,3 +18,7 @@ export function missingEntries(frozen: unknown, current: unknown, path = ''): st
   }
   return frozen === current ? [] : [`${path}: ${JSON.stringify(frozen)} is now ${JSON.stringify(current)}`];
 }
+
+/** The members of a union, or else the item alone. */
+const membersOf = (item: unknown): unknown[] =>
+  typeof item === 'object' && item !== null && 'anyOf' in item ? (item.anyOf as unknown[]).flatMap(membersOf) : [item];

@@ -3,10 +3,12 @@ import { limits } from '../../../proto/limits.ts';
 import type { GroupMessages } from '../resources/group-messages.ts';
 import type { Signal } from '../transport/aborter.ts';
 import { Fetcher, type FetcherOptions } from './fetcher.ts';
+import type { OwnerGuard } from './owner-guard.ts';
 import { ReceivedMessage } from './received-message.ts';
 import type { Settlement, Settler } from './settler.ts';
 
 export interface PrefetcherOptions extends FetcherOptions {
+  readonly guard: OwnerGuard;
   /** Returns the messages that the program may see, and settles the others. */
   readonly admit?: ((messages: ReceivedMessage[]) => Promise<ReceivedMessage[]>) | undefined;
 }
@@ -54,9 +56,21 @@ export class Prefetcher {
     const messages = deliveries.map(
       (delivery) => new ReceivedMessage(this.#group, delivery, this.#settle, this.#settler.progress),
     );
+    if (!this.#options.guard.knows(messages[0]!.lease) && !(await this.#acceptsNewGroup(messages))) return [];
     this.#sawRedelivery = messages.some(({ attempt }) => attempt > 1);
     if (this.#sawRedelivery && messages.length > now) await releaseAll(messages.splice(now));
     return this.#options.admit?.(messages) ?? messages;
+  }
+
+  /** Checks messages from a new queue or subscription of the same name. Releases them unless they are accepted. */
+  async #acceptsNewGroup(messages: readonly ReceivedMessage[]): Promise<boolean> {
+    let isAccepted = false;
+    try {
+      isAccepted = await this.#options.guard.accept(messages[0]!.lease);
+      return isAccepted;
+    } finally {
+      if (!isAccepted) await releaseAll(messages);
+    }
   }
 
   /**

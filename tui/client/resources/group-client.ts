@@ -16,6 +16,7 @@ import { knownOptions, type Usage } from '../known-options.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
 import { LeaseKeeper } from '../receive/lease-keeper.ts';
 import { handlerOf, type NamedHandlers, notAFunction } from '../receive/named-jobs.ts';
+import { type GroupIdentity, OwnerGuard } from '../receive/owner-guard.ts';
 import type { PayloadCheck } from '../receive/payload-schema.ts';
 import { Prefetcher } from '../receive/prefetcher.ts';
 import { ReceiveLoop } from '../receive/receive-loop.ts';
@@ -75,7 +76,7 @@ export interface BatchOptions extends CallOptions {
   readonly consumer?: string | undefined;
 }
 
-interface GroupFacts {
+interface GroupFacts extends GroupIdentity {
   readonly counts: { readonly dead: number };
   readonly options: { readonly leaseMs: number; readonly maxAttempts: number };
 }
@@ -112,12 +113,12 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const open = async () => {
       const max = checked('max', options.max ?? 10, 1, limits.receiveMax);
       leaving.add(leave);
-      const group = await this.#optionsUntil(signal, options);
+      const group = await this.#findUntil(signal, options);
       if (group === undefined) return undefined;
-      const { leaseMs = group.leaseMs } = options;
-      const prefetcher = this.#prefetcher({ ...options, leaseMs }, signal);
+      const { leaseMs = group.options.leaseMs } = options;
+      const prefetcher = this.#prefetcher(group, { ...options, leaseMs }, signal);
       // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
-      return { prefetcher, keeper: new LeaseKeeper(leaseMs), max: group.maxAttempts === 1 ? 1 : max };
+      return { prefetcher, keeper: new LeaseKeeper(leaseMs), max: group.options.maxAttempts === 1 ? 1 : max };
     };
     const loop = new ReceiveLoop<Payload>(signal, open, () => leaving.delete(leave));
     return loop;
@@ -177,13 +178,13 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     const { closing, leaving, isUnreachable } = this.#receiving;
     const signal = eitherSignal(options.signal, closing);
     const open = async (taking: AbortSignal) => {
-      const group = await this.#optionsUntil(taking, options);
+      const group = await this.#findUntil(taking, options);
       if (group === undefined) return undefined;
-      const { leaseMs = group.leaseMs } = options;
+      const { leaseMs = group.options.leaseMs } = options;
       const settler = this.#settlers.ofWorker(this.name, leaseMs);
-      const prefetcher = this.#prefetcher({ ...options, leaseMs }, taking, settler);
+      const prefetcher = this.#prefetcher(group, { ...options, leaseMs }, taking, settler);
       // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
-      const prefetch = group.maxAttempts === 1 ? 0 : (options.prefetch ?? 0);
+      const prefetch = group.options.maxAttempts === 1 ? 0 : (options.prefetch ?? 0);
       return { prefetcher, keeper: new LeaseKeeper(leaseMs), settler, prefetch };
     };
     const isDeleted = ({ id }: ReceivedMessage) => this.#isDeleted(id);
@@ -287,12 +288,12 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     return this.#groups.messages.remove(this.name, id, options);
   }
 
-  /** Fetches the options of the queue or subscription. Returns `undefined` if `signal` aborts first. */
-  async #optionsUntil(signal: AbortSignal, { retryForMs }: ReceiveOptions): Promise<GroupFacts['options'] | undefined> {
+  /** Fetches the queue or subscription. Returns `undefined` if `signal` aborts first. */
+  async #findUntil(signal: AbortSignal, { retryForMs }: ReceiveOptions): Promise<GroupFacts | undefined> {
     const retries = new RetryBudget({ ...this.#receiving, signal, retryForMs });
     while (!signal.aborted) {
       try {
-        return (await this.#groups.info(this.name, { signal })).options;
+        return await this.#groups.info(this.name, { signal });
       } catch (error) {
         if (signal.aborted) break;
         // The call has used up the client's timeout, unless another server answered it.
@@ -308,11 +309,17 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
     return status?.groups?.some(({ name, state }) => name === this.name && state === 'dropped') === true;
   }
 
-  #prefetcher(options: WorkOptions, signal: AbortSignal, settler = this.#settlers.of(this.name)): Prefetcher {
+  #prefetcher(
+    group: GroupFacts,
+    options: WorkOptions,
+    signal: AbortSignal,
+    settler = this.#settlers.of(this.name),
+  ): Prefetcher {
     const { backoff, timeoutMs } = this.#receiving;
     const { messages } = this.#groups;
     const check = this.#check;
     const admit = check && ((received: ReceivedMessage[]) => check.keepFitting(received, options));
-    return new Prefetcher(this.name, messages, settler, { ...options, signal, backoff, timeoutMs, admit });
+    const guard = new OwnerGuard(group, () => this.#groups.info(this.name));
+    return new Prefetcher(this.name, messages, settler, { ...options, signal, backoff, timeoutMs, admit, guard });
   }
 }

@@ -30,6 +30,11 @@ export class PartitionPort {
     return this.#runtime.membership.leaders.revivals(this.partition);
   }
 
+  /** Whether this node knows of no leader for the partition. */
+  get lacksLeader(): boolean {
+    return this.#ledHere() === undefined && this.#runtime.membership.leaders.of(this.partition) === undefined;
+  }
+
   /**
    * Sends a request to the partition's leader. Never rejects: a refusal is a reply. `onStart` gets a function that
    * cancels a `receive`, possibly before this returns.

@@ -35,8 +35,11 @@ export class ShareGroups {
     this.#subscriptions = subscriptions;
   }
 
-  /** Returns the subscription for a new member. Creates it if needed, and adds the member's routes. */
-  async ensure(user: string, share: string): Promise<SubscriptionRecord> {
+  /**
+   * Returns the subscription for a member. Creates it if needed, and adds the member's routes. A new member waits until all
+   * partitions collect for the group. A member that has subscribed before does not wait for a partition without a leader.
+   */
+  async ensure(user: string, share: string, hasSubscribed: boolean): Promise<SubscriptionRecord> {
     const directory = this.#directory;
     await this.#removals.get(createdFor(directory.catalog, share)?.name ?? '');
     // A round is repeated only if another member's change came first.
@@ -48,7 +51,8 @@ export class ShareGroups {
       else if (change.routes) await this.#change(record, change);
       else {
         this.#found.get(record)?.at(-1)?.push(user);
-        await directory.propagate(record);
+        const ports = directory.ports.ofRecord(record).filter((port) => !hasSubscribed || !port.lacksLeader);
+        await directory.propagate(record, record.catalogOffset, ports);
         return record;
       }
     }

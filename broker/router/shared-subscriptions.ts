@@ -44,7 +44,7 @@ export class SharedSubscriptions {
   }
 
   /** Resolves an MQTT `$share/group/filter` to the user's subscription named `group`, or else to one of the broker. */
-  async find(actor: Actor, share: string): Promise<SharedSubscription> {
+  async find(actor: Actor, share: string, { hasSubscribed = false } = {}): Promise<SharedSubscription> {
     const directory = this.#directory;
     const { group, filter } = parseShare(share)!;
     if (coreFilters(filter) === undefined || Buffer.byteLength(group) > limits.addressBytesMax)
@@ -59,7 +59,7 @@ export class SharedSubscriptions {
       });
     }
     await this.#topics.prepare(actor, filter, 'share');
-    const record = await this.#groups.ensure(actor.user, share);
+    const record = await this.#groups.ensure(actor.user, share, hasSubscribed);
     return {
       name: record.name,
       // The member's own name shows who uses the group, and charges the leases to that user.

@@ -128,7 +128,7 @@ export class SharedConsumer implements MessageSupplier {
   async #find(): Promise<void> {
     const { context, actor, stopping } = this.#client;
     const { router, log, steady } = context;
-    this.#subscription = await router.sharedSubscriptions.find(actor, this.#filter);
+    this.#subscription = await router.sharedSubscriptions.find(actor, this.#filter, { hasSubscribed: true });
     const { consumer, name, notice } = this.#subscription;
     if (notice !== undefined) this.#client.counts.noteProblem(`${this.#filter}: ${notice}`);
     this.#source = new GroupConsumer(consumer, name, { calls: router.subscriptions, log, steady, stopping });

@@ -63,6 +63,13 @@ test('a refusal is reported if no partition delivered a message', async () => {
   );
 });
 
+test('a partition without a leader holds back no messages of the others, and refuses only if they have none', async () => {
+  const request = async () => ({ type: 'refused', refused: 'partition_unavailable' });
+  const down = { ...portTo(1, 'refusal'), request, lacksLeader: true } as never;
+  assert.equal(await receive([down, portTo(2, 'message'), portTo(3, 'message')], 0), [2, 3]);
+  assert.is(await refusalOf(receive([down, portTo(2, 'nothing')], 0)), 'partition_unavailable');
+});
+
 test('a partition that does not know the group counts as empty while the catalog has the group', async () => {
   const ports = () => [portTo(1, 'refusal'), portTo(2, 'message')];
   assert.equal(await receive(ports(), 0, 0, true), [2]);

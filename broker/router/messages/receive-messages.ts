@@ -48,7 +48,7 @@ async function receiveInAny(target: Target, consumer: Consumer, call: RunningRec
 async function takeReady(target: Target, consumer: Consumer, call: RunningReceive, first: number): Promise<Granted[]> {
   const granted: Granted[] = [];
   let isKnown = false;
-  for (const port of [...target.ports.slice(first), ...target.ports.slice(0, first)]) {
+  for (const port of portsInTurn(target, first, granted)) {
     if (granted.length >= consumer.max) break;
     if (port.isEmpty(target.record.id)) {
       isKnown = true;
@@ -68,6 +68,16 @@ async function takeReady(target: Target, consumer: Consumer, call: RunningReceiv
   }
   if (!isKnown && granted.length === 0) throw new BrokerError(`${target.record.kind}_not_found`);
   return granted;
+}
+
+/** Yields the partitions to ask. One without a leader refuses the receive, so it comes only if nothing is `granted`. */
+function* portsInTurn({ ports }: Target, first: number, granted: readonly Granted[]): Generator<PartitionPort> {
+  const leaderless: PartitionPort[] = [];
+  for (const port of [...ports.slice(first), ...ports.slice(0, first)]) {
+    if (port.lacksLeader) leaderless.push(port);
+    else yield port;
+  }
+  if (granted.length === 0) yield* leaderless;
 }
 
 async function waitEverywhere(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {

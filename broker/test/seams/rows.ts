@@ -38,9 +38,4 @@ interface SkippedCell {
 
 export const skippedCells: readonly SkippedCell[] = [
   { row: mqttSession, column: 'deleted user', doesNotApply: 'A session is deleted with its user.' },
-  {
-    row: wildcardShare,
-    column: 'revival',
-    doesNotApply: 'The group reads all partitions, and its members wait for the one that this column leaves down.',
-  },
 ];

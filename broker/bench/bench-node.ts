@@ -1,12 +1,13 @@
 // The program of a node under measurement. It takes its settings as JSON and sends its address when it serves.
 import { Session } from 'node:inspector/promises';
 import { type NodeSettings, startNode, tuneCollector } from '../main.ts';
-import { startProfile } from './measure.ts';
+import { startProfile, timeTurns } from './measure.ts';
 
 const first = JSON.parse(process.argv[2]!) as NodeSettings;
 const nodes = [await startNode(first)];
 tuneCollector(first);
 let stopProfile: () => Promise<string>;
+let stopTimingTurns: () => number;
 
 /** The requests that the bench can send over the IPC channel. */
 const requests = {
@@ -22,6 +23,11 @@ const requests = {
     await session.post('HeapProfiler.collectGarbage');
     return JSON.stringify(process.memoryUsage());
   },
+  async timeTurns() {
+    stopTimingTurns = timeTurns();
+    return '';
+  },
+  longestTurn: async () => String(stopTimingTurns()),
   /** Starts another node in this process and returns its address. */
   async startBeside(settings: NodeSettings) {
     nodes.push(await startNode(settings));

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { testUnless } from '../test/rig/test-unless.ts';
+import { failures } from './failures.bench.ts';
 import { receive, send } from './node.bench.ts';
 import type { Scale } from './question.ts';
 import { reportAnswer } from './report.ts';
@@ -32,5 +33,11 @@ for (const question of [send, receive]) {
     assert.match(reportAnswer(question.name, answer), answer.findings[0]!.what);
   });
 }
+
+test('the benchmark failures times a comparison that finds the planted value', async () => {
+  const { findings, remarks } = await failures.answer(tinyScale);
+  for (const { what, value } of findings) assert.ok(value > 0, `${what}: ${value}`);
+  assert.match(remarks![0]!, 'have currency JPY');
+});
 
 test.run();

@@ -7,6 +7,7 @@ import { causes } from './causes.bench.ts';
 import { copies, failover, forward, partitions } from './cluster.bench.ts';
 import { costs } from './costs.bench.ts';
 import { edge } from './edge.bench.ts';
+import { failures } from './failures.bench.ts';
 import { guards } from './guards.bench.ts';
 import { idle } from './idle.bench.ts';
 import { fleet, mqtt } from './mqtt.bench.ts';
@@ -31,6 +32,7 @@ const longQuestions: readonly Question[] = [
   edge,
   idle,
   causes,
+  failures,
 ];
 /** The benches for `--cluster`. */
 const clusterQuestions: readonly Question[] = [copies, forward, failover, partitions, clusterPeers];

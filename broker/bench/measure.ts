@@ -119,3 +119,18 @@ function readQuietly(path: string): string {
     return '0';
   }
 }
+
+/** Times the turns of the event loop in CPU time, which other programs do not change. The result returns the longest, in ms. */
+export function timeTurns(): () => number {
+  let last = process.threadCpuUsage();
+  let longestMicros = 0;
+  const timer = setInterval(() => {
+    const { user, system } = process.threadCpuUsage(last);
+    longestMicros = Math.max(longestMicros, user + system);
+    last = process.threadCpuUsage();
+  }, 1);
+  return () => {
+    clearInterval(timer);
+    return longestMicros / 1_000;
+  };
+}

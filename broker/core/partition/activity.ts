@@ -15,10 +15,13 @@ type Failure = { readonly reason?: string | null; readonly error?: string | null
 const mayBeStop = ({ reason, error, attempts }: Failure) =>
   reason === 'nacked' && error === sqsGivenBack && attempts === 1;
 
+/** Whether a message returned or became a dead letter because an attempt failed. */
+export const isFailedTry = (one: Failure): boolean =>
+  Boolean(one.reason) && one.reason !== 'expired' && one.reason !== 'resumed' && !mayBeStop(one);
+
 /** The failed tries among the returned or dead messages of an entry. */
 export const failedTries = (messages: readonly Failure[] | null | undefined): Failure[] =>
-  messages?.filter((one) => one.reason && one.reason !== 'expired' && one.reason !== 'resumed' && !mayBeStop(one)) ??
-  [];
+  messages?.filter(isFailedTry) ?? [];
 
 export interface Meters {
   readonly in: RateMeter;

@@ -9,6 +9,7 @@ import { isSameLease } from '../dispatch/lease-nonce.ts';
 import { retryPauseMs } from '../dispatch/retry-policy.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { takenBackReason } from '../group/taken-back.ts';
+import { isFailedTry } from './activity.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf, SettleAction, SettleItem, SettleOutcome } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -208,7 +209,10 @@ function appendEndings(
     end(entry, leases);
     leader.workerCounts.addAcks(group.id, leases, leader.now);
   }
-  for (const { lease, error, reason } of failed) leader.workerCounts.addFailure(lease, error || reason, leader.now);
+  for (const { lease, error, reason } of failed) {
+    if (isFailedTry({ reason, error, attempts: lease.attempt }))
+      leader.workerCounts.addFailure(lease, error || reason, leader.now);
+  }
   const leasesOf = (items: readonly FailedLease[]) => items.map(({ lease }) => lease);
   if (back.length > 0) end(returnedEntry(group.id, back, by), leasesOf(back));
   if (dead.length > 0) {

@@ -140,6 +140,24 @@ test('a trimmed history leaves nothing to compare with', () =>
     { maintenance: { checkpointEntries: 10, checkpointMs: 0, history: { bytes: 1, ms: 1 } } },
   ));
 
+test('recent failures are compared although the history has lost the time of most dead letters', () =>
+  withRuntime(
+    async (rig) => {
+      const { send, work, causes } = tools(rig);
+      await rig.router.createQueue(ann, 'q', {});
+      await send(2_400);
+      await work(rejectYen);
+      await waitUntil('the history is trimmed', async () => {
+        rig.clock.tick(60_000);
+        return (await causes())[0]!.compared.acked === 0;
+      });
+      await send(90);
+      await work(rejectYen);
+      assert.match((await causes())[0]!.shared[0]!.sentence, '30 of 30 sampled have currency JPY. None of 58 sampled');
+    },
+    { maintenance: { checkpointEntries: 10, checkpointMs: 0, history: { bytes: 1e9, ms: 1_000 } } },
+  ));
+
 test("a subscription's failures are compared with its own successes in all partitions", () =>
   withRuntime(async (rig) => {
     const { send, work, causes, found } = tools(rig, 'subscription');

@@ -1,3 +1,4 @@
+import { failuresMin } from '../../core/diagnosis/chance.ts';
 import {
   comparedCausesMax,
   type FailureSample,
@@ -41,7 +42,9 @@ export async function sampleFailures(source: QuerySource, query: QueryOf<'failur
   const reader = new PacedReader(source, share * sampleLimits.messageBytes);
   const part = share * affordablePart(group);
   const startsMax = Math.ceil(part * sampleLimits.failedMessages);
-  const starts = period ? await startsInPeriod(source, reader, group, period, startsMax) : startsOf(failed, startsMax);
+  const starts = period
+    ? await startsInPeriod(source, reader, group, period, startsMax)
+    : startsOf(failed, startsMax, historyFrom(source, group));
   const around = await neighboursOf(source, group, starts, { share, count: part * sampleLimits.neighbours });
   const offsets = new Set([...(period ? [] : starts), ...around.offsets]);
   const read = await readMessages(source, reader, group, { offsets: [...offsets], failed, share });
@@ -56,13 +59,18 @@ function affordablePart({ dead, retrying }: DeliveryGroup): number {
   return Math.min(1, sampleLimits.messageBytes / (size * (sampleLimits.failedMessages + sampleLimits.neighbours)));
 }
 
-/** Chooses the offsets of up to `max` failed messages. A rare cause gets as many as a common one, if it has them. */
-function startsOf(failed: readonly FailedMessage[], max: number): number[] {
+/**
+ * Chooses the offsets of up to `max` failed messages. A rare cause gets as many as a common one, if it has them.
+ * Messages from `historyStart` on are preferred, because the successes of an earlier time are gone.
+ */
+function startsOf(failed: readonly FailedMessage[], max: number, historyStart: number): number[] {
   if (failed.length <= max) return failed.map(({ offset }) => offset);
   const causes = [...Map.groupBy(failed, ({ cause }) => cause).values()].sort((a, b) => b.length - a.length);
   const rarestFirst = causes.slice(0, comparedCausesMax).reverse();
   const starts: number[] = [];
-  for (const [index, own] of rarestFirst.entries()) {
+  for (const [index, all] of rarestFirst.entries()) {
+    const recent = all.filter(({ offset }) => offset >= historyStart);
+    const own = recent.length >= failuresMin ? recent : all;
     const quota = Math.floor((max - starts.length) / (rarestFirst.length - index));
     starts.push(...spreadIndexes(own.length, quota).map((at) => own[at]!.offset));
   }

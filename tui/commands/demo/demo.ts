@@ -12,6 +12,7 @@ export const demo = defineCommand({
   details: [
     'Makes a few queues, topics, subscriptions and a schedule whose names begin with demo., and sends and receives some dozens of messages a second until Ctrl-C.',
     'Simulated devices publish to the topic demo.sensors. After 15 seconds, and then every 90 seconds, the messages of demo.payments fail for 20 seconds, and one key of demo.accounts is blocked.',
+    'One worker of demo.mail is broken, and the orders of demo.orders in one currency fail. After half a minute, chasqui queue why names both.',
     'When the demo stops, it deletes everything that it created, unless you give --keep.',
   ].join('\n'),
   arguments: {},

@@ -28,8 +28,8 @@ function schedule(name: string, queue: string, everyMs: number): DemoResource {
 }
 
 const resources: readonly DemoResource[] = [
-  queue('demo.orders', { maxAttempts: 3, description: 'Some cards are declined' }),
-  queue('demo.mail', { maxAttempts: 5, description: 'Also gets a scheduled report' }),
+  queue('demo.orders', { maxAttempts: 3, description: 'Orders in one currency fail' }),
+  queue('demo.mail', { maxAttempts: 5, description: 'One of its workers is broken' }),
   queue('demo.thumbnails', { maxAttempts: 5, description: 'Busy and healthy' }),
   queue('demo.payments', { retryDelayMs: 40_000, description: 'Fails now and then; R retries' }),
   queue('demo.accounts', { ordered: 'key', retryDelayMs: 25_000, description: 'In order for each account' }),

@@ -6,8 +6,10 @@ import { isMissing } from './demo-resources.ts';
 const customers = ['Ada Lovelace', 'Grace Hopper', 'Mary Jackson', 'Radia Perlman'] as const;
 const steps = ['created', 'paid', 'shipped'] as const;
 
+const currencyOf = (n: number): string => (n % 23 === 11 ? 'JPY' : n % 5 < 3 ? 'EUR' : 'USD');
+
 const order = (n: number) => ({
-  payload: { order: 1000 + n, customer: customers[n % 4]!, total: (n * 37) % 900 },
+  payload: { order: 1000 + n, customer: customers[n % 4]!, total: (n * 37) % 900, currency: currencyOf(n) },
   key: `customer-${n % 4}`,
 });
 
@@ -73,6 +75,11 @@ interface Sink {
   readonly kind: 'queue' | 'subscription';
   readonly name: string;
   readonly workMs: number;
+  readonly consumer?: string;
+  /** The error with which a broken worker fails every job. */
+  readonly fault?: string;
+  readonly rejectedCurrency?: string;
+  /** The periods of failures by chance. They are primes, so they do not follow the cycle of a payload's field. */
   readonly failsEach?: number;
   readonly isRejectedEach?: number;
   /** The error during the incident. With a key, only the messages of that key fail. */
@@ -80,12 +87,14 @@ interface Sink {
 }
 
 const sinks: readonly Sink[] = [
-  { kind: 'queue', name: 'demo.orders', workMs: 100, failsEach: 25, isRejectedEach: 60 },
-  { kind: 'queue', name: 'demo.mail', workMs: 400 },
+  { kind: 'queue', name: 'demo.orders', workMs: 100, rejectedCurrency: 'JPY', failsEach: 29, isRejectedEach: 101 },
+  { kind: 'queue', name: 'demo.mail', workMs: 400, consumer: 'mailer-1' },
+  { kind: 'queue', name: 'demo.mail', workMs: 400, consumer: 'mailer-2' },
+  { kind: 'queue', name: 'demo.mail', workMs: 400, consumer: 'mailer-3', fault: 'EROFS, read-only file system' },
   { kind: 'queue', name: 'demo.thumbnails', workMs: 65 },
   { kind: 'queue', name: 'demo.payments', workMs: 60, incident: { error: 'database is down' } },
   { kind: 'queue', name: 'demo.accounts', workMs: 60, incident: { error: 'account is locked', key: 'acct-2' } },
-  { kind: 'subscription', name: 'demo.invoicing', workMs: 300, isRejectedEach: 40 },
+  { kind: 'subscription', name: 'demo.invoicing', workMs: 300, isRejectedEach: 41 },
   { kind: 'subscription', name: 'demo.alarms', workMs: 1_500 },
 ];
 
@@ -144,19 +153,33 @@ async function produce(send: (n: number) => Promise<unknown>, perSecond: number,
 }
 
 async function consume(client: Chasqui, sink: Sink, startedAt: number, signal: AbortSignal): Promise<void> {
-  const { kind, name, workMs, failsEach = 0, isRejectedEach = 0, incident } = sink;
+  const {
+    kind,
+    name,
+    workMs,
+    consumer = 'demo',
+    fault,
+    rejectedCurrency,
+    failsEach = 0,
+    isRejectedEach = 0,
+    incident,
+  } = sink;
   let handled = 0;
   const group = kind === 'queue' ? client.queue(name) : client.subscription(name);
   await group.work(
-    async ({ key }) => {
+    async (message) => {
+      const { key } = message;
       handled += 1;
       await pause(workMs, signal);
+      if (fault) throw new Error(fault);
+      if (rejectedCurrency && (message.json() as { currency?: string }).currency === rejectedCurrency)
+        throw new Reject('amount is not valid');
       if (incident && isIncident(Date.now() - startedAt) && (incident.key ?? key) === key)
         throw new Error(incident.error);
       if (isRejectedEach > 0 && handled % isRejectedEach === 0) throw new Reject('card declined');
       if (failsEach > 0 && handled % failsEach === 0) throw new Error('the till does not answer');
     },
-    { concurrency: workers, consumer: 'demo', signal, onError: () => {} },
+    { concurrency: workers, consumer, signal, onError: () => {} },
   );
 }
 

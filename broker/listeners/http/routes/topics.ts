@@ -97,7 +97,7 @@ export const topicRoutes = [
     description: 'Only addresses that the caller may read. While `incomplete` is `reading`, a later call finds more.',
     querystring: schemas.AddressesQuery,
     answers: { 200: { description: 'A page of the rows of the tree', schema: schemas.AddressPage } },
-    errors: ['topic_not_found', 'upgrade_needed'],
+    errors: ['invalid_cursor', 'topic_not_found', 'upgrade_needed'],
     handle: ({ router }, { identity, query }) => router.topics.addresses(identity, query),
   }),
 

@@ -4,6 +4,8 @@ import { adminToken } from '../test/rig/test-users.ts';
 import { waitUntil } from '../test/rig/wait-until.ts';
 import { withCluster } from '../test/rig/with-cluster.ts';
 import { zookeeperPackages } from '../test/rig/with-zookeeper.ts';
+import { onTwoNodes } from '../test/seams/brokers.ts';
+import { urlOf } from '../test/seams/stage.ts';
 import { secret, withTarget } from './test/with-target.ts';
 
 const test = testUnless(missingPackage(...zookeeperPackages));
@@ -48,6 +50,33 @@ test('a webhook keeps its concurrency while the leader moves, and goes on when t
         assert.is(new Set(target.bodies).size, 20);
       },
       { webhookAllow: ['127.0.0.1'] },
+    ),
+  ));
+
+test('a cut-off node pushes no webhook, although it has the only copy, and goes on when it is back', () =>
+  withTarget((target) =>
+    onTwoNodes(
+      { run: (_, body) => body() },
+      { copies: 1, isForCut: true },
+      async ({ stage, operator, struck, link }) => {
+        await stage.replaceToken();
+        await using client = await stage.connect();
+        const { name } = await client.queues.create({ name: stage.newName(), webhook: target.url, webhookSecret: secret });
+        // One message becomes due every 600 ms, for ten minutes.
+        await client.queue(name).send(Array.from({ length: 1_000 }, (_, payload) => ({ payload, delayMs: payload * 600 })));
+        await target.received(1);
+
+        link!.state = 'blackHole';
+        await operator.node(struck).waits(/cut off/);
+        const headers = { authorization: `Bearer ${stage.token.token}` };
+        const metrics = async () => (await fetch(`${urlOf(stage.ports, 'http')}/metrics`, { headers })).text();
+        await waitUntil('the pusher stops', async () => /^chasqui_webhooks\S*"working"\S* 0$/m.test(await metrics()));
+        const pushed = target.requests.length;
+
+        link!.state = 'pass';
+        link!.cutAll();
+        await target.received(pushed + 2);
+      },
     ),
   ));
 

@@ -11,7 +11,7 @@ interface Sight {
   /** The leaders of partitions 0, 1 and 2. */
   readonly leaders?: readonly string[];
   readonly inSync?: readonly string[];
-  /** What the nodes report about themselves. */
+  /** The nodes' reports about themselves. */
   readonly reports?: Readonly<Record<string, Partial<Cluster['nodes'][number]>>>;
 }
 

@@ -60,7 +60,7 @@ export class Audiences {
 
   /** Yields the audiences of these consumers in turn. Each goes to the end of the line when it is yielded. */
   *inTurn(waiters: Iterable<Waiter>, now: number): Generator<Audience> {
-    // With other routes, a skipped message may be for this audience.
+    // A change of the routes may give an audience a message that it has skipped.
     if (this.#routes !== this.#group.definition.routes) this.clear();
     this.#routes = this.#group.definition.routes!;
     const asking = new Set(Array.from(waiters, ({ hiddenRoutes }) => hiddenRoutes));

@@ -112,7 +112,7 @@ export class GroupDispatcher {
     const isEmpty = this.leases.size === 0 && this.waiters.size === 0 && this.ending.size === 0;
     // A new dispatcher would have to walk past all messages with a priority again.
     if (this.group.index?.order.byPriority.count) return false;
-    // The same goes for the messages that an audience may not read.
+    // It would also have to walk past the messages that an audience may not read.
     if (this.group.live > 0 && this.#audiences?.readers.length) return false;
     return isEmpty && !this.isReading && this.#headCheck === undefined;
   }

@@ -187,7 +187,7 @@ export class GroupOperations extends PartitionPart {
     if (ackedAttempt <= lastTakenBack(group.takenBack, offset)) return false;
     const letter = group.dead.get(offset);
     if (letter !== undefined && this.#mayBeCopied(group, letter)) return false;
-    // With key order, the ack would free the key's next message while a later delivery still runs.
+    // In a group with key order, the ack would free the key's next message while a later delivery still runs.
     if (revivedAt !== undefined && group.definition.ordered !== 'key') return true;
     return !leases.has(offset) && (letter?.attempts ?? group.attemptsOfLive(offset)!) <= ackedAttempt;
   }

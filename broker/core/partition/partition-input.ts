@@ -32,7 +32,7 @@ export interface PublishMessage {
   readonly ttlMs?: number | undefined;
   /** The message replaces the waiting one with its dedup id: only one of the same user, or that of any user. */
   readonly replace?: 'own' | 'any';
-  /** With `own`: the messages below this offset are older than the user's account, and so are not the user's. */
+  /** The first offset that `replace: 'own'` may match. Earlier messages are older than the user's account. */
   readonly ownFrom?: number;
   /** The message is stored even at a full quota. Leaders of release 0.2.0 ignore this. */
   readonly passesQuota?: boolean;

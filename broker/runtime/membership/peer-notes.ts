@@ -3,7 +3,7 @@ import type { PeerCalls } from './peer-calls.ts';
 /** The pause before a peer that has not told its address is asked again. */
 const askAgainMs = 1_000;
 
-/** What a node remembers of its peers, so that its status can describe them while they do not answer. */
+/** A node's notes on its peers, so that its status can describe them while they do not answer. */
 export class PeerNotes {
   /** Each peer's last known URL for clients. */
   readonly addresses = new Map<string, string>();

@@ -277,7 +277,7 @@ test('a data folder of commit e2a567f4 opens after kill -9, and its leases, dedu
     }
   }));
 
-/** What commit 8cfcedac told its clients: a lease token, the UUID of a waiting job, and the id of an SQS key. */
+/** The values that commit 8cfcedac gave its clients: a lease token, the UUID of a waiting job, and the id of an SQS key. */
 const toldByLevel6 = {
   checkpointed: {
     lease: '4.11.5.2.8.1.1.6063242089653710.db28162029a7c8cb',

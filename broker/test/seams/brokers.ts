@@ -44,7 +44,11 @@ interface TwoNodesShape {
   readonly isForCut?: boolean;
 }
 
-export function onTwoNodes(rows: RunningRows, shape: TwoNodesShape, body: (broker: TwoNodes) => Promise<void>) {
+export function onTwoNodes(
+  rows: Pick<RunningRows, 'run'>,
+  shape: TwoNodesShape,
+  body: (broker: TwoNodes) => Promise<void>,
+) {
   const { copies, isForCut = false } = shape;
   return withOperator(async (operator) => {
     await using cleanup = new AsyncDisposableStack();

@@ -28,7 +28,7 @@ import { batchSize, digests, forgetPlace, msLeft, partitionOf, type SendRoute, t
 
 export type Carrier = Pick<AuthorizedCalls, 'carry' | 'refusedBy'>;
 
-/** What the lanes of a client have learned about its cluster. */
+/** The facts that the lanes of a client have learned about its cluster. */
 export interface ClusterFacts {
   partitionCount: number | undefined;
   /** Whether the nodes take packed batches, and several open requests. */

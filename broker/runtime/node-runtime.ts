@@ -370,7 +370,7 @@ export class NodeRuntime {
       steadyNow,
       () => this.ownState,
       () => this.membership.clusterState,
-      (peer) => this.reach.isCutOff || this.reach.isHeardByPeer(peer),
+      (peer) => this.reach.mayBlameNetworkFor(peer),
     );
     if (this.#state !== 'serving') return;
     this.lostRights.tick(this.#hosted.data);

@@ -39,6 +39,11 @@ export class CutOffWatch {
     return this.#cutAt !== undefined || now - this.#provenAt > cutOffMs;
   }
 
+  /** Whether the node is cut off, or may soon be. It then cannot tell whether a silent peer is down. */
+  doubtsItself(now: number): boolean {
+    return this.#leftBehindAt !== undefined || this.isCutOff(now);
+  }
+
   /** Whether the peers give no proof, so that the coordinator should be asked for one. */
   needsCoordinator(now: number): boolean {
     return this.#cutAt !== undefined || now - this.#provenAt > askAfterMs;

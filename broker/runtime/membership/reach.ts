@@ -84,6 +84,11 @@ export class Reach {
     return others.filter((node) => !peers.get(node)?.isCallable).sort();
   }
 
+  /** Whether the network may be the reason why this node does not hear `node`. */
+  mayBlameNetworkFor(node: string): boolean {
+    return this.#watch.doubtsItself(this.#tools.clock.steady()) || this.isHeardByPeer(node);
+  }
+
   /** Whether one of this node's peers hears `node`, which is therefore running. */
   isHeardByPeer(node: string): boolean {
     return isHeardByPeer(this.#around, node);

@@ -38,6 +38,8 @@ for (const from of ['n2 n3', 'n2 n3 ZooKeeper']) {
       for 20 s no change in ready elections
       heal
       within 3 s ready is n1 n2 n3
+      for 5 s no change in ready
+      within 1 s accused is n1
       carol sends 1 to orders through n1`);
     assert.match(lines[0]!, /shutting_down$/);
     assert.equal(lines.slice(1), [confirmed('n2', '2'), confirmed('n1', '3')]);

@@ -1,6 +1,13 @@
 import { catalogPartition } from '../../../../proto/partition-hash.ts';
+import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import { type CommandRule, ScenarioFault } from '../../replication/scenario.ts';
 import type { Simulation } from '../simulation.ts';
+
+/** The peers that a node has reported as down. */
+function reportedDownBy(runtime: NodeRuntime | undefined): string[] {
+  const events = runtime?.events.since().events ?? [];
+  return events.filter(({ code }) => code === 'node_down').map(({ facts }) => String(facts.peer));
+}
 
 /** The commands of cluster scenarios about broken links and nodes that are cut off. */
 export function linkCommands(simulation: () => Simulation): CommandRule[] {
@@ -11,6 +18,7 @@ export function linkCommands(simulation: () => Simulation): CommandRule[] {
     ready: () => namesOf(ready().map(({ name }) => name)),
     leading: () => namesOf(records().map(({ leader }) => leader ?? 'nobody')),
     elections: () => String(records().reduce((sum, { leaderEpoch }) => sum + leaderEpoch, 0)),
+    accused: () => namesOf([...simulation().nodes.values()].flatMap(({ runtime }) => reportedDownBy(runtime))),
     controller: () => JSON.stringify(ready()[0]!.runtime!.membership.clusterState?.seat),
   };
   const pass = (what: string, isSo: () => boolean, ms: number) => simulation().pass(what, isSo, ms);

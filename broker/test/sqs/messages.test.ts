@@ -1,4 +1,4 @@
-import type { MessageAttributeValue, SendMessageCommandInput } from '@aws-sdk/client-sqs';
+import type { Message, MessageAttributeValue, SendMessageCommandInput } from '@aws-sdk/client-sqs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fromMessageUuid, toMessageUuid } from '../../../proto/message-uuid.ts';
@@ -239,6 +239,17 @@ sqsTest('the delete of a slow worker ends a message that another worker has rece
     const { acked, leased } = await node.counts(name);
     assert.equal([acked, leased], [1, 0]);
   }
+});
+
+sqsTest('a handle from before a take-back deletes nothing, and the next one does', async (node) => {
+  const { name, at } = await node.queue();
+  await node.sqs.sendMessage({ ...at, MessageBody: 'x' });
+  const [{ id }] = (await node.rest('GET', `/queues/${name}/messages`)).messages;
+  const remove = ({ ReceiptHandle }: Message) => errorOf(node.sqs.deleteMessage({ ...at, ReceiptHandle }));
+  const hung = await node.next(at);
+  await node.rest('POST', `/queues/${name}/messages/${id}/take-back`, {});
+  const next = await node.next(at);
+  assert.equal([await remove(hung), await remove(next)], ['InvalidParameterValue', 'none']);
 });
 
 sqsTest('each entry of a batch of handles gets its own outcome', async (node) => {

@@ -40,7 +40,7 @@ const holderIn = (row: TableRow): UniqueIdHolder => ({
 
 /**
  * The dedup ids of the live messages of one queue with `dedupUntil: 'end'`. Part of the replicated state. An id has
- * several holders only if a replacement found the earlier one leased. Each then waits for the ones before it.
+ * two holders only if a replacement found the earlier one leased. The replacement waits for the end of that lease.
  */
 export class UniqueIds {
   /** The messages whose turn came with the last entry that ended messages of this queue. */
@@ -87,6 +87,12 @@ export class UniqueIds {
     const row = this.#rows.get([offset]);
     const first = row && this.#rowsOf(idIn(row))[0]![0];
     return first === offset ? undefined : first;
+  }
+
+  /** Whether a later message holds the id of the message at this offset. */
+  hasSuccessor(offset: number): boolean {
+    const row = this.#rows.get([offset]);
+    return row !== undefined && this.#rowsOf(idIn(row)).at(-1)![0] !== offset;
   }
 
   add({ offset, from, size }: Omit<UniqueIdHolder, 'sender'>, { dedupId, publishedBy }: IMessage): void {

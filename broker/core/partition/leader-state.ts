@@ -145,6 +145,15 @@ export class LeaderState implements DispatchHost {
     return offset;
   }
 
+  /** Drops an unleased message whose unique id has a later holder, so that a stale job does not delay its replacement. */
+  dropIfReplaced(dispatcher: GroupDispatcher, offset: number): void {
+    const { group } = dispatcher;
+    if (!group.uniqueIds?.hasSuccessor(offset) || dispatcher.isTaken(offset)) return;
+    if (dispatcher.held || this.isHandingOver || this.removing.has(group.id)) return;
+    const messages = [{ ...group.uniqueIds.get(offset)!, isReturned: !group.isWaitingInOrder(offset) }];
+    this.endUnleased(dispatcher, messages, settledEntry(group.id, Outcome.DROPPED_CANCELLED, messages, ''));
+  }
+
   forgetPhantom(dispatcher: GroupDispatcher, offset: number): void {
     const entry = { settled: { group: dispatcher.group.id, outcome: Outcome.DROPPED_DELETED, exceptions: [offset] } };
     this.endUnleased(dispatcher, [{ offset, from: offset, size: 0, isReturned: true }], entry);
@@ -294,6 +303,7 @@ export class LeaderState implements DispatchHost {
       const dispatcher = this.dispatchers.get(lease.group);
       if (dispatcher?.leases.get(lease.offset) !== lease) continue;
       dispatcher.leases.delete(lease.offset);
+      this.dropIfReplaced(dispatcher, lease.offset);
       this.wake.add(dispatcher);
     }
   }

@@ -117,6 +117,7 @@ function release(leader: LeaderState, lease: Lease, dispatcher: GroupDispatcher)
   leader.leaseDeadlines.remove(lease, lease.deadline);
   dispatcher.release(lease);
   leader.limited.putBack(lease);
+  leader.dropIfReplaced(dispatcher, lease.offset);
   leader.checkHeadAt(dispatcher.group, leader.now);
 }
 
@@ -198,7 +199,7 @@ function appendEndings(
   by: string,
 ): number {
   const dead = failed.filter((item) => isDead(item, group));
-  const back = failed.filter((item) => !isDead(item, group));
+  const back = failed.filter((item) => !isDead(item, group)).map((item) => dueByExpiry(item, group));
   let last = -1;
   const end = (entry: IEntry, leases: readonly Lease[]) => {
     last = leader.append(entry);
@@ -220,6 +221,13 @@ function appendEndings(
     end(deadEntry(group.id, dead, by), leasesOf(dead));
   }
   return last;
+}
+
+/** Ends a retry's pause with the group's time to live, because only ready messages are checked for that. */
+function dueByExpiry(failed: FailedLease, group: DeliveryGroup): FailedLease {
+  const { offset, publishedAt } = failed.lease;
+  if (group.definition.ttlMs === 0 || publishedAt === undefined) return failed;
+  return { ...failed, dueAt: Math.min(failed.dueAt, group.deadlineOf(offset, publishedAt)) };
 }
 
 /** Ends the leases that ran out. Each counts as a failed attempt. */

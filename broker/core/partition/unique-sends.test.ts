@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
+import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
 import type { ReplyValue } from './partition-input.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 
@@ -67,12 +68,11 @@ test('a replacement is one entry, and drops a ready, delayed, retrying or uncomm
 test('the newest replacement of a leased message runs after that message has ended, also with the next leader', () => {
   const leader = uniqueQueue({ ordered: 'key' });
   const [first] = told(leader.send(plain));
-  const grants = leader.receive(1);
+  leader.receive(1);
   const [, last] = told(leader.send(replacing, replacing));
   assert.equal(told(leader.send(plain)), [`duplicate of ${last}`]);
   leader.ask({ type: 'retry', group: 1, offsets: undefined, delayed: true, by: 'u' });
   assert.equal(leader.receive(9), []);
-  leader.settle(grants, nack);
   leader.checkpoint();
   leader.failOver();
   leader.pass(100);
@@ -80,6 +80,48 @@ test('the newest replacement of a leased message runs after that message has end
   assert.equal(offsetsOf(second), [first]);
   leader.settle(second, ack);
   assert.equal(offsetsOf(leader.receive(9)), [last]);
+});
+
+const failures: Record<string, (leader: OneQueueLeader, grants: ReturnType<OneQueueLeader['receive']>) => unknown> = {
+  'a nack': (leader, grants) => leader.settle(grants, nack),
+  'a temporary nack': (leader, grants) => leader.settle(grants, { ...nack, temporary: true }),
+  'a release': (leader, grants) => leader.settle(grants, { kind: 'release' }),
+  'the end of its lease': (leader) => leader.pass(2_000),
+};
+for (const [what, fail] of Object.entries(failures)) {
+  test(`after ${what}, a job is dropped for its waiting replacement`, () => {
+    const leader = uniqueQueue({ retryDelayMs: 3_600_000, leaseMs: 1_000 });
+    leader.send(plain);
+    const grants = leader.receive(1);
+    const next = told(leader.send(replacing));
+    fail(leader, grants);
+    leader.pass(100);
+    assert.equal([offsetsOf(leader.receive(9)), leader.group.live], [next, 1]);
+  });
+}
+
+test('a replacement that arrives while the failure is uncommitted does not wait for the retry', () => {
+  const leader = uniqueQueue({ retryDelayMs: 3_600_000 });
+  leader.send(plain);
+  const grants = leader.receive(1);
+  leader.slowDown();
+  leader.settle(grants, nack);
+  leader.send(replacing);
+  leader.store();
+  leader.pass(100);
+  assert.equal([leader.group.live, leader.receive(9).map(({ lease }) => lease.attempt)], [1, [1]]);
+});
+
+test("a job that waits for a retry expires with its queue's time to live, and frees its id", () => {
+  const leader = uniqueQueue({ ttlMs: 3_000, retryDelayMs: 12_000 });
+  const [first] = told(leader.send(plain));
+  leader.settle(leader.receive(1), nack);
+  leader.pass(2_900);
+  assert.equal([told(leader.send(plain)), leader.receive(1)], [[`duplicate of ${first}`], []]);
+  leader.pass(200);
+  leader.pass(1_100);
+  assert.is(leader.group.expired, 1);
+  assert.type(told(leader.send(plain))[0], 'number');
 });
 
 test("a replacement of another user's message needs the right, and a queue with a window refuses any", () => {
@@ -214,7 +256,9 @@ test('under any mix of uncommitted work, only the first holder of an id runs, an
       leader.pass(1_100);
       leader.settle(leader.receive(100), ack);
     }
-    const replacements = leader.log.filter(({ message }) => message?.replaces).length;
+    const isReplacing = ({ message, settled }: IEntry) =>
+      message?.replaces || settled?.outcome === Outcome.DROPPED_CANCELLED;
+    const replacements = leader.log.filter(isReplacing).length;
     assert.equal([leader.group.live, leader.group.uniqueIds?.count ?? 0], [0, 0]);
     assert.is(leader.group.dropped[2], replacements);
     leader.restart();

@@ -24,6 +24,15 @@ const tooManyIds: Refused = {
 /**
  * Decides the sends to queues with `dedupUntil: 'end'`: which are duplicates, which message a replacement drops, and
  * which must wait for a leased one. It sees the committed ids and this leader's uncommitted messages.
+ *
+ * An id is held only by a job that can still run:
+ *
+ * | holders         | send      | replace                | failure or release | end of the first holder |
+ * | --------------- | --------- | ---------------------- | ------------------ | ----------------------- |
+ * | none            | waiting   | waiting                |                    |                         |
+ * | waiting         | duplicate | the new one waits      |                    | none                    |
+ * | leased          | duplicate | leased and next        | waiting            | none                    |
+ * | leased and next | duplicate | the new one is next    | the next one waits | the next one waits      |
  */
 export class UniqueSends {
   readonly #leader: LeaderState;
@@ -81,6 +90,15 @@ export class UniqueSends {
     });
   }
 
+  /** Drops the message that a replacement waits for, if it has no lease by the time that the replacement is committed. */
+  #dropBlockerOf(queue: DeliveryGroup, offset: number): void {
+    const drop = () => {
+      const blocker = this.#leader.liveGroup(queue.id)?.uniqueIds?.blockerOf(offset);
+      if (blocker !== undefined) this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
+    };
+    this.#leader.pending.add(offset, drop, () => {});
+  }
+
   /** Notes an appended message, and forgets the notes that the committed state has caught up with. */
   remember(queue: DeliveryGroup, message: IMessage, offset: number): void {
     const others = this.#holders(queue, message).filter((holder) => holder.offset !== message.replaces?.offset);
@@ -89,6 +107,7 @@ export class UniqueSends {
       if (holders.at(-1)!.offset >= this.#leader.log.highWatermark) break;
       this.#recent.delete(key);
     }
+    if (others.length > 0) this.#dropBlockerOf(queue, offset);
     this.#recent.set(keyOf(message), [...others, { offset, size: messageSize(message), sender: senderOf(message) }]);
   }
 

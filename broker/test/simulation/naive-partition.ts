@@ -29,7 +29,7 @@ import {
 import { NaiveSchedules } from './naive-schedules.ts';
 import { applySought, beginSeek } from './naive-seek.ts';
 import { type NaivePublished, type NaiveTopic, NaiveTopics } from './naive-topics.ts';
-import { isBehind, meetHolders } from './naive-unique-ids.ts';
+import { isBehind, meetHolders, noteReplaced } from './naive-unique-ids.ts';
 import { must } from './naive-violation.ts';
 
 type Settled = NonNullable<IEntry['settled']>;
@@ -278,6 +278,7 @@ export class NaivePartition {
       !all.some((one) => outcome === Outcome.ACKED && isBlocked(queue, one)),
       `${queue.name} acks a blocked message`,
     );
+    if (outcome === Outcome.DROPPED_CANCELLED) for (const message of all) noteReplaced(queue, message, now);
     if (outcome === Outcome.DEAD) this.#bury(queue, settled, all, now);
     else for (const message of all) end(message, outcome);
     if (outcome === Outcome.EXPIRED) for (const message of all) mustHaveExpired(queue, message, now, false);

@@ -61,9 +61,15 @@ test('a cut-off node pushes no webhook, although it has the only copy, and goes 
       async ({ stage, operator, struck, link }) => {
         await stage.replaceToken();
         await using client = await stage.connect();
-        const { name } = await client.queues.create({ name: stage.newName(), webhook: target.url, webhookSecret: secret });
+        const { name } = await client.queues.create({
+          name: stage.newName(),
+          webhook: target.url,
+          webhookSecret: secret,
+        });
         // One message becomes due every 600 ms, for ten minutes.
-        await client.queue(name).send(Array.from({ length: 1_000 }, (_, payload) => ({ payload, delayMs: payload * 600 })));
+        await client
+          .queue(name)
+          .send(Array.from({ length: 1_000 }, (_, payload) => ({ payload, delayMs: payload * 600 })));
         await target.received(1);
 
         link!.state = 'blackHole';

@@ -20,18 +20,22 @@ const test = testUnless(missingPackage(...zookeeperPackages) ?? missingNetworkNa
 const partitions = 3;
 let cluster: FaultCluster;
 let resources: Resources;
+let started: Promise<void> | undefined;
 
-test.before(async () => {
+/** Starts the cluster that all tests of this file share. */
+async function start(): Promise<void> {
   const shape = { nodes: 3, more: 0, hasNetwork: true, hasSmallDisk: false, partitions, databases: false };
   cluster = new FaultCluster(shape, console.log);
   await cluster.start();
   resources = await createResources(cluster.client, [1, 2, 3], partitions);
-});
+}
 
-test.after(() => cluster.close(false));
+test.after(() => cluster?.close(false));
 
 /** Chooses a node that does not lead the catalog. Its first peer does. */
 async function chooseTarget() {
+  started ??= start();
+  await started;
   await cluster.healthy(longPatienceMs);
   const leader: string = (await cluster.client.cluster(cluster.nodes[0]!)).body.partitions[0].leader;
   const [node, third] = cluster.nodes.filter(({ name }) => name !== leader);

@@ -5,7 +5,6 @@ type TestBody = () => Promise<void> | void;
 
 export interface SkippableTest {
   (name: string, body: TestBody): void;
-  before(hook: TestBody): void;
   after(hook: TestBody): void;
   run(): void;
 }
@@ -15,10 +14,8 @@ export interface SkippableTest {
  * runner counts skips as failures.
  */
 export function testUnless(reason: string | undefined): SkippableTest {
-  if (reason === undefined) {
-    const { before, after, run } = test;
-    return Object.assign((name: string, body: TestBody) => test(name, body), { before, after, run });
-  }
+  if (reason === undefined)
+    return Object.assign((name: string, body: TestBody) => test(name, body), { after: test.after, run: test.run });
   let count = 0;
   const skip = () => {
     count += 1;
@@ -27,7 +24,7 @@ export function testUnless(reason: string | undefined): SkippableTest {
     console.log(`SKIPPED ${count} (${reason})`);
     test.run();
   };
-  return Object.assign(skip, { before: () => {}, after: () => {}, run });
+  return Object.assign(skip, { after: () => {}, run });
 }
 
 /** Returns a reason to skip tests on other systems than Linux. `feature` is the part of Linux that they use. */

@@ -1,7 +1,9 @@
+// Counts failed messages by the cause of their errors, for the `why` of a queue and of the whole broker.
 import { causeIdOf, firstLine, mergeErrors } from '../../../proto/error-pattern.ts';
 import { type CausePart, scatter, spreadIndexes } from '../../core/diagnosis/failure-sample.ts';
 import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
+import type { Exception } from '../../core/group/exception-set.ts';
 import type { PacedReader } from './paced-reader.ts';
 
 export interface FailedMessage {
@@ -10,45 +12,77 @@ export interface FailedMessage {
   readonly cause: string;
 }
 
-const entriesAtOnce = 25;
+/** A large read is split into this many steps, each of at least `entriesMin` entries. */
+const readSteps = { count: 40, entriesMin: 25 };
 /** The most causes of one state that a partition reports. */
 const causesMax = 50;
 
-/**
- * Reads the errors of up to `max` failed messages in one state, and counts them by cause. If some errors are not read,
- * the counts are estimates.
- */
-export async function countCauses(reader: PacedReader, group: DeliveryGroup, state: FailedState, max: number) {
-  const total = group[state].count;
-  const chosen = spreadIndexes(total, max).map((index) => group[state].at(index));
-  const causes = new Map<string, { error: string; count: number }>();
-  const failed: FailedMessage[] = [];
-  for await (const { offset, text } of errorsOf(reader, chosen)) {
+/** The causes among up to `max` failed messages of a group in one state. `readErrors` fills it. */
+export class CauseTally {
+  readonly state: FailedState;
+  /** The number of all messages in the state. */
+  readonly total: number;
+  readonly chosen: readonly Exception[];
+  /** The chosen messages whose errors were read. */
+  readonly failed: FailedMessage[] = [];
+  readonly #causes = new Map<string, { error: string; count: number }>();
+
+  constructor(group: DeliveryGroup, state: FailedState, max: number) {
+    this.state = state;
+    this.total = group[state].count;
+    this.chosen = spreadIndexes(this.total, max).map((index) => group[state].at(index));
+  }
+
+  /** The commonest causes first. If some errors were not read, the counts are estimates. */
+  get causes(): CausePart[] {
+    const { state, total, failed } = this;
+    const isEstimate = failed.length < total;
+    const parts = Array.from(this.#causes, ([id, { error, count }]): CausePart => {
+      return { state, id, error, count: (count * total) / failed.length, isEstimate };
+    });
+    return parts.sort((a, b) => b.count - a.count).slice(0, causesMax);
+  }
+
+  /** Whether `causes` counts every message in the state. */
+  get isComplete(): boolean {
+    return this.failed.length === this.total && this.#causes.size <= causesMax;
+  }
+
+  add(offset: number, text: string): void {
     const id = causeIdOf(text);
     const error = firstLine(text);
-    const known = causes.get(id) ?? { error, count: 0 };
-    causes.set(id, { error: known.error === error ? error : mergeErrors(known.error, error), count: known.count + 1 });
-    failed.push({ offset, state, cause: id });
-    await reader.giveWay();
+    const known = this.#causes.get(id) ?? { error, count: 0 };
+    const merged = known.error === error ? error : mergeErrors(known.error, error);
+    this.#causes.set(id, { error: merged, count: known.count + 1 });
+    this.failed.push({ offset, state: this.state, cause: id });
   }
-  const isEstimate = failed.length < total;
-  const parts = Array.from(causes, ([id, { error, count }]): CausePart => {
-    return { state, id, error, count: (count * total) / failed.length, isEstimate };
-  });
-  return { failed, causes: parts.sort((a, b) => b.count - a.count).slice(0, causesMax) };
 }
 
-/** Reads each message's error from the entry `at`. The order is scattered, so a read that ends early is still a fair sample. */
-async function* errorsOf(reader: PacedReader, messages: readonly { readonly offset: number; readonly at: number }[]) {
-  const entryOf = new Map(messages.map(({ offset, at }) => [offset, at]));
-  const entries = [...new Set(entryOf.values())]
-    .map((at, index) => ({ at, turn: scatter(index) }))
+/** Reads the errors of up to `max` failed messages in one state, and counts them by cause. */
+export async function countCauses(reader: PacedReader, group: DeliveryGroup, state: FailedState, max: number) {
+  const tally = new CauseTally(group, state, max);
+  await readErrors(reader, [tally]);
+  return tally;
+}
+
+/**
+ * Reads the error of each chosen message from the entry that recorded its failure. The order is scattered, so a read
+ * that ends early is still a fair sample.
+ */
+export async function readErrors(reader: PacedReader, tallies: readonly CauseTally[]): Promise<void> {
+  const wanted = tallies.flatMap((tally) => tally.chosen.map(({ offset, at }) => ({ tally, offset, at })));
+  const byEntry = Map.groupBy(wanted, ({ at }) => at);
+  const entries = Array.from(byEntry.keys(), (at, index) => ({ at, turn: scatter(index) }))
     .sort((a, b) => a.turn - b.turn)
     .map(({ at }) => at);
+  const atOnce = Math.max(readSteps.entriesMin, Math.ceil(entries.length / readSteps.count));
   while (entries.length > 0) {
-    for await (const { offset: at, entry } of reader.entries(entries.splice(0, entriesAtOnce))) {
-      for (const { offset, reason, error } of entry.settled?.dead ?? entry.returned?.messages ?? [])
-        if (entryOf.get(offset ?? 0) === at) yield { offset: offset ?? 0, text: error || reason || '' };
+    for await (const { offset: at, entry } of reader.entries(entries.splice(0, atOnce))) {
+      const tallyOf = new Map(byEntry.get(at)!.map(({ offset, tally }) => [offset, tally]));
+      for (const { offset, reason, error } of entry.settled?.dead ?? entry.returned?.messages ?? []) {
+        tallyOf.get(offset ?? 0)?.add(offset ?? 0, error || reason || '');
+        await reader.giveWay();
+      }
     }
   }
 }

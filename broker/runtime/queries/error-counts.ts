@@ -2,11 +2,11 @@
 export interface ErrorCount {
   /** The id of the cause. Empty for retrying messages whose error was trimmed from the history. */
   readonly id: string;
-  error: string;
-  retrying: number;
+  readonly error: string;
+  readonly retrying: number;
   /** The retrying messages whose next attempt is the last one. */
-  lastAttempt: number;
-  dead: number;
+  readonly lastAttempt: number;
+  readonly dead: number;
 }
 
 export interface ErrorCounts {

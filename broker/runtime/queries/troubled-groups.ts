@@ -1,5 +1,6 @@
+import { causeIdOf, firstLine } from '../../../proto/error-pattern.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
-import { countErrors, emptyCount } from './count-errors.ts';
+import { countErrors } from './count-errors.ts';
 import type { ErrorCounts } from './error-counts.ts';
 import { isCalm, loadFailures, loadLastDead, symptomsOf } from './group-health.ts';
 import { partOf } from './partition-counts.ts';
@@ -32,6 +33,8 @@ export async function troubledGroups(source: QuerySource, { ids }: QueryOf<'grou
 function withLatestError({ leader }: QuerySource, group: DeliveryGroup, errors: ErrorCounts): ErrorCounts {
   const lastError = leader?.activity.meters.get(group.id)?.lastError;
   const isReturned = !group.returned.isEmpty && group.returned.at(0).attempts > 0;
-  const latest = lastError && isReturned ? [emptyCount(lastError)] : [];
-  return { counts: [...errors.counts, ...latest], isSampled: errors.isSampled };
+  const { counts, isSampled } = errors;
+  if (!lastError || !isReturned) return { counts, isSampled };
+  const latest = { id: causeIdOf(lastError), error: firstLine(lastError), retrying: 0, lastAttempt: 0, dead: 0 };
+  return { counts: [...counts, latest], isSampled };
 }

@@ -118,8 +118,8 @@ const failingMin = { messages: 10, percent: 10 };
 export const hasConsumers = ({ consumers, symptoms: { lastAck }, now }: Health): boolean =>
   consumers > 0 || (lastAck !== undefined && now - lastAck.since < consumerGraceMs);
 
-const hasBacklog = ({ counts: { ready }, rates }: Health): boolean =>
-  ready >= backlogMin.messages && ready > backlogMin.seconds * rates.outPerSecond;
+const hasBacklog = ({ counts: { ready }, rates }: Health, blocked = 0): boolean =>
+  ready - blocked >= backlogMin.messages && ready - blocked > backlogMin.seconds * rates.outPerSecond;
 
 /** The share of the recent attempts that failed, in percent. NaN if the leaders have seen no attempt. */
 function failedPercent({ tries = [] }: Symptoms): number {
@@ -323,7 +323,9 @@ const warnings = [
       // The rate of a burst that has ended takes half a minute to fade.
       health.now - (health.symptoms.lastSend?.since ?? health.now) < sendingMs &&
       !health.paused &&
-      hasBacklog(health) &&
+      // More consumers would not help a webhook whose target is down, or the messages behind a blocked key.
+      health.symptoms.webhookDown === undefined &&
+      hasBacklog(health, health.symptoms.blocked?.blocks) &&
       hasConsumers(health),
     explain: ({ counts: { ready }, rates, oldestAt, options }) => ({
       since: oldestAt,

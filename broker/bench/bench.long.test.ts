@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import * as assert from 'uvu/assert';
 import { testUnless } from '../test/rig/test-unless.ts';
+import { causes } from './causes.bench.ts';
 import { failures } from './failures.bench.ts';
 import { receive, send } from './node.bench.ts';
 import type { Scale } from './question.ts';
@@ -38,6 +39,10 @@ test('the benchmark failures times a comparison that finds the planted value', a
   const { findings, remarks } = await failures.answer(tinyScale);
   for (const { what, value } of findings) assert.ok(value > 0, `${what}: ${value}`);
   assert.match(remarks![0]!, 'have currency JPY');
+});
+
+test('the benchmark causes times a chasqui why that names every affected queue', async () => {
+  for (const { what, value } of (await causes.answer(tinyScale)).findings) assert.ok(value > 0, `${what}: ${value}`);
 });
 
 test.run();

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { Counter, component, exact, optionalInteger, optionalString } from './shared.ts';
+import { Counter, component, exact, optionalBoolean, optionalInteger, optionalString } from './shared.ts';
 
 const count = (description: string) => Type.Integer({ minimum: 0, description });
 const optionalCount = (description: string) => optionalInteger({ minimum: 0, description });
@@ -14,7 +14,7 @@ const messageCounts = {
   retrying: optionalCount('For an error: the messages that wait for a retry'),
   lastAttempt: optionalCount('For an error: the part of `retrying` whose next attempt is the last one'),
   dead: optionalCount('For an error: the dead letters'),
-  estimated: Type.Optional(Type.Boolean({ description: 'true: the counts of messages come from a sample' })),
+  estimated: optionalBoolean({ description: 'true: the counts of messages come from a sample' }),
 };
 
 export const AffectedGroup = component('AffectedGroup', {
@@ -61,6 +61,9 @@ export const BrokerCausesQuery = exact({
     pattern: '^[0-9a-f]{8}$',
     description: `Lists only the cause with this id, with all its queues and subscriptions instead of the worst ${limits.affectedListed}`,
     examples: ['5f3a9c1e'],
+  }),
+  nodesOnly: optionalBoolean({
+    description: 'true: list only nodes, links and disks, and ask no partition. A cut-off node answers this too',
   }),
   limit: optionalInteger({
     minimum: 1,

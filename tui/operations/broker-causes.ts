@@ -1,7 +1,7 @@
 import { cutOffWords } from '../../proto/cut-off-words.ts';
 import type { BrokerCause, BrokerCauses, BrokerCausesQuery, CallOptions, Chasqui } from '../client/client.ts';
 import { counted } from '../text/numbers.ts';
-import { otherViewsMs } from './cluster-report.ts';
+import { clusterReport } from './cluster-report.ts';
 
 /**
  * Lists the broker's causes. A node cannot tell a dead peer from one that is cut off, so this asks each silent node
@@ -12,12 +12,13 @@ export async function brokerCauses(
   query: BrokerCausesQuery = {},
   call: CallOptions = {},
 ): Promise<BrokerCauses> {
-  const answer = await client.why(query, call);
-  if (!answer.causes.some(({ kind }) => kind === 'node_down')) return answer;
-  const views = await client.clusterViews({ ...call, timeoutMs: otherViewsMs });
-  const runs = ({ kind, facts }: BrokerCause) => kind === 'node_down' && views.some(({ node }) => node === facts.node);
+  // The client also learns the other nodes here, in case its first node is cut off.
+  const { node: bestInformed, nodes } = await clusterReport(client, call);
+  const isCutOff = (node: unknown) => nodes.some(({ name, cutOff }) => name === node && cutOff);
+  const answer = await client.why(isCutOff(bestInformed) ? { ...query, nodesOnly: true } : query, call);
+  const isMistaken = ({ kind, facts }: BrokerCause) => kind === 'node_down' && isCutOff(facts.node);
   const causes = answer.causes.map((cause) =>
-    runs(cause) ? { ...cause, ...cutOffWords(String(cause.facts.node)) } : cause,
+    isMistaken(cause) ? { ...cause, ...cutOffWords(String(cause.facts.node)) } : cause,
   );
   return { ...answer, causes };
 }

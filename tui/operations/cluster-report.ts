@@ -7,7 +7,7 @@ export interface ClusterReport extends Cluster {
 }
 
 /** The time that the other nodes get for their views. A node itself waits a second for each peer that is silent. */
-export const otherViewsMs = 2_500;
+const otherViewsMs = 2_500;
 
 /** Reads the status of the cluster. If it shows any trouble between nodes, asks all other nodes for theirs too. */
 export async function clusterReport(client: Chasqui, call: CallOptions = {}): Promise<ClusterReport> {

@@ -48,7 +48,7 @@ export class CauseList {
     const rankOf = ({ id }: BrokerCause) => this.subject(id)!.rank;
     return Array.from(this.#causes.values(), withTotals)
       .filter(({ severity, dead, kind }) => severity !== 'fine' || dead || kind === 'dead_letters')
-      .sort((a, b) => bySeverity(a, b) || rankOf(a) - rankOf(b) || byMessages(a, b) || (a.id < b.id ? -1 : 1));
+      .sort((a, b) => bySeverity(a, b) || rankOf(a) - rankOf(b) || byMessages(a, b) || (a.title < b.title ? -1 : 1));
   }
 }
 

@@ -25,9 +25,10 @@ const examinedAtOnce = 2_000;
 export async function listCauses(
   directory: Directory,
   actor: Actor,
-  { cause: wanted, limit = limits.causesListed }: BrokerCausesQuery,
+  query: BrokerCausesQuery,
   describeCluster: () => Promise<ClusterView>,
 ): Promise<BrokerCauses> {
+  if (query.nodesOnly) return listNodeCauses(directory, query, await describeCluster());
   directory.mustServe();
   const { catalog } = directory;
   const survey = new LeaderSurvey(directory);
@@ -38,14 +39,21 @@ export async function listCauses(
     sorter.add(record, parts.get(record.id) ?? []);
     if (index % examinedAtOnce === examinedAtOnce - 1) await nextTurn();
   }
-  const all = sorter.list.sorted();
+  return { ...selectCauses(sorter.list, query), sampled: sorter.sampled, missingPartitions: survey.missing.size };
+}
+
+/** Lists only what the view of the cluster shows. This needs no catalog, so a cut-off node can answer too. */
+function listNodeCauses({ runtime, ports }: Directory, query: BrokerCausesQuery, cluster: ClusterView): BrokerCauses {
+  const list = new CauseList();
+  for (const { subject } of nodeCauses(cluster, runtime.reach.brokenLinks)) list.add(subject);
+  return { ...selectCauses(list, query), sampled: 0, missingPartitions: ports.all.length };
+}
+
+function selectCauses(list: CauseList, { cause: wanted, limit = limits.causesListed }: BrokerCausesQuery) {
+  const all = list.sorted();
   const listed = wanted === undefined ? all.slice(0, limit) : all.filter(({ id }) => id === wanted);
-  return {
-    causes: listed.map((cause) => withWorst(cause, wanted === undefined ? limits.affectedListed : records.length)),
-    total: all.length,
-    sampled: sorter.sampled,
-    missingPartitions: survey.missing.size,
-  };
+  const affectedMax = wanted === undefined ? limits.affectedListed : Number.POSITIVE_INFINITY;
+  return { causes: listed.map((cause) => withWorst(cause, affectedMax)), total: all.length };
 }
 
 /** Asks each partition about its queues and subscriptions. Returns the answers by id. Calm ones have none. */

@@ -28,7 +28,8 @@ const advice: Record<Kind, string> = {
 function causeOf(kind: Kind, title: string, nodes: readonly string[], isFailure = true): NodeCause {
   const [node, peer] = nodes;
   const subject: Subject = {
-    id: idOf(`${kind} ${nodes}`),
+    // A node keeps its id when it turns out to be cut off or stopped.
+    id: idOf(`${kind.startsWith('node_') ? 'node' : kind} ${nodes}`),
     kind,
     title,
     advice: advice[kind],
@@ -42,7 +43,10 @@ function causeOf(kind: Kind, title: string, nodes: readonly string[], isFailure 
 /** Finds the causes in a node's view of its cluster. That node cannot reach the `bridged` nodes, but its peers can. */
 export function nodeCauses(view: ClusterView, bridged: readonly string[]): NodeCause[] {
   const isRunning = ({ name, live }: ClusterNode) => live || bridged.includes(name);
-  const serving = view.nodes.filter((node) => isRunning(node) && !node.cutOff);
+  // A node whose peers have all died is cut off too. Its network is not at fault while it reaches ZooKeeper.
+  const isSurvivor = ({ name }: ClusterNode) =>
+    name === view.node && view.coordinatorReachable && view.nodes.filter(isRunning).length === 1;
+  const serving = view.nodes.filter((node) => isRunning(node) && (!node.cutOff || isSurvivor(node)));
   const absent = view.nodes.filter((node) => !serving.includes(node));
   const full = view.nodes.filter(({ freeBytes }) => freeBytes !== undefined && lacksDiskSpace(freeBytes));
   return [

@@ -17,7 +17,7 @@ const words: Partial<Record<Cause, readonly [title: string, advice: string]>> = 
   held_too_long: ['A worker holds a message too long', 'If the worker hangs, take the message back.'],
   blocked_key: ['A failed message blocks its key', 'Fix the failure and retry the message, or delete it.'],
   rate_limited: ['Rate limit used up', 'Wait, or raise the rate.'],
-  falling_behind: ['Falling behind', 'Add consumers.'],
+  falling_behind: ['Falling behind', 'Add consumers. If an option limits delivery, raise that limit instead.'],
   dedup_full: ['Too many dedup ids', 'Shorten the dedup window.'],
 };
 

@@ -180,6 +180,12 @@ test('a cause command leaves out the queues that the user may not change', () =>
     assert.equal(rows, [{ kind: 'queue', name: 'mail-2', retried: 3 }]);
   }));
 
+test('a list of only the nodes names no queue, and says that no partition was counted', () =>
+  withBroker(async (_run, client) => {
+    await stageMail(client);
+    assert.equal(await client.why({ nodesOnly: true }), { causes: [], total: 0, sampled: 0, missingPartitions: 4 });
+  }));
+
 test('a name in place of an id, and a cause that is no error, are refused with the way out', () =>
   withBroker(async (run, client) => {
     assert.match((await run('why orders')).err, 'run chasqui queue why orders');

@@ -78,8 +78,10 @@ function waysOut({ id, kind, facts, retrying, dead, affected: [worst] }: BrokerC
   if (kind === 'paused') return [['cause', 'resume', id]];
   const isOfCluster = worst === undefined || 'node' in facts || kind === 'disk_full';
   if (isOfCluster) return [['cluster', 'status']];
+  const more = [nounOf(worst), 'why', worst.name];
+  if (kind === 'blocked_key') return [more, [nounOf(worst), 'retry', worst.name]];
   const repairs = kind === 'error' ? [retrying && 'retry', dead && 'redrive'].filter((verb) => verb) : [];
-  return [[nounOf(worst), 'why', worst.name], ...repairs.map((verb) => ['cause', String(verb), id])];
+  return [more, ...repairs.map((verb) => ['cause', String(verb), id])];
 }
 
 function causeText(cause: Advised): string {

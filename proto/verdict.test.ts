@@ -1,0 +1,19 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { type Symptoms, verdict } from './verdict.ts';
+
+/** Returns the causes of a queue that has consumers, and gets messages faster than they ack them. */
+function causesWith(symptoms: Symptoms): string[] {
+  const rates = { inPerSecond: 40, outPerSecond: 4 };
+  const queue = { counts: { ready: 200, dead: 0 }, options: { leaseMs: 30_000 }, consumers: 1, paused: false };
+  return verdict({ ...queue, now: 0, rates, symptoms }).map(({ cause }) => cause);
+}
+
+test('a backlog that more consumers would not shrink does not count as falling behind', () => {
+  const blocking = (blocks: number) => ({ blocked: { message: '1-1', attempts: 1, blocks } });
+  assert.equal(causesWith(blocking(5)), ['blocked_key', 'falling_behind']);
+  assert.equal(causesWith(blocking(197)), ['blocked_key']);
+  assert.equal(causesWith({ webhookDown: { host: 'shop.example', error: 'HTTP 503', since: 0 } }), ['webhook_down']);
+});
+
+test.run();

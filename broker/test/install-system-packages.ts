@@ -22,14 +22,15 @@ interface SystemPackage {
 /** These tests compile a library that simulates power cuts. */
 const powerTests = /power.*\.long\.test\.ts$/;
 const zookeeperTests =
-  /zookeeper|cluster|failover|upgrade|overview|replace-key|rolling|forwarded|forgotten|refused-starts|seams/;
-const mariadbTests = /(?:mariadb|database|cluster-faults)[^/]*\.test\.ts$/;
-const mysqlTests = /(?:dialects\/mysql|integration\/databases)[^/]*\.test\.ts$/;
+  /zookeeper|cluster|failover|upgrade|overview|replace-key|rolling|forwarded|forgotten|refused-starts|seams|incidents/;
+const mariadbTests = /(?:mariadb|database|cluster-faults|incidents)[^/]*\.test\.ts$/;
+const mysqlTests = /(?:dialects\/mysql|integration\/databases|incidents)[^/]*\.test\.ts$/;
 const browserTests = /(?:in-browser|mqtt\/snippets)[^/]*\.test\.ts$/;
-const postgresTests = /(?:postgres|pgbouncer|database|cluster-faults)[^/]*\.test\.ts$/;
+const postgresTests = /(?:postgres|pgbouncer|database|cluster-faults|incidents)[^/]*\.test\.ts$/;
 
 export const mysqlFolder = '/opt/chasqui-test/mysql';
 export const mysqlClientFolder = '/opt/chasqui-test/mysql-client';
+export const prometheusFolder = '/opt/chasqui-test/prometheus';
 const celeryFolder = '/opt/chasqui-test/celery';
 const celeryLibraries = ['boto3', 'pycurl', 'certifi'];
 export const celeryPython = join(celeryFolder, 'bin/python');
@@ -108,6 +109,13 @@ export const systemPackages: readonly SystemPackage[] = [
     brings: { file: join(mysqlClientFolder, 'bin/mysqldump') },
     neededBy: /databases-restore/,
     why: 'it backs up and restores a store',
+  },
+  {
+    package: 'prometheus=2.34',
+    installer: ['micromamba', 'create', '--yes', '--prefix', prometheusFolder, '--channel', 'conda-forge'],
+    brings: { file: join(prometheusFolder, 'bin/prometheus') },
+    neededBy: /incidents\.long\.test\.ts$/,
+    why: 'it evaluates the alert rules',
   },
   ...['nginx', 'haproxy'].map((proxy) => ({
     package: proxy,

@@ -1,0 +1,66 @@
+// The three checks of each row: the cause is named, nothing innocent is accused, and the printed advice repairs it.
+import * as assert from 'uvu/assert';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
+import { Printed, type } from './on-call.ts';
+import { askAt, bystander, type Scene } from './scene.ts';
+
+/** An incident that has begun. */
+export interface Staged {
+  /** One pattern for each paragraph that `chasqui why` must print, in their order. Any other paragraph is an accusation. */
+  readonly causes: readonly RegExp[];
+  /** The nodes that must each give this answer. Default: all. */
+  readonly askedNodes?: readonly string[];
+  /** Whether the incident stops the healthy queue too. */
+  readonly hitsBystander?: boolean;
+  /** Repairs the incident. It does only what the printed text tells it to. */
+  repair(why: Printed): Promise<void>;
+}
+
+export interface Incident<Given extends readonly unknown[] = []> {
+  readonly name: string;
+  stage(scene: Scene, ...given: Given): Promise<Staged>;
+}
+
+export const noProblem = /^No problem found\.$/;
+
+/** Fails unless the text has exactly these paragraphs. */
+export function expectParagraphs(printed: Printed, wanted: readonly RegExp[]): void {
+  const { paragraphs } = printed;
+  assert.is(paragraphs.length, wanted.length, `something innocent is accused, or a cause is missing:\n${printed.text}`);
+  for (const [index, pattern] of wanted.entries()) paragraphs[index]!.says(pattern);
+}
+
+/**
+ * Asks `chasqui why` until it prints each of the paragraphs, and then fails if it prints another one. A cluster gets time
+ * to settle, because its passing troubles are real: an election, or a node that stalls on a busy machine.
+ */
+export async function expectWhy(wanted: readonly RegExp[], isCluster = false): Promise<Printed> {
+  let why = new Printed('');
+  const namesAll = async () => {
+    why = await type('why');
+    if (isCluster) expectParagraphs(why, wanted);
+    return wanted.every((pattern) => why.paragraphs.some(({ text }) => pattern.test(text)));
+  };
+  const options = { ...(isCluster && slowly), everyMs: 200, seen: () => why.text };
+  await waitUntil(`chasqui why says ${wanted.join(' and ')}`, namesAll, options);
+  expectParagraphs(why, wanted);
+  return why;
+}
+
+export async function checkIncident(scene: Scene, staged: Staged): Promise<void> {
+  const { causes, askedNodes = scene.place.nodes, hitsBystander } = staged;
+  const isCluster = scene.place.nodes.length > 1;
+  let why = new Printed('');
+  for (const node of askedNodes) {
+    askAt(node);
+    why = await expectWhy(causes, isCluster);
+    if (!hitsBystander) assert.not.match(why.text, bystander);
+  }
+  await staged.repair(why);
+  await scene.sendThroughBystander();
+  for (const node of scene.place.nodes) {
+    askAt(node);
+    await expectWhy([noProblem], isCluster);
+  }
+  for (const { name } of (await scene.client.queues.list({ limit: 500 })).queues) await scene.allDone(name);
+}

@@ -1,0 +1,95 @@
+// The table of incidents. Each row stages a real incident with a known cause, and asks `chasqui why` about it.
+// `INCIDENT=link npm test -- incidents` runs the rows whose names contain that text.
+import { join } from 'node:path';
+import type { NodeSettings } from '../../main.ts';
+import { FaultCluster, missingRoot } from '../faults/cluster/fault-cluster.ts';
+import { withSmallDisk } from '../rig/small-disk.ts';
+import { missingPackage, testUnless } from '../rig/test-unless.ts';
+import { registerUser } from '../rig/test-users.ts';
+import { mariadbPackages, mysqlPackages, withMariadb, withMysql } from '../rig/with-mysql.ts';
+import { withNodeProcess } from '../rig/with-node-process.ts';
+import { postgresPackages, withPostgres } from '../rig/with-postgres.ts';
+import { prometheusPackages } from '../rig/with-prometheus.ts';
+import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+import { failingJobs } from './failing-jobs.ts';
+import { checkHealthyBroker } from './healthy-broker.ts';
+import { checkIncident } from './incident.ts';
+import { lostNodes } from './lost-nodes.ts';
+import { type Scene, withScene } from './scene.ts';
+import { fullDisk, smallDiskBytes, waitingMessages } from './waiting-messages.ts';
+
+const isChosen = (name: string) => name.includes(process.env.INCIDENT ?? '');
+
+const missing = {
+  root: await missingRoot(),
+  zookeeper: missingPackage(...zookeeperPackages),
+};
+
+function row(name: string, reasonToSkip: string | undefined, body: () => Promise<void>): void {
+  if (!isChosen(name)) return;
+  const test = testUnless(reasonToSkip);
+  test(name, body);
+  test.run();
+}
+
+const titleOf = ({ name }: { name: string }) =>
+  `${name}: why names the cause and nothing else, and its advice repairs it`;
+
+function onOneNode(settings: Partial<NodeSettings>, body: (scene: Scene) => Promise<void>): Promise<void> {
+  return withNodeProcess({ webhookAllow: ['127.0.0.1'], ...settings }, ({ address, token, adminToken }) =>
+    withScene({ nodes: [address], token, onCallToken: adminToken }, body),
+  );
+}
+
+for (const incident of [...failingJobs, ...waitingMessages]) {
+  row(titleOf(incident), undefined, () =>
+    onOneNode({}, async (scene) => checkIncident(scene, await incident.stage(scene))),
+  );
+}
+
+row(titleOf(fullDisk), missing.root, () =>
+  withSmallDisk(`${smallDiskBytes}`, (disk) =>
+    onOneNode({ data: disk, store: `sqlite:${join(disk, 'chasqui.db')}` }, async (scene) =>
+      checkIncident(scene, await fullDisk.stage(scene, disk)),
+    ),
+  ),
+);
+
+const shape = { nodes: 3, more: 0, hasNetwork: true, hasSmallDisk: false, partitions: 3, databases: false };
+
+for (const incident of lostNodes) {
+  row(titleOf(incident), missing.root ?? missing.zookeeper, async () => {
+    const cluster = new FaultCluster(shape, console.log);
+    try {
+      await cluster.start();
+      const nodes = cluster.nodes.map(({ url }) => url);
+      const token = await registerUser(nodes[0]!);
+      await withScene({ nodes, token, onCallToken: token }, async (scene) =>
+        checkIncident(scene, await incident.stage(scene, cluster)),
+      );
+    } finally {
+      await cluster.close(false);
+    }
+  });
+}
+
+interface DatabaseServer {
+  createDatabase(): Promise<string>;
+  url(database: string): string;
+}
+
+const onDatabase = async (server: DatabaseServer) =>
+  onOneNode({ store: server.url(await server.createDatabase()) }, checkHealthyBroker);
+
+const stores = [
+  { name: 'memory', packages: [], run: () => onOneNode({ store: 'memory:' }, checkHealthyBroker) },
+  { name: 'SQLite', packages: [], run: () => onOneNode({}, checkHealthyBroker) },
+  { name: 'PostgreSQL', packages: postgresPackages, run: () => withPostgres(onDatabase) },
+  { name: 'MariaDB', packages: mariadbPackages, run: () => withMariadb(onDatabase) },
+  { name: 'MySQL', packages: mysqlPackages, run: () => withMysql(onDatabase) },
+];
+
+for (const { name, packages, run } of stores) {
+  const title = `a healthy broker on ${name} has no problem, no warning event and no firing alert under load`;
+  row(title, missingPackage(...prometheusPackages, ...packages), run);
+}

@@ -1,0 +1,55 @@
+// The person on call. This person knows only the text that the commands print.
+import { execFileSync } from 'node:child_process';
+import * as assert from 'uvu/assert';
+import { runCommandLine } from '../../../tui/commands/test/with-commands.ts';
+
+const terminal = { stdin: true, stdout: true, stderr: true, columns: 200 };
+
+/** Splits a printed command as a shell does, and drops `chasqui`. */
+const wordsOf = (command: string): string[] =>
+  execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' })
+    .trimEnd()
+    .split('\n')
+    .slice(1);
+
+/** The text that a command has printed on a terminal. */
+export class Printed {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+
+  /** The paragraphs of the text. Each has a heading, and the indented lines below it. */
+  get paragraphs(): Printed[] {
+    return this.text
+      .trimEnd()
+      .split(/\n(?! )/)
+      .map((paragraph) => new Printed(paragraph));
+  }
+
+  paragraph(wanted: RegExp): Printed {
+    const found = this.paragraphs.find(({ text }) => wanted.test(text));
+    assert.ok(found, `no paragraph matches ${wanted}:\n${this.text}`);
+    return found;
+  }
+
+  /** Fails unless the text matches. Returns the pattern's first group. */
+  says(wanted: RegExp): string {
+    const match = wanted.exec(this.text);
+    assert.ok(match, `the text does not match ${wanted}:\n${this.text}`);
+    return match[1] ?? match[0];
+  }
+
+  /** Runs the printed command that begins with these words. */
+  follow(words: string, ...more: string[]): Promise<Printed> {
+    return type(...wordsOf(this.says(new RegExp(`(chasqui ${words}\\b.*)`))), ...more);
+  }
+}
+
+/** Types a command on a terminal, and answers its question with yes. The environment names the broker. */
+export async function type(...words: string[]): Promise<Printed> {
+  const { exitCode, out, err } = await runCommandLine(words, { terminal, answers: ['y'] });
+  assert.is(exitCode, 0, `chasqui ${words.join(' ')}:\n${err}`);
+  return new Printed(err + out);
+}

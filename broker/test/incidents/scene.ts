@@ -1,0 +1,91 @@
+// The broker on which an incident is staged, with a healthy queue that nothing may accuse.
+import {
+  type Chasqui,
+  connect,
+  type ReceivedMessage,
+  type WorkerHandle,
+  type WorkOptions,
+} from '../../../tui/client/client.ts';
+import { withTemporaryFolder } from '../rig/temporary-folder.ts';
+import { longPatienceMs, waitUntil } from '../rig/wait-until.ts';
+
+/** The addresses of a broker's nodes, and the tokens of the queues' owner and of the person on call. */
+export interface Place {
+  readonly nodes: readonly string[];
+  readonly token: string;
+  readonly onCallToken: string;
+}
+
+/** The name of the healthy queue. */
+export const bystander = 'newsletter';
+
+export class Scene {
+  readonly place: Place;
+  readonly client: Chasqui;
+  readonly #ending = new AbortController();
+  readonly #workers: Promise<unknown>[] = [];
+
+  constructor(place: Place, client: Chasqui) {
+    this.place = place;
+    this.client = client;
+  }
+
+  /** Fires at the end of the incident. */
+  get signal(): AbortSignal {
+    return this.#ending.signal;
+  }
+
+  /** Starts a worker that runs until the end of the incident. */
+  work(
+    queue: string,
+    handler: (message: ReceivedMessage) => unknown = () => {},
+    options: WorkOptions = {},
+  ): WorkerHandle {
+    const worker = this.client.queue(queue).work(handler, { onError: () => {}, ...options, signal: this.signal });
+    this.#workers.push(Promise.resolve(worker));
+    return worker;
+  }
+
+  /** Waits until every message of the queue is acked. */
+  async allDone(queue: string): Promise<void> {
+    const counts = async () => (await this.client.queues.info(queue)).counts;
+    const isDone = async () => {
+      const { accepted, acked } = await counts();
+      return accepted === acked;
+    };
+    await waitUntil(`all messages of ${queue} are acked`, isDone, { seen: counts });
+  }
+
+  /** Sends a message through the healthy queue. */
+  async sendThroughBystander(): Promise<void> {
+    await this.client.queue(bystander).send({ payload: 'news' });
+    await this.allDone(bystander);
+  }
+
+  async end(): Promise<void> {
+    this.#ending.abort();
+    await Promise.all(this.#workers);
+  }
+}
+
+/** Makes the commands of this process ask one node. */
+export function askAt(url: string): void {
+  process.env.CHASQUI_URL = url;
+}
+
+export function withScene(place: Place, body: (scene: Scene) => Promise<void>): Promise<void> {
+  return withTemporaryFolder(async (folder) => {
+    Object.assign(process.env, { CHASQUI_CONFIG_DIR: folder, CHASQUI_TOKEN: place.onCallToken });
+    askAt(place.nodes[0]!);
+    await using client = await connect({ nodes: [...place.nodes], token: place.token, timeoutMs: longPatienceMs });
+    const scene = new Scene(place, client);
+    try {
+      await client.queues.create({ name: bystander });
+      scene.work(bystander);
+      await scene.sendThroughBystander();
+      await body(scene);
+    } finally {
+      await scene.end();
+    }
+  });
+}

@@ -113,7 +113,7 @@ const recentDeadMs = 3_600_000;
 /** A smaller backlog is normal: so many messages, or so many seconds of work. */
 const backlogMin = { messages: 10, seconds: 5 };
 /** Fewer failures are normal: so many retrying messages, or this share of the recent attempts. */
-const failingMin = { messages: 10, percent: 10 };
+export const failingMin = { messages: 10, percent: 10 };
 
 export const hasConsumers = ({ consumers, symptoms: { lastAck }, now }: Health): boolean =>
   consumers > 0 || (lastAck !== undefined && now - lastAck.since < consumerGraceMs);

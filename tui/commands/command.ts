@@ -71,6 +71,8 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
    * leaves no change undone. So does a command that `stopsCleanly`. Any other finishes, and drops its remaining output.
    */
   readonly stopsWithReader?: true;
+  /** The command asks only because it acts on many things. It deletes nothing, so the screen needs no time for undo. */
+  readonly deletesNothing?: true;
   /** The passwords that the command prompts for. The terminal UI shows them as form fields. */
   readonly passwords?: ArgumentSet;
   /** Returns the permission that the command needs, to check it before prompting. `args` may still be incomplete. */

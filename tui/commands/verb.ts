@@ -86,7 +86,7 @@ export class Verb {
     this.#command = command;
     this.name = command.name;
     this.summary = command.summary;
-    this.destroys = 'yes' in command.options;
+    this.destroys = 'yes' in command.options && !command.deletesNothing;
     const inputs = Object.entries({ ...command.arguments, ...command.options }).filter(([, one]) => !one.shellOnly);
     this.fields = [
       ...inputs.map((entry) => fieldOf(...entry)),

@@ -1,3 +1,4 @@
+import * as cause from './cause/cause-commands.ts';
 import * as client from './client/client-commands.ts';
 import { drain } from './cluster/drain.ts';
 import { lead } from './cluster/lead.ts';
@@ -48,6 +49,7 @@ export const verbs = {
   ...verbsOf('topic ', { purge: topic.purge, publish: topic.publish, clear: topic.clear }),
   ...verbsOf('schedule ', { create: schedule.create, update: schedule.update, rm: schedule.rm }),
   ...verbsOf('schedule ', { pause: schedule.pause, resume: schedule.resume, run: schedule.run }),
+  ...verbsOf('cause ', cause),
   ...verbsOf('route ', { explain }),
   ...verbsOf('client ', { disconnect: client.disconnect, rm: client.rm, prune: client.prune }),
   ...verbsOf('user ', user),

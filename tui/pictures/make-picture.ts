@@ -34,7 +34,7 @@ function still(): string {
   return status === 0 ? stdout.toString() : process.exit(status ?? 1);
 }
 
-const title = isStill ? 'chasqui' : 'chasqui: home, the map, a failing queue and its repair, and a node that dies';
+const title = isStill ? 'chasqui' : 'chasqui: causes on home, the map, a repair with one key, and a node that dies';
 const frames = isStill ? [still()] : await recordStory();
 writeFileSync(file, drawSvg(frames.map(readCells), { title, isLight, frameMs }));
 const { size: bytes } = statSync(file);

@@ -45,9 +45,15 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
     }
   };
   const show = (view: ViewName) => terminal.type(String(views.indexOf(view)));
-  const goTo = async (name: string): Promise<void> => {
-    await terminal.type(`:queue ${name}\r`);
-    await terminal.until(new RegExp(`${name}.*${name}`, 's'));
+  const selectCause = async (title: string): Promise<void> => {
+    const isSelected = async () => new RegExp(`▸ [✖!] ${title}`).test(await terminal.screen());
+    await show('home');
+    await until(`the cause ${title}`, async () => {
+      await pause(frameMs);
+      if (await isSelected()) return true;
+      await terminal.type(/ (\d+) of \1 ╯│/.test(await terminal.screen()) ? 'g' : 'j');
+      return false;
+    });
   };
   const payments = () => chasqui.queues.info('demo.payments');
   const retrying = async () => (await payments()).retrying!;
@@ -56,21 +62,22 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   // The demo's first incident passes unseen, while the charts fill.
   await until('the first incident', async () => (await retrying()) > 0);
   await until('its end', async () => (await retrying()) === 0);
-  await film(3, 'Queues, topics and their messages, live');
+  await selectCause('amount is not valid');
+  await terminal.until(/currency JPY/, patienceMs);
+  await film(3.5, 'Home lists causes, and says what the failed messages share');
   await terminal.type('F');
-  await terminal.until(/queues and topics +subscriptions/);
-  await film(2.5, 'F shows how messages flow');
+  await terminal.until(/✖ mailer-3/, patienceMs);
+  await film(3, 'F shows how messages flow, and marks a sick worker');
   await until('the second incident', async () => (await retrying()) >= 25);
-  await terminal.until(/database is down/);
-  await film(2.5, 'An edge turns red, and says why');
-  await goTo('demo.payments');
-  await film(2, 'Each failed message waits for its retry');
+  await selectCause('database is down');
+  await film(3, 'A new cause: since when, its curve, and the key that repairs it');
   const { acked } = (await payments()).counts;
   await until('the repair', async () => (await payments()).counts.acked > acked + 5);
   await film(1, 'The database is back. R retries all messages now');
   await terminal.type('R');
   await film(2, 'The database is back. R retries all messages now');
   await until('a good verdict', async () => (await chasqui.queues.why('demo.payments'))[0]!.cause === 'keeping_up');
+  await terminal.type(':queue demo.payments\r');
   await pause(3_000);
   await film(1.5, 'The queue has recovered');
   await show('cluster');
@@ -82,8 +89,8 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await film(2.5, 'The other two take over');
   await pause(8_000);
   await show('home');
-  await terminal.until(/Needs attention/);
-  await film(2, 'Messages go on flowing');
+  await terminal.until(/▸ ✖ n2 /, patienceMs);
+  await film(2, 'Home names the node, and messages go on flowing');
   return frames;
 }
 

@@ -63,8 +63,11 @@ function drawPanes(screen: Screen): DrawnPane[] {
   const visible = pages.slice(pages.findLastIndex((page) => !page.isDialog));
   const placed = visible.flatMap((page) => screen.layout(page).map(([pane, area]) => ({ page, pane, area })));
   const dialog = placed.findIndex(({ page, pane, area }) => pane === focused && page.isDialog && area.height > 1);
-  return placed.map(({ page: { isDialog = false }, pane, area }, index) => {
-    const box = pane.draw(insideOf(area), pane === focused);
+  return placed.map(({ page, pane, area }, index) => {
+    const { isDialog = false } = page;
+    // A list keeps its cursor under the prompt of its search, because ↓ moves it.
+    const hasCursor = pane === focused || (dialog < 0 && pane === screen.focused(page));
+    const box = pane.draw(insideOf(area), hasCursor);
     return { ...(index < dialog ? dimmed(box) : box), area, isFocused: pane === focused, isDialog };
   });
 }

@@ -36,6 +36,9 @@ export interface Pane {
   holdCursor?(): boolean;
 }
 
+/** The time that a person needs to notice that the cursor has jumped. */
+export const reactionMs = 1_000;
+
 /** A pane and its place. An area of one row has no border. */
 export type Placed = readonly [Pane, Area];
 
@@ -45,6 +48,10 @@ export interface Page {
   layout(area: Area): readonly Placed[];
   /** The actions that work in all panes of the page. */
   actions?(): readonly Action[];
+  /** The pane that has the focus, for a page that moves it by itself until the user has used it. */
+  preferredPane?(): Pane | undefined;
+  /** Ties the focus to its pane, because the user acts in it. Returns false if the focus has only just jumped there. */
+  holdFocus?(): boolean;
   /** The keys that start the footer whenever they work, in this order. */
   readonly footerKeys?: readonly Meaning[];
   /** Whether the page below stays visible. The keys for tabs, `:`, `?` and `q` do not work in a dialog. */

@@ -14,7 +14,7 @@ test('keys that are typed ahead act in order, and are dropped after an error', (
     const { ready, acked } = (await client.queues.info('orders')).counts;
     assert.equal([ready, acked], [1, 1]);
     assert.match(await ui.press('corders<enter>d<enter>'), /┃ orders .*exists.*Keys typed since were dropped/s);
-    assert.match(await ui.press('<alt-z>'), /! +orders.*Paused/s, 'Esc and z arrive together as Alt-Z');
+    assert.match(await ui.press('<alt-z>'), /! Paused +orders/, 'Esc and z arrive together as Alt-Z');
     ui.session.input([{ pasted: 'd\rq' }]);
     assert.match(ui.text, 'Pasted text was ignored');
     await ui.press('qZ');

@@ -16,6 +16,17 @@ const patienceMs = 500;
 /** Live data is drawn at most four times a second. */
 const frameMs = 250;
 const typedAheadMax = 10_000;
+/** The keys that act on no row. After them, the cursor still follows the worst trouble. */
+const keysWithoutCursor: readonly Action['key'][] = [
+  'refresh',
+  'demo',
+  'help',
+  'history',
+  'log',
+  'flow',
+  'redraw',
+  'suspend',
+];
 
 /** Runs a screen: takes input in order, runs actions and draws frames. It needs no terminal. */
 export class ScreenSession {
@@ -179,7 +190,7 @@ export class ScreenSession {
     const isOnFooter = row === screen.size.height - 1;
     if (screen.page.isDialog && pane === undefined && !isOnFooter) return;
     if (pane !== undefined) {
-      screen.focused()?.holdCursor?.();
+      this.#hold();
       screen.focus(pane);
     }
     if (mouse === 'click') sliceLine(this.#frame?.rows[row] ?? [], column, column + 1)[0]?.onClick?.();
@@ -189,8 +200,8 @@ export class ScreenSession {
   #run(action: Action): void {
     const running = new AbortController();
     const refusal = this.screen.refusalOf(action);
-    const usesCursor = typeof action.key !== 'number' && action.key !== 'refresh' && action.key !== 'demo';
-    const hasJumped = usesCursor && this.screen.focused()?.holdCursor?.() === false;
+    const usesCursor = typeof action.key !== 'number' && !keysWithoutCursor.includes(action.key);
+    const hasJumped = usesCursor && !this.#hold();
     try {
       if (hasJumped && action.changes && action.key !== 'create')
         throw new Error('The cursor has just moved to another row. Check it, and press the key again.');
@@ -199,6 +210,13 @@ export class ScreenSession {
     } catch (error) {
       this.#fail(errorText(error));
     }
+  }
+
+  /** Ties the focus and the cursor to their places. Returns false if one of them has only just jumped there. */
+  #hold(): boolean {
+    const { screen } = this;
+    const wasRowSeen = screen.focused()?.holdCursor?.() ?? true;
+    return (screen.page.holdFocus?.() ?? true) && wasRowSeen;
   }
 
   async #await(result: Promise<unknown>, running: AbortController): Promise<void> {

@@ -26,6 +26,9 @@ export interface ScreenView {
 /** The things that only a real terminal can do. */
 export interface Terminal {
   copy(bytes: Uint8Array): void;
+  /** Sets the title of the terminal's window. */
+  setTitle(text: string): void;
+  ring(): void;
   /** Hands the terminal to another program while `work` runs. */
   lend(work: () => Promise<void>): Promise<void>;
   /** Closes the screen. With `keep`, a broker that was started with the screen keeps running. */
@@ -36,6 +39,8 @@ export interface ScreenOptions extends Broker {
   /** The first view. The default is home. */
   readonly view?: string | undefined;
   readonly isReadOnly?: boolean | undefined;
+  /** Whether a new red cause rings the bell. */
+  readonly hasBell?: boolean | undefined;
   /** The connection that the screen opens with. If it is not saved yet, a login saves it. */
   readonly unsaved?: NamedContext | undefined;
   /** The text of the status line until its first message. */
@@ -60,6 +65,8 @@ export class Screen {
   size: Size = { width: 80, height: 24 };
   /** Whether panes may animate. They do so only in a terminal, and not for a screen reader. */
   hasMotion = false;
+  /** Whether a new red cause rings the bell. */
+  hasBell: boolean;
   connection: BrokerConnection;
   /** The open tab. Without `options.view`, it is undefined until the node's first answer. */
   view: ScreenView | undefined;
@@ -77,6 +84,7 @@ export class Screen {
     this.options = options;
     this.terminal = terminal;
     this.redraw = redraw;
+    this.hasBell = options.hasBell ?? false;
     this.startNote = options.nodeNote;
     this.connection = new BrokerConnection(options, redraw);
     this.view = views.find(({ name }) => name === options.view);
@@ -155,8 +163,9 @@ export class Screen {
 
   /** The pane that gets the keys. It keeps the focus when another pane appears before it. */
   focused(page: Page = this.page): Pane | undefined {
+    const wanted = page.preferredPane?.() ?? this.#focus.get(page);
     const panes = this.focusable(page);
-    const pane = panes.find((each) => each === this.#focus.get(page)) ?? panes[0];
+    const pane = panes.find((each) => each === wanted) ?? panes[0];
     if (pane !== undefined) this.#focus.set(page, pane);
     return pane;
   }

@@ -7,7 +7,13 @@ import { plainText, styledText } from './terminal/components/picture-text.tsx';
 import { lookOf } from './terminal/look.ts';
 import { views } from './views/views.ts';
 
-const noTerminal: Terminal = { copy: () => {}, lend: async () => {}, quit: () => {} };
+const noTerminal: Terminal = {
+  copy: () => {},
+  setTitle: () => {},
+  ring: () => {},
+  lend: async () => {},
+  quit: () => {},
+};
 
 /** Returns the first complete frame as text. Rejects if the node does not answer. */
 export async function takeSnapshot(

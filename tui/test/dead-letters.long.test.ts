@@ -12,7 +12,7 @@ test('a dead letter is found from home and repaired, others are redriven at a ra
     await using chasqui = await connect();
     await givenDeadLetters(chasqui, orders(8));
     await terminal.type('0');
-    await terminal.until(/orders +8 dead letters/);
+    await terminal.until(/▸ ✖ card declined +orders.*✖ no stock +orders/s);
     await terminal.type('D');
     await terminal.until(/Dead letters of orders.*6 +rejected: card declined.*2 +rejected: no stock/s);
     await terminal.type('l\rE');

@@ -82,6 +82,9 @@ test('a Ctrl-C for the pager that arrives late does not end the screen, but SIGI
       await terminal.press('Enter');
       await terminal.until(/● live.*Message \d+-\d+/s);
       process.kill(processOf(folder, 'up'), 'SIGINT');
+      // Signals are handled in order, so the new size shows that SIGINT has arrived before the next key.
+      await terminal.resize({ columns: 120, rows: 40 });
+      await terminal.until(/9 schedules|exit code/);
       await terminal.type('w');
       assert.match(await terminal.until(/Saved as|exit code/), 'Saved as');
       process.kill(processOf(folder, 'up'), 'SIGINT');

@@ -16,6 +16,7 @@ import { zookeeperPackages } from '../../broker/test/rig/with-zookeeper.ts';
 import { drawSvg } from '../pictures/draw-svg.ts';
 import { readCells } from '../pictures/read-cells.ts';
 import { type TmuxTerminal, withTmuxTerminal } from '../pictures/tmux-terminal.ts';
+import { reactionMs } from '../screen/page.ts';
 
 const test = testUnless(missingPackage('tmux', ...zookeeperPackages));
 
@@ -84,6 +85,7 @@ class Reader {
   #terminal: TmuxTerminal;
   #file = '';
   #commands = 0;
+  #readAt = 0;
   /** The single node's real addresses, in the order of `defaultAddresses`. */
   #addresses: readonly string[] = [];
 
@@ -101,13 +103,20 @@ class Reader {
     for (const line of inBackticks(printed)) await see(this.#terminal, line);
     if (place) this.#terminal = this.#terminals[places.indexOf(place.toLowerCase()) % 3]!;
     if (file) this.#file = file;
-    if (words) await see(this.#screen, words);
+    if (words) await this.#read(words);
     if (picture) await this.#takePicture(picture, title!);
     if (language === 'js') writeFileSync(join(this.#clone, this.#file), block!);
     else if (language) for (const command of readShellBlocks(text)) await this.#run(command);
   }
 
+  async #read(words: string): Promise<void> {
+    await see(this.#screen, words);
+    this.#readAt = performance.now();
+  }
+
   async #press(key: string): Promise<void> {
+    // The screen refuses a change on a row to which the cursor has only just jumped.
+    await waitUntil('the reader has seen the cursor', () => performance.now() - this.#readAt > reactionMs);
     await this.#terminal.press(tmuxKeys[key] ?? key);
     if (key === 'Ctrl-C') await this.#terminal.until(prompt, longPatienceMs);
   }

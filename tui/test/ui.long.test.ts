@@ -34,16 +34,18 @@ test('home says why a queue is stuck, a click leads to it, and the named key hel
     await using client = await connect({ context: 'local' });
     await createShop(client);
     await terminal.type('0');
-    const paused = /mail\.notify +Paused, 9 waiting/;
-    await terminal.until(/eu-dashboard +No consumers, 6 waiting/);
+    const paused = /! Paused +mail\.notify/;
+    await terminal.until(/! No consumers +2 queues, 1 sub/);
     const row = (await terminal.until(paused)).split('\n').findIndex((text) => paused.test(text)) + 1;
     await terminal.type(`\u001b[<0;9;${row}M\u001b[<0;9;${row}m`);
-    await terminal.until(/▸ ! +mail\.notify +Paused/);
+    await terminal.until(/▸ ! Paused +mail\.notify/);
+    assert.match(await terminal.format('#{pane_title}'), '✖ Full (ledger.export) - chasqui local');
     await terminal.type('\rZy');
     await terminal.until(/│ ! No consumers, 9 waiting[\s\S]*Copied mail\.notify/);
     assert.is(await terminal.format('#{buffer_sample}'), 'mail.notify');
     await quit(terminal);
     await terminal.until(/exit code 0/);
+    assert.not.match(await terminal.format('#{pane_title}'), 'chasqui local');
   }));
 
 test('a broker that a program uses can be kept running, until chasqui down stops it', () =>
@@ -168,7 +170,7 @@ test('control characters in a message do not reach the terminal', () =>
     assert.is(await terminal.format('#{alternate_on} #{wrap_flag}'), '1 0');
     assert.not.match(await terminal.format('#{pane_title}'), /owned/);
     await terminal.press('Escape');
-    await terminal.until(/▸ ! +hostile/);
+    await terminal.until(/╭ Queues.*! +hostile/s);
     await quit(terminal);
     await assertGivenBack(rig);
   }));

@@ -14,6 +14,14 @@ import { commandLine, findCause, nounOf } from './why.ts';
 
 type Group = Pick<AffectedGroup, 'kind' | 'name'>;
 
+/** The queues and subscriptions that a command will act on, and the lines that describe them. */
+interface Plan {
+  readonly groups: readonly Group[];
+  readonly notes: readonly string[];
+}
+
+const notesInQuestion = 6;
+
 const causeArgument = one('Id of the cause, as chasqui why prints it');
 
 export const retry = defineCommand({
@@ -24,20 +32,25 @@ export const retry = defineCommand({
   options: { yes: confirmFlag },
   examples: ['chasqui cause retry 5f3a9c1e'],
   client: true,
-  question: () => 'Retry them now?',
+  deletesNothing: true,
+  question: ({ args, context }) => questionOf('Retry them now?', context, () => planRetry(args.cause, context)),
+  sentence: (rows: readonly (Group & { retried: number })[]) =>
+    `${counted(total(rows.map(({ retried }) => retried)), 'message')} ready now in ${countGroups(rows)}.`,
   view: () =>
     text((row: Group & { retried: number }) => `${nameOf(row)}: ${counted(row.retried, 'message')} ready now.`),
   async *run({ args: { cause: id }, context }) {
-    const cause = await findError(id, 'retry', context);
-    const groups = allowed(cause, ({ retrying }) => Boolean(retrying), context);
-    if (groups.length === 0) return context.note('No message of this cause waits for a retry.');
-    context.note(
-      `${cause.title}: ${amountText(groups, 'retrying', 'message')} in ${countGroups(groups)}. ${lastAttemptText(groups)}`,
-    );
-    await context.confirm();
+    const groups = await confirmed(await planRetry(id, context), context);
     yield* forEach(groups, context, (handle) => handle.retry({ ...context.call, search: `cause:${id}` }));
   },
 });
+
+async function planRetry(id: string, context: CommandContext): Promise<Plan> {
+  const cause = await findError(id, 'retry', context);
+  const groups = allowed(cause, ({ retrying }) => Boolean(retrying), context);
+  if (groups.length === 0) return { groups, notes: ['No message of this cause waits for a retry.'] };
+  const amount = `${amountText(groups, 'retrying', 'message')} in ${countGroups(groups)}`;
+  return { groups, notes: [`${cause.title}: ${amount}. ${lastAttemptText(groups)}`] };
+}
 
 export const redrive = defineCommand({
   name: 'cause redrive',
@@ -47,16 +60,14 @@ export const redrive = defineCommand({
   options: { yes: confirmFlag },
   examples: ['chasqui cause redrive 5f3a9c1e'],
   client: true,
-  question: () => 'Redrive them?',
+  deletesNothing: true,
+  question: ({ args, context }) => questionOf('Redrive them?', context, () => planRedrive(args.cause, context)),
+  sentence: (rows: readonly (Group & { redriven: number })[]) =>
+    `${counted(total(rows.map(({ redriven }) => redriven)), 'dead letter')} ready again in ${countGroups(rows)}.`,
   view: () =>
     text((row: Group & { redriven: number }) => `${nameOf(row)}: ${counted(row.redriven, 'dead letter')} ready again.`),
   async *run({ args: { cause: id }, context }) {
-    const cause = await findError(id, 'redrive', context);
-    const groups = allowed(cause, ({ dead }) => Boolean(dead), context);
-    if (groups.length === 0) return context.note('This cause has no dead letters.');
-    const amount = `${amountText(groups, 'dead', 'dead letter')} in ${countGroups(groups)}`;
-    context.note(`${cause.title}: ${amount}. Each gets all its attempts again.`);
-    await context.confirm();
+    const groups = await confirmed(await planRedrive(id, context), context);
     yield* forEach(groups, context, async (handle) => {
       let redriven = 0;
       for await (const step of handle.redriveAtRate({ search: `cause:${id}`, signal: context.signal }))
@@ -66,6 +77,14 @@ export const redrive = defineCommand({
   },
 });
 
+async function planRedrive(id: string, context: CommandContext): Promise<Plan> {
+  const cause = await findError(id, 'redrive', context);
+  const groups = allowed(cause, ({ dead }) => Boolean(dead), context);
+  if (groups.length === 0) return { groups, notes: ['This cause has no dead letters.'] };
+  const amount = `${amountText(groups, 'dead', 'dead letter')} in ${countGroups(groups)}`;
+  return { groups, notes: [`${cause.title}: ${amount}. Each gets all its attempts again.`] };
+}
+
 export const pause = defineCommand({
   name: 'cause pause',
   summary: 'Pause the queues and subscriptions of one cause',
@@ -74,20 +93,28 @@ export const pause = defineCommand({
   options: { yes: confirmFlag },
   examples: ['chasqui cause pause 5f3a9c1e'],
   client: true,
-  question: () => 'Pause them?',
+  deletesNothing: true,
+  question: ({ args, context }) => questionOf('Pause them?', context, () => planPause(args.cause, context)),
+  sentence: (rows: readonly Group[]) => `Paused ${countGroups(rows)}.`,
   view: () => text((row: Group) => `${nameOf(row)} is paused.`),
   async *run({ args: { cause: id }, context }) {
-    const cause = await findCause(id, 'pause', context);
-    const groups = allowed(cause, ({ paused, severity }) => !paused && severity !== 'fine', context);
-    if (groups.length === 0) return context.note('This cause has no queue or subscription left to pause.');
-    context.note(`${cause.title}: ${countGroups(groups)}.`);
-    if (sum(groups, 'retrying') > 0)
-      context.note(`Waiting for a retry: ${amountText(groups, 'retrying', 'message')}. ${lastAttemptText(groups)}`);
-    await context.confirm();
+    const groups = await confirmed(await planPause(id, context), context);
     yield* forEach(groups, context, (handle) => handle.pause(context.call).then(() => ({ paused: true })));
-    context.note(`To undo this, run ${commandLine(context, ['cause', 'resume', id])}`);
+    if (groups.length > 0 && !context.screen)
+      context.note(`To undo this, run ${commandLine(context, ['cause', 'resume', id])}`);
   },
 });
+
+async function planPause(id: string, context: CommandContext): Promise<Plan> {
+  const cause = await findCause(id, 'pause', context);
+  const groups = allowed(cause, ({ paused, severity }) => !paused && severity !== 'fine', context);
+  if (groups.length === 0) return { groups, notes: ['This cause has no queue or subscription left to pause.'] };
+  const waiting = `Waiting for a retry: ${amountText(groups, 'retrying', 'message')}. ${lastAttemptText(groups)}`;
+  return {
+    groups,
+    notes: [`${cause.title}: ${countGroups(groups)}.`, ...(sum(groups, 'retrying') > 0 ? [waiting] : [])],
+  };
+}
 
 export const resume = defineCommand({
   name: 'cause resume',
@@ -97,17 +124,37 @@ export const resume = defineCommand({
   options: { yes: confirmFlag },
   examples: ['chasqui cause resume 5f3a9c1e', 'chasqui cause resume'],
   client: true,
-  question: () => 'Resume them?',
+  deletesNothing: true,
+  question: ({ args, context }) => questionOf('Resume them?', context, () => planResume(args.cause, context)),
+  sentence: (rows: readonly Group[]) => `Resumed ${countGroups(rows)}.`,
   view: () => text((row: Group) => `${nameOf(row)} delivers messages.`),
   async *run({ args: { cause: id }, context }) {
-    const groups = id === undefined ? await allPaused(context) : await pausedOf(id, context);
-    if (groups.length === 0) return context.note('Nothing to resume.');
-    context.note(`Paused: ${countGroups(groups)}.`);
-    for (const group of groups) context.note(`  ${nameOf(group)}`);
-    await context.confirm();
+    const groups = await confirmed(await planResume(id, context), context);
     yield* forEach(groups, context, (handle) => handle.resume(context.call).then(() => ({ paused: false })));
   },
 });
+
+async function planResume(id: string | undefined, context: CommandContext): Promise<Plan> {
+  const groups = id === undefined ? await allPaused(context) : await pausedOf(id, context);
+  if (groups.length === 0) return { groups, notes: ['Nothing to resume.'] };
+  return { groups, notes: [`Paused: ${countGroups(groups)}.`, ...groups.map((group) => `  ${nameOf(group)}`)] };
+}
+
+/** A shell has printed the plan before it asks. The screen shows the start of the plan in the question. */
+async function questionOf(question: string, context: CommandContext, plan: () => Promise<Plan>): Promise<string> {
+  if (!context.screen) return question;
+  const { groups, notes } = await plan();
+  if (groups.length === 0) throw usageError(notes[0]!);
+  const more = notes.length > notesInQuestion ? [`  and ${thousandsText(notes.length - notesInQuestion)} more`] : [];
+  return [...notes.slice(0, notesInQuestion), ...more, question].join('\n');
+}
+
+/** Prints a plan, and returns its queues and subscriptions once the user has agreed. */
+async function confirmed({ groups, notes }: Plan, context: CommandContext): Promise<readonly Group[]> {
+  if (groups.length === 0 || !context.screen) for (const note of notes) context.note(note);
+  if (groups.length > 0) await context.confirm();
+  return groups;
+}
 
 async function findError(id: string, verb: string, context: CommandContext): Promise<BrokerCause> {
   const cause = await findCause(id, verb, context);
@@ -164,7 +211,8 @@ async function* forEach<Result>(
   act: (handle: ReturnType<typeof handleOf>) => Promise<Result>,
 ): AsyncGenerator<(Group & Result) | Refused> {
   const client = await context.client();
-  for (const { kind, name } of groups) {
+  for (const [done, { kind, name }] of groups.entries()) {
+    context.screen?.onProgress?.({ done, total: groups.length, text: name });
     try {
       yield { kind, name, ...(await act(handleOf(client, { kind, name }))) };
     } catch (error) {
@@ -179,8 +227,10 @@ const nameOf = (group: Group): string => `${nounOf(group)} ${group.name}`;
 
 type Counted = 'retrying' | 'lastAttempt' | 'dead';
 
+const total = (counts: readonly number[]): number => counts.reduce((sum, count) => sum + count, 0);
+
 const sum = (groups: readonly AffectedGroup[], field: Counted): number =>
-  groups.reduce((total, group) => total + (group[field] ?? 0), 0);
+  total(groups.map((group) => group[field] ?? 0));
 
 function countGroups(groups: readonly Group[]): string {
   const queues = groups.filter(({ kind }) => kind === 'queue').length;

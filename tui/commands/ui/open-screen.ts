@@ -15,4 +15,4 @@ export async function openScreen(options: OpenScreenOptions): Promise<{ readonly
 export const noMouse = flag('Leave the mouse to the terminal: no clicks and no wheel on the screen');
 
 /** The terminal UI's settings that come from command-line flags. */
-export type ScreenFlags = Pick<OpenScreenOptions, 'view' | 'isReadOnly' | 'noMouse'>;
+export type ScreenFlags = Pick<OpenScreenOptions, 'view' | 'isReadOnly' | 'noMouse' | 'hasBell'>;

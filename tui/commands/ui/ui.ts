@@ -27,6 +27,7 @@ export const ui = defineCommand({
     view: choice('name', viewNames, 'The view to open; flow is the map'),
     readOnly: flag('Look only: nothing can be changed, received or sent'),
     noMouse,
+    bell: flag('Ring the bell of the terminal when a new red cause appears'),
     snapshot: flag('Print the screen once and exit; needs no terminal'),
     size: sizeOption,
     color: flag('Leave the colours in the snapshot'),
@@ -45,7 +46,7 @@ export const ui = defineCommand({
       const sentence = `The screen needs ${where}; chasqui --help lists the commands for scripts.`;
       throw new CommandError('no_terminal', sentence);
     }
-    const chosen = { view: shown.view, isReadOnly: shown.readOnly, noMouse: shown.noMouse };
+    const chosen = { view: shown.view, isReadOnly: shown.readOnly, noMouse: shown.noMouse, hasBell: shown.bell };
     if (!(await needsNode(context))) await openOnContext(context, chosen);
     else if (await wantsNode(context)) await upOnScreen(localPlan(context), context, chosen);
     else await openOnContexts(context, chosen);

@@ -10,7 +10,7 @@ const onlyInShells: Readonly<Record<string, RegExp>> = {
   'starts a process or a screen': /^(up|serve|ui)$/,
   'works on the files of a node, or on ZooKeeper': /^(storage .*|cert dev|cluster (recover|replace-secret))$/,
   'reads or prints a file': /^(defs .*|completion)$/,
-  'needs the id of a cause, which only a shell shows': /^cause /,
+  'needs the id of a cause; on home, the keys of the selected cause run it': /^cause /,
   'logs everybody out, also the screen': /^cluster replace-key$/,
   'blocks a script, while the screen shows the life of a message as it goes on': /^message wait$/,
 };

@@ -2,7 +2,7 @@ import type { ListWindow } from '../../operations/lists-and-totals.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { errorText, isLoggedOut } from '../broker-connection.ts';
 import { ask } from '../dialogs/question.ts';
-import { type Action, moveActions, type Pane } from '../page.ts';
+import { type Action, moveActions, type Pane, reactionMs } from '../page.ts';
 import type { PollCall, Reading } from '../polls.ts';
 import type { Screen } from '../screen.ts';
 import { type Box, clamp, type Size } from '../terminal/box.ts';
@@ -66,8 +66,6 @@ export type ListSpec<Row> = ListSource<Row> & {
 
 const noRows = { items: [], start: 0, total: 0 };
 const searchHistory = (): string[] => [];
-/** The time that a person needs to notice that the cursor has jumped. */
-const reactionMs = 1_000;
 let requestCount = 0;
 
 /** The list model of all views: paging, search, order, selection and marks. */
@@ -288,7 +286,8 @@ export class List<Row> implements Pane {
     if (hasJumped || this.#jumpedAt === Infinity) this.#jumpedAt = performance.now();
     const [first] = this.#window.items;
     const allowedRows = first !== undefined && isUrgent?.(first) ? 1 : this.#height;
-    if (this.#isHeld || this.#window.start + this.#index < allowedRows) return;
+    // A dialog such as the help can run an action on the row that was selected when it opened.
+    if (this.#isHeld || this.#screen.page.isDialog || this.#window.start + this.#index < allowedRows) return;
     this.#jumpedAt = Infinity;
     this.#reload('first');
   }
@@ -409,13 +408,13 @@ export class List<Row> implements Pane {
     const rowId = id(this.#window.items[index]!);
     const isSelected = index === this.#index;
     const line = fitLine(
-      [span(isSelected ? '▸' : ' '), span(this.#marks.has(rowId) ? '●' : ' ', 'accent'), ...cells],
+      [span(isSelected && isFocused ? '▸' : ' '), span(this.#marks.has(rowId) ? '●' : ' ', 'accent'), ...cells],
       width,
     );
     const styled = line.map(
       (each): Span => (isFocused ? { ...each, isSelected } : { ...each, token: each.token ?? 'selected-elsewhere' }),
     );
-    return clickable(isSelected ? styled : line, () => {
+    return clickable(isSelected && (isFocused || this.#isHeld) ? styled : line, () => {
       const now = this.rows.findIndex((row) => id(row) === rowId);
       if (now >= 0) this.move(now - this.#index);
     });

@@ -150,7 +150,8 @@ export class GroupBrowser {
     const last = this.#suggested?.name === name ? this.#suggested.tab : undefined;
     const isFailing = last === 'retrying' || why.some(({ cause }) => cause === 'failing' || cause === 'blocked_key');
     const isLive = isFlowing(selected, last === 'live' ? 5 : 2) && this.#passing.refused !== name;
-    const tab = isFailing && retrying ? 'retrying' : isLive ? 'live' : 'ready';
+    const isHung = why.some(({ cause }) => cause === 'held_too_long');
+    const tab = isFailing && retrying ? 'retrying' : isHung ? 'leased' : isLive ? 'live' : 'ready';
     if (last && (last === tab || this.pane.search || this.pane.hasMarks || this.pane.hasFocus)) return last;
     this.#suggested = { name, tab };
     return tab;

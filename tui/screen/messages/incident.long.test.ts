@@ -36,7 +36,7 @@ test('a retrying message is not also counted or listed as scheduled, and has a c
     assert.is(row.find(({ text }) => text.startsWith('orders'))!.token, 'danger');
     assert.match(await ui.press('l'), /No message is scheduled.*see 12 retrying/s);
     await client.queue('orders').send({ payload: { order: 7777 }, delayMs: 3_600_000 });
-    await ui.until(/\[scheduled 1\].*▸ [^\n]*7777.*1 of 1 ╯/s);
+    await ui.until(/\[scheduled 1\].*7777.*1 of 1 ╯/s);
   }));
 
 test('marks end with a change of queue, tab, context or user', () =>
@@ -108,7 +108,7 @@ test('a healthy queue shows its messages as they pass, takes none, and shows a s
   withFlow(async (ui, _, send) => {
     await ui.until(/\[live\]/);
     await send('first', 'second');
-    await ui.until(/▸ .*second.*\n.*first.*as they pass through/s);
+    await ui.until(/second.*\n.*first.*as they pass through/s);
     assert.match(await ui.press('<tab>j '), /▸ [^\n]*first.*paused, g follows/s);
     await send('third');
     assert.not.match(await ui.press(''), /third|marked/);
@@ -118,13 +118,14 @@ test('a healthy queue shows its messages as they pass, takes none, and shows a s
     await ui.until(/flood.*a sample/s);
   }));
 
-test('the tab live previews the row under the cursor, and draws a gap after a visit to another tab', () =>
+test('the tab live previews the newest row, and draws a gap after a visit to another tab', () =>
   withFlow(async (ui, _, send) => {
     await ui.until(/\[live\]/);
     for (const text of ['first', 'second']) {
       await send(text);
-      const shown = await ui.until(new RegExp(`▸ \\d+-\\d+ .*${text}`));
-      assert.match(shown, `── ${/▸ (\d+-\d+)/.exec(shown)![1]} ─`);
+      const row = new RegExp(`│ {2}(\\d+-\\d+) .*${text}`);
+      const shown = await ui.until(row);
+      assert.match(shown, `── ${row.exec(shown)![1]} ─`);
       assert.not.match(shown, 'skipped');
     }
     await ui.press('l');

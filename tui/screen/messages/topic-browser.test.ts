@@ -13,7 +13,7 @@ async function given(client: Chasqui): Promise<void> {
 
 test('a topic shows its newest message, until the user moves into the list', () =>
   withScreen({ view: 'topics', given }, async (ui) => {
-    assert.match(await ui.press('phello<shift-tab><end>/us<enter>'), /▸ .* us .*hello/);
+    assert.match(await ui.press('phello<shift-tab><end>/us<enter>'), / us .*hello/);
     assert.match(await ui.press('<tab>pagain<enter>'), /again.*\n.*▸ .*hello/);
   }));
 

@@ -11,6 +11,7 @@ import { LookContext } from './components/row.tsx';
 import { mouseEvents, splitKeys } from './input.ts';
 import { InterruptMute } from './interrupt-mute.ts';
 import { backgroundQuery, lookOf, withoutAnswer } from './look.ts';
+import { WindowTitle } from './window-title.ts';
 
 export interface RunScreenOptions extends ScreenOptions {
   readonly noMouse?: boolean | undefined;
@@ -31,7 +32,10 @@ export async function runScreen(options: RunScreenOptions): Promise<'quit' | 'ke
   const ending = Promise.withResolvers<'quit' | 'keep'>();
   const ink: InkLink = { show: () => {}, suspend: (work) => work() };
   const mute = new InterruptMute();
+  const title = new WindowTitle(stdout, process.env);
   const terminal: Terminal = {
+    setTitle: (text) => title.set(text),
+    ring: () => void stdout.write('\u0007'),
     quit: ending.resolve,
     copy: (bytes) => copyToClipboard(bytes, stdout, process.env),
     lend: (work) => ink.suspend(() => lend(modes, mute, work)),
@@ -42,7 +46,7 @@ export async function runScreen(options: RunScreenOptions): Promise<'quit' | 'ke
     terminal,
     soon((frame) => ink.show(frame)),
   );
-  const modes = terminalModes(session, !options.noMouse);
+  const modes = terminalModes(session, title, !options.noMouse);
   const undos = [listen(session, ending.reject), holdStderr(session)];
   // Ink sets raw mode only after its first frame. Until then, typed keys would be echoed.
   stdin.setRawMode(true);
@@ -141,7 +145,7 @@ function resize(session: ScreenSession): void {
  * Switches the modes that Ink does not know. Line wrap is off, so that a character of unexpected width cannot shift the
  * rows below. Mouse reports are read here, because Ink drops them.
  */
-function terminalModes(session: ScreenSession, hasMouse: boolean) {
+function terminalModes(session: ScreenSession, title: WindowTitle, hasMouse: boolean) {
   const onData = (data: Buffer | string): void => {
     session.splitKeys.noteBytes(String(data));
     const events = mouseEvents(String(data));
@@ -150,11 +154,13 @@ function terminalModes(session: ScreenSession, hasMouse: boolean) {
   return {
     set: (): void => {
       stdout.write(`\r\u001b[K\u001b[?7l${hasMouse ? '\u001b[?1000h\u001b[?1006h' : ''}`);
+      title.take();
       // A paused stream emits only the data that Ink reads.
       stdin.pause().on('data', onData);
     },
     reset: (): void => {
       stdout.write(`\u001b[?7h${hasMouse ? '\u001b[?1006l\u001b[?1000l' : ''}`);
+      title.restore();
       stdin.off('data', onData);
     },
   };

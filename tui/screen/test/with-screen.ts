@@ -27,12 +27,20 @@ const withoutTabs = (frame: string): string => frame.replace(/\n.*/, '').replace
 /** The text of the rows in which a click is looked up. */
 export const clickableText = ({ rows }: Frame): string => rows.map((line) => lineText(line).trimEnd()).join('\n');
 
+/** The words in home's details of the selected cause, without line breaks. */
+export function detailsOf({ frame }: TestScreen): string {
+  const { title, lines, foot = [] } = frame.picture.panes[1]!;
+  return [title, ...lines, foot].map(lineText).join(' ').replace(/ +/g, ' ');
+}
+
 /** A screen of 120×40 without a terminal. */
 export class TestScreen implements AsyncDisposable {
   readonly session: ScreenSession;
   readonly screen: Screen;
   readonly copied: string[] = [];
   quitReason: string | undefined;
+  title = '';
+  rings = 0;
   frame!: Frame;
   /** The picture that Ink drew last, as JSON, and its text. Ink is slow, and most frames repeat the one before. */
   #drawn = { content: '', text: '' };
@@ -40,6 +48,12 @@ export class TestScreen implements AsyncDisposable {
   constructor(client: Chasqui, setup: Setup = {}) {
     const terminal = {
       copy: (bytes: Uint8Array) => void this.copied.push(Buffer.from(bytes).toString()),
+      setTitle: (text: string) => {
+        this.title = text;
+      },
+      ring: () => {
+        this.rings += 1;
+      },
       lend: (work: () => Promise<void>) => work(),
       quit: (reason: string) => {
         this.quitReason = reason;
@@ -172,7 +186,8 @@ function steady(value: unknown, key = ''): unknown {
   if (typeof value === 'string') return steadyText(value, key);
   if (typeof value === 'number') return steadyNumber(value, key);
   // Whether a queue falls behind depends on its real rates.
-  if (Array.isArray(value)) return value.filter((each) => each?.cause !== 'falling_behind').map((each) => steady(each));
+  if (Array.isArray(value))
+    return value.filter((each) => (each?.cause ?? each?.kind) !== 'falling_behind').map((each) => steady(each));
   if (value?.constructor !== Object) return value;
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, steady(each, name)]));
 }

@@ -38,8 +38,8 @@ test('dropped publishes need attention on home, and Enter opens the view', () =>
     const { accessToken } = await node.call('POST', '/sessions', { ...ana, password: String(ana.password) });
     await using client = await connect({ nodes: node.url('http'), token: accessToken });
     await using ui = new TestScreen(client, {});
-    await ui.until(/Needs attention.*ana +Dropped MQTT publishes: 1.*vault\/door/s);
-    await ui.press('<shift-tab><enter>');
+    await ui.until(/Needs attention.*Dropped MQTT publishes +ana.*publishes: 1.*vault\/door/s);
+    await ui.press('<enter>');
     await ui.until(/No addresses yet/);
   }));
 

@@ -2,13 +2,12 @@ import type { Cluster } from '../../../../proto/http/cluster.ts';
 import { errorText } from '../../broker-connection.ts';
 import { ask } from '../../dialogs/question.ts';
 import { TextPane } from '../../lists/text-pane.ts';
-import { type Action, type Page, pageOf, place, withSpare } from '../../page.ts';
+import { type Action, type Page, pageOf, place } from '../../page.ts';
 import { runVerb, verbAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { splitRows } from '../../terminal/box.ts';
 import { type Facts, factLines } from '../../terminal/facts.ts';
 import { span } from '../../terminal/line.ts';
-import { overviewPane } from '../home/overview-pane.ts';
 import { longName, nodeFacts, partitionFacts } from './cluster-facts.ts';
 import { type ClusterNode, isStandalone, type Partition, possibleLeaders } from './health.ts';
 import { NodeMap } from './node-map.ts';
@@ -25,6 +24,8 @@ export const clusterView: ScreenView = {
 
 const onlyNode = 'This is the only node, so no other can take over its work.';
 const partitionRows = 4;
+/** With so many rows to spare, the panes take only the rows that they need. */
+const emptyRowsMin = 10;
 
 function clusterPage(screen: Screen): Page {
   const partitions: PartitionPane = new PartitionPane(screen, (cluster, selected) => [
@@ -40,9 +41,8 @@ function clusterPage(screen: Screen): Page {
       // On a small screen the map needs the rows, and the selected partition gets one without a border.
       const rowsBelow = area.height < 16 ? 1 : partitionRows;
       const needed = nodes.rowsNeeded(area.width) + rowsBelow;
-      const [upper, ...chart] = withSpare([[nodes, area]], needed, overviewPane(screen));
-      const [, both] = upper!;
-      return [...place([nodes, partitions], splitRows(both, both.height - rowsBelow)), ...chart];
+      const [both] = splitRows(area, area.height < needed + emptyRowsMin ? area.height : needed);
+      return place([nodes, partitions], splitRows(both, both.height - rowsBelow));
     },
     actions: () =>
       screen.focused() === nodes

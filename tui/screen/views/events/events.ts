@@ -2,13 +2,12 @@ import { eventHelp } from '../../../../proto/event-table.ts';
 import type { ClusterEvents } from '../../../client/client.ts';
 import { shortDurationText, timeOfDayText, zoneSuffix } from '../../../text/numbers.ts';
 import { List } from '../../lists/list.ts';
-import { type Page, type Pane, withSpare } from '../../page.ts';
+import { type Page, type Pane, place } from '../../page.ts';
 import type { PollFetch } from '../../polls.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
-import { clamp, splitRows } from '../../terminal/box.ts';
+import { splitRows } from '../../terminal/box.ts';
 import { paragraph, span } from '../../terminal/line.ts';
 import type { Token } from '../../terminal/theme.ts';
-import { overviewPane } from '../home/overview-pane.ts';
 
 type ClusterEvent = ClusterEvents['events'][number];
 
@@ -65,10 +64,7 @@ function eventsPage(screen: Screen): Page {
     },
   };
   return {
-    layout: (area) => {
-      if (list.selected === undefined) return withSpare([[list, area]], 8, overviewPane(screen));
-      const [upper, lower] = splitRows(area, clamp(list.rows.length + 3, 7, area.height - 5));
-      return [[list, upper], ...withSpare([[details, lower]], 5, overviewPane(screen))];
-    },
+    layout: (area) =>
+      list.selected === undefined ? [[list, area]] : place([list, details], splitRows(area, area.height - 5)),
   };
 }

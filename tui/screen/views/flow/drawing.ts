@@ -10,6 +10,7 @@ import {
   type Edge,
   edgeLine,
   flows,
+  namesText,
   rateLabel,
   receiverLabel,
   sendersOf,
@@ -131,8 +132,9 @@ export class Drawing {
     const { known, kind, details } = sendersOf(lane);
     if (end === 0) return void this.#edge(row, [1, first[0]], 0, edge);
     const name = textWidth(known) < end - 1 ? known : kind;
+    const others = namesText(lane.users, 'sender', end - 2);
     const hasBranch = known !== '' && lane.hasOthers && !this.#isFlat;
-    const label = span(known === '' || hasBranch || (lane.hasOthers && kind === 'schedule') ? 'senders' : name);
+    const label = span(known === '' || hasBranch || (lane.hasOthers && kind === 'schedule') ? others : name);
     const line = hasBranch ? [span(' '), label] : this.#stop(lane, 'senders', label);
     this.#put(row, senders, line);
     this.#edge(row, [lineWidth(line) + 1, first[0]], end, edge);
@@ -203,7 +205,7 @@ export class Drawing {
     const { first, second } = this.#columns;
     const troubles = troublesByEdge(lane);
     const token = troubles.worst && lookOf(troubles.worst).token;
-    const edge: Edge = { rate: group.rates.inPerSecond, token: 'chart-in', trouble: troubles.in };
+    const edge: Edge = { rate: group.rates.inPerSecond, token: 'chart-in', trouble: troubles.in, group };
     const fork = first[1] + (this.#isBoxed ? 2 : 1);
     if (lane.noun === 'sub') this.#edge(row, [fork, second[0]], fork, edge);
     else this.#senders(lane, row, edge);
@@ -214,18 +216,18 @@ export class Drawing {
       border: token ?? 'border',
       figures: (width) => backlogLine(group, width, token ?? 'accent'),
     });
-    const out: Edge = { rate: group.rates.outPerSecond, token: 'chart-out', trouble: troubles.out };
+    const out: Edge = { rate: group.rates.outPerSecond, token: 'chart-out', trouble: troubles.out, group };
     if (this.#isFlat) this.#flatExit(lane, group, row, [end, range[1]], out);
     else this.#exit(lane, group, row, [end, range[1]], out);
   }
 
   /** Draws the edge to the receivers from the column `start`, with its trouble and its dead letters from `left` on. */
-  #exit(lane: Lane, group: ListedGroup, row: number, [start, left]: ColumnRange, edge: Edge): void {
+  #exit(lane: DrawnLane, group: ListedGroup, row: number, [start, left]: ColumnRange, edge: Edge): void {
     const { receivers } = this.#columns;
     const { width } = this.#scene;
     const { worst, dead } = troublesByEdge(lane);
     this.#edge(row, [start, receivers[0]], left, edge);
-    this.#put(row, receivers, [span(' '), receiverLabel(group, width - receivers[0] - 1)]);
+    this.#put(row, receivers, [span(' '), receiverLabel(group, lane.workers, width - receivers[0] - 1)]);
     // Only boxes have room for both the trouble and the dead letters. Otherwise the cursor brings up the dead letters.
     const hasNote = worst !== undefined && (this.#isBoxed || !this.#isAt(lane, 'dead'));
     const noteAt = left + Math.max(2 + rateLabel(edge).text.length, width - left < 24 ? 0 : rateWidth);
@@ -238,7 +240,7 @@ export class Drawing {
   }
 
   /** Draws the edge out of a lane of one row. Its trouble stands on the edge if it fits, and otherwise at its end. */
-  #flatExit(lane: Lane, group: ListedGroup, row: number, [start, left]: ColumnRange, edge: Edge): void {
+  #flatExit(lane: DrawnLane, group: ListedGroup, row: number, [start, left]: ColumnRange, edge: Edge): void {
     const { receivers } = this.#columns;
     const { width } = this.#scene;
     const noteAt = Math.min(left + rateWidth + 2, receivers[0]);
@@ -246,7 +248,7 @@ export class Drawing {
     const isOnEdge = note.length === 0 || noteAt + lineWidth(note) + 3 <= receivers[0];
     const end = isOnEdge ? receivers[0] : Math.min(receivers[0], width - lineWidth(note));
     this.#edge(row, [start, end], left, edge);
-    this.#put(row, [end, width], isOnEdge ? [span(' '), receiverLabel(group, width - end - 1)] : note);
+    this.#put(row, [end, width], isOnEdge ? [span(' '), receiverLabel(group, lane.workers, width - end - 1)] : note);
     if (isOnEdge && note.length > 0) this.#put(row, [noteAt, end], [...note, span(' ')]);
   }
 

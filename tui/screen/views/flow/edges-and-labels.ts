@@ -5,12 +5,12 @@ import { counted, shortRateText, shortText } from '../../../text/numbers.ts';
 import { timingText } from '../../../text/schedule-text.ts';
 import { clamp } from '../../terminal/box.ts';
 import { type Line, type Span, span } from '../../terminal/line.ts';
-import { textWidth, truncateText } from '../../terminal/text-width.ts';
+import { textWidth, truncateName, truncateText } from '../../terminal/text-width.ts';
 import type { Token } from '../../terminal/theme.ts';
 import type { ListedGroup } from '../queues/queues.ts';
-import { lookOf } from '../queues/verdict.ts';
+import { knownText, lookOf, severityLooks } from '../queues/verdict.ts';
 import { type Lane, troublesOf } from './lanes.ts';
-import type { Neighbours } from './neighbours.ts';
+import type { Neighbours, Workers } from './neighbours.ts';
 
 /** The path of messages between two items on the map. */
 export interface Edge {
@@ -19,6 +19,8 @@ export interface Edge {
   /** The colour of the dots. */
   readonly token: Token;
   readonly trouble?: Reason | undefined;
+  /** The queue or subscription whose rate it is. */
+  readonly group?: ListedGroup;
 }
 
 /** Whether a rate is shown as more than 0. */
@@ -45,9 +47,12 @@ export function edgeLine({ rate, token, trouble }: Edge, width: number, phase: n
   return [...line, wire(width - 1 - drawn), span('▶', look ?? (flows(rate) ? token : 'border'))];
 }
 
-export function rateLabel({ rate, token, trouble }: Edge): Span {
+export function rateLabel({ rate, token, trouble, group }: Edge): Span {
   if (rate === undefined) return span('');
-  return span(`${shortRateText(rate)}/s`, trouble ? lookOf(trouble).token : flows(rate) ? token : 'muted');
+  return span(
+    knownText(group, `${shortRateText(rate)}/s`),
+    trouble ? lookOf(trouble).token : flows(rate) ? token : 'muted',
+  );
 }
 
 /** The backlog at which the bar of a queue without a limit is full. Each tenfold backlog fills a quarter more. */
@@ -64,7 +69,7 @@ export function backlogLine(group: ListedGroup, width: number, token: Token): Li
   return [
     span('■'.repeat(filled), token),
     span('·'.repeat(cells - filled), 'muted'),
-    span(shortText(waiting).padStart(5), waiting > 0 ? 'plain' : 'muted'),
+    span(knownText(group, shortText(waiting)).padStart(5), waiting > 0 ? 'plain' : 'muted'),
     span(word, 'muted'),
   ];
 }
@@ -108,11 +113,25 @@ export function sendersOf({ schedules, devices }: Neighbours): { known: string; 
 
 export const webhookText = (url: string): string => `webhook ${URL.parse(url)?.hostname ?? ''}`;
 
-/** The receivers of a queue or subscription. A worker that polls is not counted between its calls. */
-export function receiverLabel({ options: { webhook }, consumers, rates }: ListedGroup, width: number): Span {
-  if (webhook) return span(fitting([webhookText(webhook), 'webhook'], width));
+/** The names of senders or workers: all, or the first with the number of the others, or only their number. */
+export function namesText(names: readonly string[], noun: string, width: number): string {
+  const [first] = names;
+  if (first === undefined) return `${noun}s`;
+  if (names.length === 1) return truncateName(first, width);
+  return fitting([names.join(', '), `${first} +${names.length - 1}`, counted(names.length, noun), `${noun}s`], width);
+}
+
+/** The receivers of a queue or subscription. Without their names, a worker that polls is not counted between its calls. */
+export function receiverLabel(group: ListedGroup, { names, sick }: Workers, width: number): Span {
+  const { options, consumers, rates } = group;
+  if (options.webhook) return span(fitting([webhookText(options.webhook), 'webhook'], width));
+  if (sick) {
+    const { sign, token } = severityLooks[sick.isFailure ? 'failure' : 'warning'];
+    return span(`${sign} ${truncateName(sick.name, width - 2)}`, token);
+  }
+  if (names.length > 0) return span(namesText(names, 'worker', width));
   if (consumers > 0) return span(fitting([counted(consumers, 'worker'), 'workers'], width));
-  return flows(rates.outPerSecond) ? span('workers') : span('no workers', 'muted');
+  return flows(rates.outPerSecond) ? span('workers') : span(knownText(group, 'no workers'), 'muted');
 }
 
 export const hasDeadBranch = ({ counts, options }: ListedGroup): boolean => counts.dead > 0 || !!options.deadTo;

@@ -144,7 +144,7 @@ test('among many queues the map shows the troubled and the busiest, counts the r
     await ui.until(/q-200.*No consumers/);
   }));
 
-test('the map names MQTT devices and subscribers, and calls all other senders "senders"', () =>
+test('the map names MQTT devices and subscribers, and other senders by their user', () =>
   withMqttNode({ store: 'memory:' }, async (node) => {
     const { accessToken } = await node.call('POST', '/sessions', { ...ana, password: String(ana.password) });
     await using client = await connect({ nodes: node.url('http'), token: accessToken });
@@ -157,7 +157,7 @@ test('the map names MQTT devices and subscribers, and calls all other senders "s
       await lamp.publish('home/lamp', 'off');
       await client.topic('home').publish('door', { payload: 'open' });
     };
-    await whileDoing(ui, publish, /─╮ [\d.]*[1-9][\d.]*k?\/s.*\n. senders .*\n. devices /);
+    await whileDoing(ui, publish, /─╮ [\d.]*[1-9][\d.]*k?\/s.*\n. ana .*\n. devices /);
     await client.topics.create({ name: 'news' });
     await client.schedules.create('tick', {
       queue: (await client.queues.create({ name: 'jobs' })).name,

@@ -3,17 +3,17 @@ import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, thousandsText } from '../../../text/numbers.ts';
 import { errorText } from '../../broker-connection.ts';
 import { openDeadLetters } from '../../messages/dead-letters.ts';
-import { type Action, moveActions, type Pane, withSpare } from '../../page.ts';
+import { type Action, moveActions, type Pane, reactionMs, withSpare } from '../../page.ts';
 import type { Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
 import { historyPane } from '../queues/history.ts';
 import { groupActions, nounOf } from '../queues/queues.ts';
-import { lookOf, reasonText } from '../queues/verdict.ts';
+import { knownText, lookOf, reasonText } from '../queues/verdict.ts';
 import { type Noun, showResource, words } from '../resource-page.ts';
 import { Drawing, type DrawnLane, type Stop } from './drawing.ts';
-import { hasDeadBranch, receiverLabel, sendersOf } from './edges-and-labels.ts';
+import { hasDeadBranch, namesText, receiverLabel, sendersOf } from './edges-and-labels.ts';
 import {
   byNeed,
   chooseLanes,
@@ -30,8 +30,6 @@ import { readNeighbours } from './neighbours.ts';
 
 /** The shortest time between two steps of the dots. The frames of keys come more often. */
 const stepMs = 200;
-/** The time that a person needs to notice that the cursor has jumped. */
-const reactionMs = 1_000;
 
 /** The map as a pane. It fits any size from 56×5 on. */
 export const flowPane = (screen: Screen): Pane => new FlowMap(screen);
@@ -161,7 +159,7 @@ class FlowMap implements Pane {
     this.#size = totals.queue + totals.topic + totals.sub;
     const worst = chosen.toSorted(byNeed)[0]!;
     const { selected } = this;
-    if (selected && (this.#isHeld || urgencyOf(selected) >= urgencyOf(worst))) return;
+    if (selected && (this.#isHeld || this.#screen.page.isDialog || urgencyOf(selected) >= urgencyOf(worst))) return;
     if (this.#cursor.id !== '') this.#jumpedAt = performance.now();
     this.#cursor = { id: worst.id, stop: 'group' };
   }
@@ -210,10 +208,13 @@ function laneActions(screen: Screen, { group, name }: Lane): Action[] {
 }
 
 /** The troubles of a lane in whole sentences, for the rows that the map does not need. */
-const verdictLines = (lane: Lane, width: number): Line[] =>
-  troublesOf(lane).flatMap((reason) =>
+function verdictLines(lane: DrawnLane, width: number): Line[] {
+  const sick = lane.workers.sick?.sentence;
+  const lines = troublesOf(lane).flatMap((reason) =>
     paragraph(`${lookOf(reason).sign} ${lane.name}: ${reasonText(reason)}`, width, lookOf(reason).token),
   );
+  return sick === undefined ? lines : [...lines, ...paragraph(`✖ ${lane.name}: ${sick}`, width, 'danger')];
+}
 
 /** Counts the things that are not on the map. */
 function restText({ totals }: MapContent, lanes: readonly Lane[]): string {
@@ -230,11 +231,16 @@ function restText({ totals }: MapContent, lanes: readonly Lane[]): string {
 
 function spokenLane(lane: DrawnLane): string {
   const { noun, name, group, topic, topicName } = lane;
-  const senders = [sendersOf(lane).known, lane.hasOthers && 'senders'];
+  const senders = [sendersOf(lane).known, lane.hasOthers && namesText(lane.users, 'sender', 100)];
   const source = noun === 'sub' ? `topic ${topicName}` : senders.filter(Boolean).join(' and ');
   const rate = shortRateText(group?.rates.inPerSecond ?? topic!.inPerSecond);
   const arrival = `The ${words[noun]} ${name} gets ${rate} a second from ${source}.`;
   if (group === undefined) return arrival;
-  const exit = `${shortRateText(group.rates.outPerSecond)} a second go to ${receiverLabel(group, 100).text}.`;
-  return [arrival, `${thousandsText(waitingIn(group))} waiting.`, exit, ...troublesOf(lane).map(reasonText)].join(' ');
+  const exit = `${shortRateText(group.rates.outPerSecond)} a second go to ${receiverLabel(group, lane.workers, 100).text}.`;
+  return [
+    arrival,
+    `${knownText(group, thousandsText(waitingIn(group)))} waiting.`,
+    exit,
+    ...troublesOf(lane).map(reasonText),
+  ].join(' ');
 }

@@ -5,7 +5,7 @@ import type { Chasqui, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { type Listed, listWindow } from '../../../operations/lists-and-totals.ts';
 import type { PollCall } from '../../polls.ts';
-import { type ListedGroup, nounOf } from '../queues/queues.ts';
+import { fetchGroup, type ListedGroup, nounOf } from '../queues/queues.ts';
 import { troublesIn } from '../queues/verdict.ts';
 import type { Noun } from '../resource-page.ts';
 
@@ -72,12 +72,8 @@ async function fetchKind<N extends Noun>(client: Chasqui, noun: N, shown: readon
   return { items, total };
 }
 
-async function fetchOne(client: Chasqui, noun: Noun, name: string, call: PollCall): Promise<Listed[Noun]> {
-  if (noun === 'topic') return await client.topics.info(name, call);
-  const groups = noun === 'queue' ? client.queues : client.subscriptions;
-  const [info, why] = await Promise.all([groups.info(name, call), groups.why(name, call)]);
-  return { ...info, why };
-}
+const fetchOne = (client: Chasqui, noun: Noun, name: string, call: PollCall): Promise<Listed[Noun]> =>
+  noun === 'topic' ? client.topics.info(name, call) : fetchGroup(client, { noun, name }, call);
 
 export const troublesOf = ({ group }: Lane): readonly Reason[] => troublesIn(group?.why ?? []);
 

@@ -1,18 +1,29 @@
-// The things outside the broker that the node knows of: schedules, MQTT devices and MQTT subscribers.
+// The things outside the broker that the node knows of: senders, workers, schedules, MQTT devices and subscribers.
 import { topicOfMqttFilter } from '../../../../proto/mqtt-names.ts';
 import type { Schedule, Topic } from '../../../client/client.ts';
 import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
+import { type ListedGroup, nounOf, readComparison } from '../queues/queues.ts';
+import { words } from '../resource-page.ts';
 import type { Lane } from './lanes.ts';
 
-/** The known senders and MQTT subscribers of a lane's queue or topic. */
+/** The known senders, workers and MQTT subscribers of a lane's queue or topic. */
 export interface Neighbours {
   readonly schedules: readonly Schedule[];
   /** The ids of the MQTT clients that published the topic's latest messages. */
   readonly devices: readonly string[];
   /** Whether the messages may also come from senders that are not listed. */
   readonly hasOthers: boolean;
+  /** The users who sent the latest of those other messages. */
+  readonly users: readonly string[];
   readonly listeners: Listeners;
+  readonly workers: Workers;
+}
+
+/** The names of the active workers. `sick` is one that hangs, or that fails far more often than the others. */
+export interface Workers {
+  readonly names: readonly string[];
+  readonly sick?: { readonly name: string; readonly isFailure: boolean; readonly sentence?: string } | undefined;
 }
 
 /** The connected MQTT clients that receive from a topic, and the messages per second that go to them. */
@@ -26,31 +37,73 @@ type Sample = Listeners & { readonly counters: ReadonlyMap<string, number>; read
 
 const noListeners = { count: 0 };
 const everyMs = 5_000;
-/** The number and the size of the messages that are read to find a topic's devices. */
-const sampleMax = { messages: 30, bytes: 100_000 };
+/** The number and the size of the messages that are read to find a topic's devices, and a queue's senders. */
+const sampleMax = { ofQueue: 10, messages: 30, bytes: 100_000 };
 
 /** Reads the neighbours of a lane. A call that the user may not make, or that the node lacks, finds none. */
 export function readNeighbours(screen: Screen, { name, group, topic, noun }: Lane): Neighbours {
+  const workers = group ? readWorkers(screen, group) : { names: [] };
   if (noun === 'queue') {
     const fetch = (call: PollCall) => screen.client.schedules.list({ limit: 200 }, call);
     const all = screen.read('flow schedules', fetch, { everyMs }).value?.schedules ?? [];
     const schedules = all.filter(({ queue }) => queue === name);
     // The schedules' counts are older than the queue's, so each may have sent a few more.
     const sent = schedules.reduce((sum, each) => sum + each.sent + Math.ceil(everyMs / (each.everyMs ?? everyMs)), 0);
-    return { schedules, devices: [], hasOthers: sent === 0 || group!.counts.accepted > sent, listeners: noListeners };
+    const hasOthers = sent === 0 || group!.counts.accepted > sent;
+    const users = hasOthers ? readSenders(screen, group!) : [];
+    return { schedules, devices: [], hasOthers, users, listeners: noListeners, workers };
   }
-  const clients = topic ? readPublishers(screen, topic) : [];
-  const devices = [...new Set(clients.filter((client) => client !== undefined))].sort();
-  const hasOthers = devices.length === 0 || clients.includes(undefined);
-  return { schedules: [], devices, hasOthers, listeners: topic ? readListeners(screen, topic) : noListeners };
+  const publishers = topic ? readPublishers(screen, topic) : [];
+  const devices = distinct(publishers.map(({ client }) => client));
+  const others = publishers.filter(({ client }) => client === undefined);
+  return {
+    schedules: [],
+    devices,
+    hasOthers: devices.length === 0 || others.length > 0,
+    users: distinct(others.map(({ publishedBy }) => publishedBy)),
+    listeners: topic ? readListeners(screen, topic) : noListeners,
+    workers,
+  };
 }
 
-/** Reads the MQTT client of each of the latest messages. It is undefined for a message that came another way. */
-function readPublishers(screen: Screen, { name, kept, bytes, accepted }: Topic): (string | undefined)[] {
+const distinct = (names: readonly (string | undefined)[]): string[] =>
+  [...new Set(names.flatMap((name) => name || []))].sort();
+
+/** Reads the users who sent a queue's latest messages: once a minute, and whenever their number has doubled. */
+function readSenders(screen: Screen, { name, counts: { accepted } }: ListedGroup): string[] {
+  if (accepted === 0) return [];
+  const fetch = async (call: PollCall) => {
+    const { messages } = await screen.client.latestMessages({ queue: name, limit: sampleMax.ofQueue }, call);
+    return distinct(messages.map(({ publishedBy }) => publishedBy));
+  };
+  const version = `${Math.floor(Math.log2(accepted))} ${Math.floor(Date.now() / 60_000)}`;
+  return screen.read(`flow senders ${name}`, fetch, { everyMs, version }).value ?? [];
+}
+
+/** Reads the workers of a queue or subscription. The node compares them only if one of several has failures. */
+function readWorkers(screen: Screen, group: ListedGroup): Workers {
+  const { name, consumers, counts, rates, why } = group;
+  if (consumers + counts.leased + rates.outPerSecond === 0) return { names: [] };
+  const noun = nounOf(group);
+  const fetch = (call: PollCall) => screen.client[`${words[noun]}s`].workers(name, call);
+  const all = screen.read(`flow workers ${noun} ${name}`, fetch, { everyMs }).value ?? [];
+  const names = distinct(all.filter(({ hasLeft }) => !hasLeft).map((worker) => worker.name));
+  const isSuspect = all.length > 1 && all.some(({ failures }) => failures > 0);
+  const compared = isSuspect ? readComparison(screen, { noun, name }).flatMap(({ workers }) => workers) : [];
+  const failing = compared.find(({ isFailing }) => isFailing);
+  if (failing) return { names, sick: { ...failing, isFailure: true } };
+  const held = why.find(({ cause }) => cause === 'held_too_long')?.facts;
+  return { names, sick: held && { name: String(held.worker ?? held.consumer), isFailure: false } };
+}
+
+/** Reads the user and the MQTT client of each of a topic's latest messages. */
+function readPublishers(screen: Screen, { name, kept, bytes, accepted }: Topic) {
   const limit = Math.min(sampleMax.messages, Math.floor((sampleMax.bytes * kept) / bytes));
   if (!(limit > 0)) return [];
   const fetch = async (call: PollCall) =>
-    (await screen.client.topics.read(name, { order: 'newest', limit }, call)).messages.map(({ client }) => client);
+    (await screen.client.topics.read(name, { order: 'newest', limit }, call)).messages.map(
+      ({ client, publishedBy }) => ({ client, publishedBy }),
+    );
   const { value = [], error } = screen.read(`flow devices ${name}`, fetch, { everyMs, version: String(accepted) });
   return error === undefined ? value : [];
 }

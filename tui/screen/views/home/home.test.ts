@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Chasqui } from '../../../client/client.ts';
 import { createShop } from '../../test/shop.ts';
-import { withScreen } from '../../test/with-screen.ts';
+import { detailsOf, withScreen } from '../../test/with-screen.ts';
 
 const feedOf = (text: string): string => text.slice(text.indexOf('Live feed'));
 
@@ -44,14 +44,14 @@ test('a full quota is one problem however many queues it stops, and Enter shows 
     await client.users.update('admin', { maxBytes: 1 });
   };
   await withScreen({ given }, async (ui) => {
-    const text = await ui.until(/Needs attention.*admin +Full quota.*retention.*shop/s);
-    assert.is(text.match(/admin +Full quota|(?:bills|orders) +Full quota/g)?.length, 1);
-    await ui.press('<shift-tab><enter>');
+    const text = await ui.until(/Needs attention.*The quota of admin is full/s);
+    assert.is(text.match(/▸ ✖ The quota.*1 of 1 /s)?.length, 1);
+    await ui.press('<enter>');
     await ui.until(/Users.*full quota +the retention: \d+ B, most in the topic shop/s);
   });
 });
 
-test('a red problem stands above four yellow ones, with its whole error, and R retries in place', async () => {
+test('a red cause stands above a yellow one, with its whole error, and R retries in place', async () => {
   const error = 'connect ECONNREFUSED: the database of the payment service is down';
   const given = async (client: Chasqui) => {
     for (const name of ['a', 'b', 'c', 'd', 'payments']) {
@@ -61,27 +61,32 @@ test('a red problem stands above four yellow ones, with its whole error, and R r
     for (const message of await client.queue('payments').receiveBatch({ max: 2 })) await message.nack({ error });
   };
   await withScreen({ given }, async (ui, client) => {
-    const [, , title, ...rows] = (await ui.resize(80, 24)).split('\n');
-    assert.match(title!, 'Needs attention');
-    assert.match(rows.join('').replace(/[│ ]+/g, ' '), new RegExp(`^ ✖ payments Failing: ${error}`));
+    assert.match(await ui.resize(80, 24), /▸ ✖ connect ECONN[^\n]* payments .*! No consumers +4 queues/s);
+    assert.match(detailsOf(ui), error);
     await ui.press('R');
     assert.is((await client.queues.info('payments')).counts.ready, 2);
     assert.is(ui.screen.view?.name, 'home');
   });
 });
 
-test('an unused cursor goes to the queue with the worst trouble, and a used one stays', () =>
+test('a new cause takes an unused cursor, also after a look at the help, and a used cursor stays', () =>
   withScreen({ given: createTraffic }, async (ui, client) => {
+    await ui.press('?<escape>');
     await client.queue('orders').send({ payload: 1 });
-    await ui.until(/▸ ! +orders +1 /);
-    await ui.press('j');
-    await client.queue('orders').send({ payload: 2 });
-    assert.match(await ui.until(/! +orders +2 /), /▸ +bills/);
+    assert.is((await ui.until(/▸ ! No consumers +orders/)).split('▸').length, 2);
+    await ui.press('<tab>');
+    await client.queue('bills').send({ payload: 2 });
+    const text = await ui.until(/ {2}! No consumers +2 queues/);
+    assert.match(text, /▸ [ !] {2}bills/);
+    assert.is(text.split('▸').length, 2);
   }));
 
-test('the panes stay in their places when trouble comes and goes', () =>
+test('the queues, the topics and the feed stay in their places when trouble comes and goes', () =>
   withScreen({ given: createTraffic }, async (ui, client) => {
-    const places = () => ui.frame.picture.panes.map(({ area }) => area);
+    const places = () =>
+      ui.frame.picture.panes
+        .filter(({ title }) => /^(Queues|Topics|Live)/.test(title[0]!.text))
+        .map(({ area }) => area);
     for (const [width, height] of [
       [80, 24],
       [120, 40],
@@ -91,21 +96,21 @@ test('the panes stay in their places when trouble comes and goes', () =>
       await ui.until(/Nothing needs attention/);
       const calm = places();
       await client.queue('orders').send({ payload: 1 });
-      await ui.until(/orders +No consumers/);
+      await ui.until(/No consumers +orders/);
       assert.equal(places(), calm);
     }
   }));
 
-test('the cursor reaches every problem, and a key acts on its queue', () =>
+test('the cursor reaches every cause, and a key acts on its queue', () =>
   withScreen({ given: createShop }, async (ui, client) => {
     await ui.resize(60, 16);
-    assert.match(await ui.press('<shift-tab>G'), /▸ ! +eu-dashboard +No consumers/);
-    assert.match(await ui.press('gjj'), /▸ ! +mail\.notify +Paused/);
+    assert.match(await ui.press('G'), /▸ ! .* (\d) of \1 /s);
+    assert.match(await ui.press('gjj'), /▸ ! Paused +mail\.notify/);
     await ui.press('Z');
     assert.is((await client.queues.info('mail.notify')).paused, false);
   }));
 
-test('a new problem does not take the focus, and a key for a solved problem hits no other queue', () =>
+test('a new cause does not take a used cursor, and a key for a solved cause hits no other queue', () =>
   withScreen({ given: (client) => client.queues.create({ name: 'calm' }) }, async (ui, client) => {
     await ui.resize(80, 24);
     await ui.press('y');
@@ -113,8 +118,9 @@ test('a new problem does not take the focus, and a key for a solved problem hits
       await client.queues.create({ name });
       await client.queue(name).send({ payload: 1 });
     }
-    await ui.press('<ctrl-r>y<shift-tab>gzy');
-    assert.equal(ui.copied, ['calm', 'calm', 'one']);
+    await ui.press('<ctrl-r>');
+    await ui.press('y<shift-tab>gy');
+    assert.equal(ui.copied, ['calm', 'calm', 'No consumers']);
     for (const name of ['one', 'two']) await client.queues.remove(name);
     await ui.press('<ctrl-r>z');
     assert.not.ok((await client.queues.info('calm')).paused);

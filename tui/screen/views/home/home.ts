@@ -1,30 +1,41 @@
-// Home: trouble on top, and below it the queues, the topics and a feed of both.
+// Home: the causes of trouble on top, and below it the queues, the topics and a feed of both.
 import { waitingIn } from '../../../operations/group-view.ts';
+import type { Meaning } from '../../keys.ts';
 import { type Column, countText } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { feedAction } from '../../messages/feed-page.ts';
-import { isLeaderless } from '../../messages/message.ts';
 import { publishAction } from '../../messages/topic-browser.ts';
-import type { Action, Page, Pane, Placed } from '../../page.ts';
+import { type Action, type Page, type Pane, type Placed, place, reactionMs } from '../../page.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { type Area, clamp, splitColumns, splitRows } from '../../terminal/box.ts';
 import { span } from '../../terminal/line.ts';
 import { flowPane } from '../flow/flow.ts';
 import { deleteActions, groupActions, groupColumns, type ListedGroup, nounOf, searchHint } from '../queues/queues.ts';
-import { troublesIn } from '../queues/verdict.ts';
+import { knownText, troublesIn } from '../queues/verdict.ts';
 import { createAction, fetchWindow, showResource } from '../resource-page.ts';
 import { topicActions } from '../topics/topics.ts';
+import { announceCauses, bellAction } from './alerts.ts';
+import { groupNameOf, repairsOf } from './cause-actions.ts';
+import { causeDetails } from './cause-details.ts';
+import { CauseList } from './cause-list.ts';
+import { readCauses } from './causes.ts';
 import { type FeedSubject, LatestFeed } from './latest-feed.ts';
 import { overviewPane, welcomePane } from './overview-pane.ts';
 import { type TreeRow, topicTree } from './topic-tree.ts';
-import { TroubleList } from './trouble-list.ts';
 
-export const homeView: ScreenView = { name: 'home', open: (screen) => new Home(screen) };
+export const homeView: ScreenView = {
+  name: 'home',
+  open: (screen) => new Home(screen),
+  watch: announceCauses,
+  commands: (screen) => [bellAction(screen)],
+};
 
-/** The width from which the feed stands beside the lists, and the chart beside the trouble. */
+/** The width from which the feed stands beside the lists. */
 const wideMin = 110;
 /** The height from which a wide home has the map. */
 const mapHeightMin = 32;
+/** The rows that the details of a cause need, with their border. */
+const detailRowsMin = 8;
 
 const splitWide = (area: Area) => splitColumns(area, Math.min(Math.round(0.46 * area.width), 84));
 
@@ -32,7 +43,7 @@ const splitWide = (area: Area) => splitColumns(area, Math.min(Math.round(0.46 * 
 function queueColumns(screen: Screen): Column<ListedGroup>[] {
   const all = groupColumns(screen, false);
   const named = (title: string) => all.find((column) => column.title === title)!;
-  const text = (queue: ListedGroup) => (isLeaderless(queue) ? '?' : countText(waitingIn(queue)));
+  const text = (queue: ListedGroup) => knownText(queue, countText(waitingIn(queue)));
   return [
     ...['', 'name'].map(named),
     { ...named('ready'), title: 'waiting', minWidth: 7, sort: 'depth', text },
@@ -40,33 +51,29 @@ function queueColumns(screen: Screen): Column<ListedGroup>[] {
   ];
 }
 
+const footerKeys = ['ack', 'retry', 'resume', 'create', 'send', 'subscribe', 'nextPane', 'flow', 'receive'] as const;
+
 class Home implements Page {
-  readonly footerKeys = [
-    'ack',
-    'retry',
-    'resume',
-    'create',
-    'send',
-    'subscribe',
-    'nextPane',
-    'flow',
-    'receive',
-  ] as const;
   readonly #screen: Screen;
   readonly #queues: List<ListedGroup>;
   readonly #topics: List<TreeRow>;
-  readonly #trouble: TroubleList;
+  readonly #causes: CauseList;
+  readonly #details: Pane;
   readonly #feed: LatestFeed;
   readonly #map: Pane;
   readonly #chart: Pane;
-  /** The pane that stands for the trouble while there is none. It takes no focus. */
-  readonly #allWell: Pane;
   /** The last list with the focus. Its selection narrows the feed, and gets the keys that are pressed there. */
   #chosen: Pane;
   /** Whether the selection narrows the feed. It does once the user has moved a cursor. */
   #isNarrowed = false;
-  /** Whether the trouble has the focus. It keeps it without problems, or the next key would hit a queue. */
-  #holdsTrouble = false;
+  /** Whether the user has chosen a pane, or acted in one. Until then, the causes have the focus if there are any. */
+  #isHeld = false;
+  /** The time at which the focus went to another pane by itself. */
+  #jumpedAt = -Infinity;
+  /** Whether the causes have the focus. Their pane stays after the last one, or the next key would hit a queue. */
+  #isOnCauses = true;
+  /** Whether the last frame had causes. Undefined while they were loading. */
+  #hadCauses: boolean | undefined;
 
   constructor(screen: Screen) {
     const narrow = (): void => {
@@ -77,7 +84,6 @@ class Home implements Page {
       title: 'Queues',
       noun: 'queue',
       isRanking: true,
-      // The keys that the worst trouble names must act on its queue.
       isUrgent: ({ why }) => troublesIn(why).length > 0,
       id: ({ name }) => name,
       window: (query, call) => fetchWindow(screen, 'queue', query, call),
@@ -88,34 +94,36 @@ class Home implements Page {
       actions: (queue) => (queue ? this.#rowActions(queue) : []),
     });
     this.#topics = topicTree(screen, (row) => this.#treeActions(row), narrow);
-    this.#trouble = new TroubleList(
-      screen,
-      (group) => [this.#goThere(group), ...groupActions(screen, nounOf(group), group)],
-      narrow,
-    );
+    this.#causes = new CauseList(screen, narrow);
+    this.#details = causeDetails(screen, this.#causes);
     this.#feed = new LatestFeed(screen, () => (this.#isNarrowed ? this.#subject : undefined));
     this.#map = flowPane(screen);
     this.#chart = overviewPane(screen);
-    this.#allWell = { draw: (size) => this.#trouble.draw(size, false) };
     this.#chosen = this.#queues;
+  }
+
+  get footerKeys(): readonly Meaning[] {
+    const cause = this.#screen.focused(this) === this.#causes ? this.#causes.selected : undefined;
+    const repairs = cause && repairsOf(this.#screen, cause).map(({ key }) => key!);
+    return repairs ? [...repairs, 'ack', 'open', 'nextPane', 'flow'] : footerKeys;
   }
 
   layout(area: Area): Placed[] {
     const isWide = area.width >= wideMin;
-    const topRows = area.height < 18 ? 4 : clamp(Math.round(area.height / 4), 6, 12);
-    const [top, rest] = splitRows(area, topRows);
-    const mapRows = isWide && area.height >= mapHeightMin ? Math.round(0.4 * rest.height) : 0;
-    const [map, lower] = splitRows(rest, mapRows);
-    const middle: Placed[] = mapRows > 0 ? [[this.#map, map]] : [];
-    // The trouble comes last, so that Shift-Tab reaches it at every size.
-    return [...this.#placeLists(lower, isWide), ...middle, ...this.#placeTop(top, isWide)];
+    const topRows = area.height < 18 ? 4 : clamp(Math.round(area.height / 4), detailRowsMin, 12);
+    const mapRows = isWide && area.height >= mapHeightMin ? Math.round(0.4 * (area.height - topRows)) : 0;
+    const [upper, lower] = splitRows(area, topRows + mapRows);
+    const lists = this.#placeLists(lower, isWide);
+    if (this.#causes.selected !== undefined) return [...this.#placeCauses(upper, topRows, isWide), ...lists];
+    const [top, map] = splitRows(upper, topRows);
+    return [...this.#placeCalm(top, isWide), ...lists, ...(mapRows > 0 ? place([this.#map], [map]) : [])];
   }
 
   actions(): Action[] {
     const screen = this.#screen;
     const focused = screen.focused(this);
-    this.#holdsTrouble = focused === this.#trouble;
-    if (focused === this.#queues || focused === this.#topics || focused === this.#trouble) this.#chosen = focused;
+    this.#isOnCauses = focused === this.#causes;
+    if (focused === this.#queues || focused === this.#topics || focused === this.#causes) this.#chosen = focused;
     const showAll = (): void => {
       this.#isNarrowed = false;
     };
@@ -137,12 +145,37 @@ class Home implements Page {
     if (noun === 'sub') return;
     const list = noun === 'queue' ? this.#queues : this.#topics;
     list.select(name);
+    this.#isHeld = true;
     this.#screen.focus(list);
   }
 
   onShow(): void {
-    this.#holdsTrouble = false;
+    this.#causes.move(-Infinity);
+    this.#isHeld = false;
     this.#isNarrowed = false;
+    this.#hadCauses = undefined;
+  }
+
+  preferredPane(): Pane | undefined {
+    if (this.#isHeld || this.#screen.page !== this) return undefined;
+    const hasCauses = this.#hasCauses;
+    if (this.#hadCauses !== undefined && hasCauses !== this.#hadCauses) this.#jumpedAt = performance.now();
+    this.#hadCauses = readCauses(this.#screen).value && hasCauses;
+    this.#isOnCauses = hasCauses;
+    return hasCauses ? this.#causes : this.#queues;
+  }
+
+  holdFocus(): boolean {
+    const wasSeen = performance.now() - this.#jumpedAt > reactionMs;
+    this.#isHeld = true;
+    this.#jumpedAt = -Infinity;
+    return wasSeen;
+  }
+
+  /** Whether there are causes, or nobody knows that there are none. */
+  get #hasCauses(): boolean {
+    const { value, error } = readCauses(this.#screen);
+    return value === undefined || error !== undefined || value.causes.length > 0;
   }
 
   #placeLists(area: Area, isWide: boolean): Placed[] {
@@ -157,36 +190,31 @@ class Home implements Page {
     ];
   }
 
-  /** Places the trouble and the chart. A narrow home shows the chart only while nothing needs attention. */
-  #placeTop(area: Area, isWide: boolean): Placed[] {
-    const trouble = this.#trouble;
+  /** Places the causes and the selected one's details. In a tall area, the broker's chart is below the causes. */
+  #placeCauses(area: Area, listRows: number, isWide: boolean): Placed[] {
+    if (area.height < detailRowsMin) return [[this.#causes, area]];
+    const [left, right] = isWide ? splitWide(area) : splitColumns(area, Math.floor(0.48 * area.width));
+    const [list, chart] = splitRows(left, listRows);
+    return [[this.#causes, list], [this.#details, right], ...(chart.height > 0 ? place([this.#chart], [chart]) : [])];
+  }
+
+  /** Places the chart, or the welcome. The empty list of causes stays while it has the focus, is loading or has failed. */
+  #placeCalm(area: Area, isWide: boolean): Placed[] {
     const totals = this.#screen.connection.totals().value;
-    const isCalm = trouble.rows.length === 0 && trouble.search === '' && !this.#holdsTrouble;
     const isEmpty = totals !== undefined && !totals.queues && !totals.topics && !totals.subscriptions;
-    const calm = isEmpty ? welcomePane : this.#allWell;
-    if (isWide) {
-      const [left, right] = splitWide(area);
-      return [
-        [isCalm ? calm : trouble, left],
-        [this.#chart, right],
-      ];
-    }
-    const isKnown = !isEmpty && trouble.isCurrent;
-    const chart = isKnown ? overviewPane(this.#screen, [span('✔ Nothing needs attention', 'ok')]) : calm;
-    return [[isCalm ? chart : trouble, area]];
+    const note = this.#isOnCauses || this.#hasCauses ? this.#causes : isEmpty && welcomePane;
+    if (!note) return [[overviewPane(this.#screen, [span('✔ Nothing needs attention', 'ok')]), area]];
+    return isWide ? place([note, this.#chart], splitWide(area)) : [[note, area]];
   }
 
   /** The selected queue, subscription or topic of the chosen list. */
   get #subject(): FeedSubject | undefined {
     const row = this.#chosen === this.#topics ? this.#topics.selected : undefined;
     if (row !== undefined && row.sub === undefined) return { noun: 'topic', name: row.topic.name };
-    const group = this.#chosen === this.#queues ? this.#queues.selected : (row?.sub ?? this.#troubled);
+    const worst = this.#chosen === this.#causes ? this.#causes.selected?.affected[0] : undefined;
+    if (worst !== undefined) return groupNameOf(worst);
+    const group = this.#chosen === this.#queues ? this.#queues.selected : row?.sub;
     return group && { noun: nounOf(group), name: group.name };
-  }
-
-  get #troubled(): ListedGroup | undefined {
-    const of = this.#chosen === this.#trouble ? this.#trouble.selected?.of : undefined;
-    return typeof of === 'function' ? undefined : of;
   }
 
   #goThere(group: ListedGroup): Action {

@@ -22,7 +22,6 @@ export function overviewPane(screen: Screen, title: Line = [span('Broker', 'titl
         counted(totals.dead, 'dead letter'),
         `redelivered ${shortRateText(totals.redeliveredPerSecond)}/s`,
         ...(stored === undefined ? [] : [`store ${bytesText(stored)}`]),
-        ...(totals.programs === undefined ? [] : [counted(totals.programs, 'program')]),
       ].map((fact) => [span(fact)]);
       const chart = readHistory(screen, totals.traffic);
       return {

@@ -5,7 +5,7 @@ import { List } from '../../lists/list.ts';
 import type { Action } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import type { ListedGroup } from '../queues/queues.ts';
-import { lookOf, troublesIn } from '../queues/verdict.ts';
+import { knownText, lookOf, troublesIn } from '../queues/verdict.ts';
 import { fetchWindow, resourceColumns } from '../resource-page.ts';
 
 /** A topic, or one of the subscriptions below it. */
@@ -23,6 +23,8 @@ const troubleOf = ({ sub }: TreeRow) => sub && troublesIn(sub.why).map(lookOf)[0
 /** The topics by name, each followed by the subscriptions whose filter names it. */
 export function topicTree(screen: Screen, actions: (row?: TreeRow) => readonly Action[], onMove: () => void) {
   const token = (row: TreeRow) => troubleOf(row)?.token;
+  const inPerSecond = ({ topic, sub }: TreeRow) => (sub?.rates ?? topic).inPerSecond;
+  const rate = rateColumn('in/s', inPerSecond, { sort: 'in', drop: 2, token });
   return new List<TreeRow>(screen, {
     title: 'Topics',
     noun: 'topic',
@@ -47,10 +49,10 @@ export function topicTree(screen: Screen, actions: (row?: TreeRow) => readonly A
         title: 'waiting',
         align: 'right',
         minWidth: 7,
-        text: ({ sub }) => (sub ? countText(waitingIn(sub)) : ' '),
+        text: ({ sub }) => (sub ? knownText(sub, countText(waitingIn(sub))) : ' '),
         token,
       },
-      rateColumn('in/s', ({ topic, sub }) => (sub?.rates ?? topic).inPerSecond, { sort: 'in', drop: 2, token }),
+      { ...rate, text: (row) => knownText(row.sub, rate.text(row)) },
       {
         ...resourceColumns.lastMinute,
         text: ({ topic, sub }) => resourceColumns.lastMinute.text(sub ?? topic),

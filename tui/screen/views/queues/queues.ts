@@ -1,6 +1,7 @@
 // The views of queues and of subscriptions. Both are called groups, and they differ in little more than a filter.
+import type { FailureCause } from '../../../../proto/failure-causes.ts';
 import { groupOptions } from '../../../../proto/options.ts';
-import type { Consumer } from '../../../client/client.ts';
+import type { Chasqui, Consumer } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import type { Listed } from '../../../operations/lists-and-totals.ts';
 import {
@@ -26,8 +27,9 @@ import { List } from '../../lists/list.ts';
 import { askToConsume } from '../../messages/consume.ts';
 import { GroupBrowser, sendAction, watchActions } from '../../messages/group-browser.ts';
 import { leasesOf } from '../../messages/leases.ts';
-import { delayedIn, isLeaderless } from '../../messages/message.ts';
+import { delayedIn, type GroupName, groupClient } from '../../messages/message.ts';
 import type { Action, Page } from '../../page.ts';
+import type { PollCall } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
@@ -41,7 +43,7 @@ import {
   resourcePage,
   words,
 } from '../resource-page.ts';
-import { lookOf, reasonText, troublesIn } from './verdict.ts';
+import { knownText, lookOf, reasonText, troublesIn } from './verdict.ts';
 
 export type GroupNoun = 'queue' | 'sub';
 export type ListedGroup = Listed[GroupNoun];
@@ -108,6 +110,21 @@ function groupPage(screen: Screen, noun: GroupNoun, title: string, empty: readon
   });
 }
 
+/** Fetches one queue or subscription as a list shows it. */
+export async function fetchGroup(client: Chasqui, named: GroupName, call: PollCall): Promise<ListedGroup> {
+  const group = groupClient({ client }, named);
+  const [info, why] = await Promise.all([group.info(call), group.why(call)]);
+  return { ...info, why };
+}
+
+/** Reads the node's comparison of a group's failed messages with its successes. An older node has none. */
+export function readComparison(screen: Screen, group: GroupName): FailureCause[] {
+  const fetch = (call: PollCall) => groupClient(screen, group).why({ ...call, compare: true });
+  const options = { delayMs: 60, everyMs: 5_000 };
+  const { value = [] } = screen.read(`comparison ${group.noun} ${group.name}`, fetch, options);
+  return value.flatMap(({ causes = [] }) => causes);
+}
+
 const isFull = ({ why }: ListedGroup): boolean => why.some(({ cause }) => cause === 'full');
 
 /** The sign and colour of a group's worst trouble, if it has any. */
@@ -159,7 +176,7 @@ export function groupColumns(screen: Screen, hasFilter: boolean): Column<ListedG
   ];
   return columns.map((column) => ({
     ...column,
-    text: (group) => (column.align === 'right' && isLeaderless(group) ? '?' : column.text(group)),
+    text: (group) => (column.align === 'right' ? knownText(group, column.text(group)) : column.text(group)),
     token: (group) => troubleLook(group)?.token ?? column.token?.(group),
   }));
 }
@@ -229,10 +246,19 @@ function manageActions(screen: Screen, noun: GroupNoun, group: ListedGroup | und
       values,
       refusal: refusal || (!paused && `${name} is not paused.`),
     }),
+    ...takeBackActions(screen, noun, group),
     ...(noun === 'sub'
       ? [verbAction(screen, { verb: 'sub seek', label: 'move', values, refusal, form: { title: `Move ${name}` } })]
       : []),
   ];
+}
+
+/** The action that takes the message back from a worker that the verdict names as hung. */
+function takeBackActions(screen: Screen, noun: GroupNoun, group: ListedGroup | undefined): Action[] {
+  const id = group?.why.find(({ cause }) => cause === 'held_too_long')?.facts.message?.toString();
+  if (id === undefined) return [];
+  const use = { verb: `${noun} take-back`, label: `take back ${id}`, values: { name: group!.name, id } } as const;
+  return [verbAction(screen, { ...use, key: 'release', inFooter: true })];
 }
 
 /** Deleting and purging. `d` deletes the group only in its list, and never as a fallback for `d` on a message. */
@@ -284,12 +310,12 @@ function groupDetails(screen: Screen, group: ListedGroup, width: number): Detail
         span(` ${row === 0 ? sign : ' '} ${text}`, token),
       ]);
     }),
-    counts: Object.entries(states).map(([state, count]) => [state, isLeaderless(group) ? '?' : thousandsText(count)]),
+    counts: Object.entries(states).map(([state, count]) => [state, knownText(group, thousandsText(count))]),
     facts: [
       ...(sendToAck ? [`send to ack: ${ackTimeText(sendToAck)}`] : []),
       ...('filter' in group ? [`filter ${group.filter}`] : []),
       ...optionDetails(groupOptions, options).map((detail) => detail.join(' ')),
-      `size ${isLeaderless(group) ? '?' : bytesText(bytes)}`,
+      `size ${knownText(group, bytesText(bytes))}`,
       `owner ${owner}`,
     ],
     table: () => consumerLines(screen, group, width),

@@ -1,5 +1,7 @@
 import { type Cause, type Reason, rankOf, type Severity, severityOf } from '../../../../proto/verdict.ts';
+import type { Queue, Subscription } from '../../../client/client.ts';
 import { keysOf, type Meaning } from '../../keys.ts';
+import { isLeaderless } from '../../messages/message.ts';
 import type { Token } from '../../terminal/theme.ts';
 
 interface VerdictLook {
@@ -22,6 +24,10 @@ export function lookOf(reason: Reason): VerdictLook {
   return severity === 'fine' && reason.cause === 'dead_letters' ? oldDeadLetters : severityLooks[severity];
 }
 
+/** A figure of a queue or subscription, or `?` while it has no leader, because nobody knows the figure then. */
+export const knownText = (group: Queue | Subscription | undefined, text: string): string =>
+  group !== undefined && isLeaderless(group) ? '?' : text;
+
 /** The key that helps, and its effect. */
 type Help = readonly [Meaning, string];
 
@@ -32,6 +38,7 @@ const helps: Partial<Record<Cause, Help>> = {
   not_enough_copies: showNodes,
   full: ['options', 'raises the limit'],
   paused: ['resume', 'resumes'],
+  held_too_long: ['release', 'takes it back'],
   dead_letters: ['deadLetters', 'repairs them'],
 };
 

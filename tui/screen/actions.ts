@@ -4,7 +4,7 @@ import { counted } from '../text/numbers.ts';
 import { errorText, isLoggedOut } from './broker-connection.ts';
 import { openHelp, openPalette } from './dialogs/finder.ts';
 import { openLog } from './dialogs/log.ts';
-import { ask } from './dialogs/question.ts';
+import { ask, askIfProtected } from './dialogs/question.ts';
 import type { Action, Page } from './page.ts';
 import type { Screen } from './screen.ts';
 import { isTooSmall } from './terminal/box.ts';
@@ -106,15 +106,15 @@ async function quit(screen: Screen, signal: AbortSignal): Promise<void> {
 }
 
 /** Returns a function that starts the demo traffic, or stops it and removes the demo's queues and topics. */
-function demoSwitch({ activity, client, connection }: Screen): () => Promise<void> {
+function demoSwitch(screen: Screen): Action['run'] {
+  const { activity, client, connection } = screen;
   let running: { readonly controller: AbortController; readonly ended: Promise<void> } | undefined;
   const stop = async (): Promise<void> => {
     running?.controller.abort();
     await running?.ended;
   };
   connection.onLeave.add(stop);
-  return async () => {
-    if (running !== undefined) return await stop();
+  const start = async (): Promise<void> => {
     const created = await createDemoResources(client, {});
     const controller = new AbortController();
     const ended = runTraffic(client, controller.signal, connection.broker.mqttAddress)
@@ -133,4 +133,7 @@ function demoSwitch({ activity, client, connection }: Screen): () => Promise<voi
     });
     connection.polls.refresh();
   };
+  const text = 'Create the queues and topics named demo.*, and send traffic to them?';
+  const change = { label: 'Start the demo', text, note: 'chasqui demo', run: start };
+  return (signal) => (running === undefined ? askIfProtected(screen, change, signal) : stop());
 }

@@ -110,4 +110,29 @@ test('a subscription whose owner may not read the topic does not prevent the que
     assert.match(await ui.press('d'), /Delete topic pay.*▸ Keep/s);
   }));
 
+test('a protected context asks before every change, and Enter alone changes nothing', () =>
+  withScreen({ view: 'queues', mark: { protected: true } }, async (ui, client) => {
+    await client.queues.create({ name: 'orders' });
+    await client.queue('orders').send({ payload: 1 });
+    await ui.press('<ctrl-r>');
+    for (const keys of ['z', 'r', 'T', 'cother<enter>', ':queue pause<enter>']) {
+      assert.match(await ui.press(keys), /This context is protected\..*▸ Cancel/s, keys);
+      assert.match(await ui.press('<enter>'), 'Nothing was changed.');
+    }
+    assert.match(await ui.press('C'), '▸ Cancel');
+    const { queues } = await client.queues.list();
+    assert.equal(
+      queues.map(({ name, paused, counts }) => [name, paused, counts.ready]),
+      [['orders', false, 1]],
+    );
+    assert.match(await ui.press('<escape>r<down><enter>'), '✔ Received');
+    assert.match(await ui.press('z<down><enter>'), 'orders is paused');
+  }));
+
+test('a payload is not lost when its question is cancelled', () =>
+  withScreen({ ...shop, mark: { protected: true } }, async (ui) => {
+    for (const keys of ['pkeep this<enter><escape>', '<enter><enter>', '<enter><down><enter>'])
+      assert.match(await ui.press(keys), /Send to ledger\.export.*┃ keep this/s, keys);
+  }));
+
 test.run();

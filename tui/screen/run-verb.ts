@@ -14,10 +14,11 @@ import type { BackgroundJob } from './activity.ts';
 import { errorText } from './broker-connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
 import { nextRuns } from './dialogs/next-runs.ts';
-import { ask, declining } from './dialogs/question.ts';
+import { ask, askIfProtected, declining, protectedText } from './dialogs/question.ts';
 import { showSecret } from './dialogs/secret.ts';
 import type { Action } from './page.ts';
 import type { Screen } from './screen.ts';
+import { truncateText } from './terminal/text-width.ts';
 import { refuseIfSubscribed } from './topic-in-use.ts';
 
 /** A use of one of the command line's verbs. */
@@ -84,18 +85,19 @@ export async function runVerb(screen: Screen, use: VerbUse, signal: AbortSignal)
     const secret = needsSecret ? `whsec_${randomBytes(32).toString('base64')}` : undefined;
     return { use, values, secret, call: verb.prepare(secret ? { ...values, webhookSecret: secret } : values, current) };
   };
+  const keepsDraft = fields.some(({ name }) => name === 'payload');
   openForm(screen, {
     title: form.title ?? verb.summary,
     text: form.text,
     focus: form.focus,
     fields: fields.flatMap((field) => (field.name === 'password' ? [field, repeatedPassword] : [field])),
     values: { ...current, ...known },
-    keepsDraft: fields.some(({ name }) => name === 'payload'),
+    keepsDraft,
     command: (typed) => prepare(typed).call.shellText,
     preview: 'cron' in current ? (typed) => nextRuns(screen, typed, current) : undefined,
     submit: (typed, submitted) => {
       if (typed.repeated !== typed.password) throw new FieldError('repeated', 'The two passwords differ.');
-      return confirm(screen, prepare(typed), submitted);
+      return confirm(screen, { ...prepare(typed), reopenForm: keepsDraft ? screen.bookmark() : undefined }, submitted);
     },
   });
 }
@@ -126,11 +128,20 @@ interface Prepared {
   readonly call: PreparedVerb;
   /** The secret that the form has made for a new webhook. */
   readonly secret?: string | undefined;
+  /** Returns from a question to the form, so that a typed payload is not lost. */
+  readonly reopenForm?: (() => void) | undefined;
 }
+
+/** Whether a verb changes the broker's data. The others explain something, or change contexts and sessions. */
+const changesBroker = (verb: VerbName): boolean => !/^context | explain$|^log(in|out)$/.test(verb);
+
+const needsName = ({ connection }: Screen, { isProtected, verb }: VerbUse): boolean =>
+  isProtected ?? (verbs[verb].destroys && connection.mark.protected === true);
 
 /** Asks the verb's question, if it has one, and goes on with the chosen answer. */
 async function confirm(screen: Screen, first: Prepared, signal: AbortSignal): Promise<void> {
   const { alternatives = [], isConfirmed, key, label, verb } = first.use;
+  const { reopenForm } = first;
   if (verb === 'topic rm') await refuseIfSubscribed(screen, first.values.topic!.trim(), signal);
   const others = alternatives.map((use) => ({
     use,
@@ -140,28 +151,37 @@ async function confirm(screen: Screen, first: Prepared, signal: AbortSignal): Pr
   const choices = [first, ...others];
   const questions = isConfirmed ? [] : await Promise.all(choices.map(({ call }) => call.question(screen.client)));
   signal.throwIfAborted();
-  if (questions[0] === undefined) return await guard(screen, first, '', signal);
   const answers = choices.map((choice, index) => ({
     label: capitalized(choice.use.label),
     text: questions[index] ?? '',
     note: choice.call.shellText,
-    run: (confirmed: AbortSignal) => guard(screen, choice, questions[index] ?? '', confirmed),
+    run: (confirmed: AbortSignal) =>
+      guard(screen, choice, questions[index] ?? '', confirmed).catch((error: unknown) => {
+        reopenForm?.();
+        throw error;
+      }),
   }));
+  if (questions[0] === undefined) {
+    const { label: title, run } = answers[0]!;
+    const change = { label: title, text: `Run this command?\n${truncateText(first.call.shellText, 200)}`, run };
+    const mayAsk = changesBroker(verb) && !needsName(screen, first.use);
+    return void (await (mayAsk ? askIfProtected(screen, change, signal, reopenForm) : change.run(signal)));
+  }
   const deletes = key === 'delete' || verbs[verb].destroys || verb.endsWith(' rm');
-  const keep = deletes ? [declining(screen, 'Keep')] : [];
-  ask(screen, { title: capitalized(label), text: questions[0], answers: [...keep, ...answers], isRisky: deletes });
+  const isRisky = deletes || key === 'resend' || screen.connection.mark.protected === true;
+  const keep = isRisky ? [declining(screen, deletes ? 'Keep' : 'Cancel', reopenForm)] : [];
+  const all = [...keep, ...answers];
+  ask(screen, { title: capitalized(label), text: questions[0], answers: all, isRisky, onCancel: reopenForm });
 }
 
 /** Makes the user type the name first, if the verb is protected. */
 async function guard(screen: Screen, prepared: Prepared, question: string, signal: AbortSignal): Promise<void> {
   const { use, values, call } = prepared;
-  const { destroys, fields } = verbs[use.verb];
-  if (!(use.isProtected ?? (destroys && screen.connection.mark.protected)))
-    return await start(screen, prepared, signal);
-  const name = values[fields[0]!.name];
+  if (!needsName(screen, use)) return await start(screen, prepared, signal);
+  const name = values[verbs[use.verb].fields[0]!.name];
   openForm(screen, {
     title: capitalized(use.label),
-    text: `${question}${use.isProtected ? '' : ' This context is protected.'}`.trim(),
+    text: `${question} ${use.isProtected ? '' : protectedText}`.trim(),
     fields: [formField('name', 'Name', `Type ${name} to confirm.`)],
     command: () => call.shellText,
     submit: (typed, submitted) => {

@@ -3,7 +3,7 @@ import { may } from '../../core/catalog/may.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
-import { lastMatches, readLast, sliceRows } from './topic-pages.ts';
+import { rowsBackwards } from './topic-pages.ts';
 
 /** The most log entries, and bytes of them, that one partition examines for its latest messages. */
 const examinedMax = { rows: 2_000, bytes: 512 * 1024 };
@@ -21,29 +21,6 @@ export async function readLatest(source: QuerySource, query: QueryOf<'latest'>):
     if (found.length >= query.limit || examined.rows >= examinedMax.rows || examined.bytes >= examinedMax.bytes) break;
   }
   return found;
-}
-
-/** Yields the entries of the log from its end, or only the messages of the queue, subscription or topic with id `of`. */
-async function* rowsBackwards(source: QuerySource, of: number | undefined): AsyncGenerator<ReadRow> {
-  const { log } = source;
-  const subject = of === undefined ? undefined : (log.fold.groups.get(of) ?? log.fold.topics.get(of));
-  let below = of === undefined ? log.highWatermark : (subject?.nextMatchFrom ?? 0);
-  // One entry comes first, because most polls end at the newest.
-  for (let count = 1; below > 0; count = sliceRows) {
-    const offsets =
-      of === undefined
-        ? Array.from({ length: Math.min(count, below) }, (_, index) => below - 1 - index).reverse()
-        : await lastMatches(source, of, { from: 0, below }, sliceRows);
-    const cached = offsets.flatMap((offset) => {
-      const bytes = source.cached(offset);
-      return bytes === undefined ? [] : [{ offset, bytes }];
-    });
-    const rows = cached.length === offsets.length ? cached : await readLast(source, offsets);
-    // Older entries are pruned.
-    if (rows.length === 0 && offsets.length !== 1) return;
-    for (const { offset, bytes } of rows.toReversed()) yield { offset, bytes };
-    below = offsets[0]!;
-  }
 }
 
 /** Whether a message can still be read, and by this caller. Only the catalog knows which topics are private. */

@@ -29,7 +29,7 @@ export async function readTopicPage(source: QuerySource, query: QueryOf<'topicPa
 const examinedMax = 10_000;
 
 /** The number of messages in one read when a log is read backwards. */
-export const sliceRows = 16;
+const sliceRows = 16;
 
 /** Reads the entries at these ascending offsets. If they are too large for one read, the first offsets are removed. */
 export async function readLast({ storage, partition }: QuerySource, offsets: number[]): Promise<readonly ReadRow[]> {
@@ -41,6 +41,29 @@ export async function readLast({ storage, partition }: QuerySource, offsets: num
   }
 }
 
+/** Yields the entries of the log from its end, or only the messages of the queue, subscription or topic with id `of`. */
+export async function* rowsBackwards(source: QuerySource, of: number | undefined): AsyncGenerator<ReadRow> {
+  const { log } = source;
+  const subject = of === undefined ? undefined : (log.fold.groups.get(of) ?? log.fold.topics.get(of));
+  let below = of === undefined ? log.highWatermark : (subject?.nextMatchFrom ?? 0);
+  // One entry comes first, because most polls end at the newest.
+  for (let count = 1; below > 0; count = sliceRows) {
+    const offsets =
+      of === undefined
+        ? Array.from({ length: Math.min(count, below) }, (_, index) => below - 1 - index).reverse()
+        : await lastMatches(source, of, { from: 0, below }, sliceRows);
+    const cached = offsets.flatMap((offset) => {
+      const bytes = source.cached(offset);
+      return bytes === undefined ? [] : [{ offset, bytes }];
+    });
+    const rows = cached.length === offsets.length ? cached : await readLast(source, offsets);
+    // Older entries are pruned.
+    if (rows.length === 0 && offsets.length !== 1) return;
+    for (const { offset, bytes } of rows.toReversed()) yield { offset, bytes };
+    below = offsets[0]!;
+  }
+}
+
 /**
  * Reads a topic's latest messages in this partition, newest first. Rejects an unknown topic, or a bad filter or search.
  */
@@ -48,21 +71,12 @@ export async function readNewest(source: QuerySource, query: QueryOf<'newest'>):
   const { topic, limit } = query;
   const isWanted = wantedBy(query, source);
   const found: ReadRow[] = [];
-  let below = topicIn(source, topic).nextMatchFrom;
-  let examined = 0;
-  let read = 0;
-  while (found.length < limit && examined < examinedMax && read < readAtOnce.bytes) {
-    const offsets = await lastMatches(source, topic, { from: 0, below }, sliceRows);
-    if (offsets.length === 0) break;
-    const rows = await readLast(source, offsets);
-    for (const { offset, bytes } of rows.toReversed()) {
-      if (read >= readAtOnce.bytes) break;
-      const row = { offset, bytes };
-      if (isWanted(row)) found.push(row);
-      read += bytes.length;
-    }
-    examined += offsets.length;
-    below = offsets[0]!;
+  const examined = { rows: 0, bytes: 0 };
+  for await (const row of rowsBackwards(source, topicIn(source, topic).id)) {
+    if (isWanted(row)) found.push(row);
+    examined.rows += 1;
+    examined.bytes += row.bytes.length;
+    if (found.length >= limit || examined.rows >= examinedMax || examined.bytes >= readAtOnce.bytes) break;
   }
   return found.slice(0, limit);
 }

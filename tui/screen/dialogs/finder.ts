@@ -152,7 +152,9 @@ function rank(typed: string, { name, about }: FinderEntry): number {
 
 export function openPalette(screen: Screen, here: () => readonly Action[]): void {
   const recent = screen.keep(recentCommands);
-  const recency = ({ name }: FinderEntry): number => (recent.includes(name) ? recent.indexOf(name) : recent.length);
+  // Until the user types, the entries that cannot run now come last.
+  const recency = ({ name, refusal }: FinderEntry): number =>
+    recent.includes(name) ? recent.indexOf(name) : recent.length + Number(refusal !== undefined);
   const remembered = (entry: FinderEntry): FinderEntry => ({
     ...entry,
     run: (signal) => {

@@ -20,20 +20,34 @@ export interface Question {
   readonly chosen?: number;
   /** Whether only the first answer is harmless. Pasted text then cannot move the cursor away from it. */
   readonly isRisky?: boolean;
+  /** Called after Esc has closed the question. */
+  readonly onCancel?: (() => void) | undefined;
 }
 
 /** The answer that changes nothing. It drops the keys that were typed ahead, because they may be pasted text. */
-export const declining = ({ activity }: Screen, label: string): Choice => ({
+export const declining = ({ activity }: Screen, label: string, onCancel?: () => void): Choice => ({
   label,
   note: 'Changes nothing. ↓ goes to the next answer.',
   run: async () => {
+    onCancel?.();
     activity.tell('note', 'Nothing was changed.');
     return false;
   },
 });
 
+export const protectedText = 'This context is protected.';
+
+/** Makes a change at once, or after a question if the context is protected. */
+export function askIfProtected(screen: Screen, change: Choice, signal: AbortSignal, onCancel?: () => void): unknown {
+  if (!screen.connection.mark.protected) return change.run(signal);
+  const { text = `${change.label}?`, ...answer } = change;
+  const answers = [declining(screen, 'Cancel', onCancel), answer];
+  return ask(screen, { title: change.label, text: `${protectedText} ${text}`, answers, isRisky: true, onCancel });
+}
+
 /** Opens a question. The cursor and Enter choose an answer, and Esc cancels. No letter answers a question. */
-export function ask(screen: Screen, { title, text, answers, chosen: first = 0, isRisky = false }: Question): void {
+export function ask(screen: Screen, question: Question): void {
+  const { title, text, answers, chosen: first = 0, isRisky = false, onCancel } = question;
   let chosen = Math.max(0, first);
   const move = (by: number): void => {
     chosen = clamp(chosen + by, 0, answers.length - 1);
@@ -55,6 +69,10 @@ export function ask(screen: Screen, { title, text, answers, chosen: first = 0, i
     screen.close();
     return answers[chosen]!.run(signal);
   };
+  const cancel = (): void => {
+    screen.close();
+    onCancel?.();
+  };
   const pane: Pane = {
     draw: ({ width, height }) => ({ title: [span(title, 'title')], lines: linesFor(answers[chosen]!, width, height) }),
     actions: () => [
@@ -62,6 +80,7 @@ export function ask(screen: Screen, { title, text, answers, chosen: first = 0, i
       { key: 'down', label: 'next choice', inFooter: answers.length > 1, run: () => move(1) },
       { key: 'nextPane', label: 'next choice', run: () => move(1) },
       ...moveActions(answers.length, move),
+      { key: 'back', label: 'cancel', inFooter: true, isInstant: true, run: cancel },
     ],
   };
   screen.open({

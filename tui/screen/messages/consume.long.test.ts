@@ -65,7 +65,7 @@ test('automatic acks need an answer that pasted text cannot give, and an unprote
     await ui.until(/20 held/);
     await ui.press('<escape>');
     ui.screen.connection.mark = { protected: true };
-    assert.match(await ui.press('C<down><enter>'), 'This context is protected.');
+    assert.match(await ui.press('C<down><down><enter>'), 'This context is protected.');
     ui.screen.connection.mark = {};
     await ui.press('C<down><enter>');
     await ui.until(/150 acked automatically.*100 of 100/s);

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import { shellLine } from '../../text/shell-line.ts';
 import { errorText } from '../broker-connection.ts';
-import { ask } from '../dialogs/question.ts';
+import { ask, declining, protectedText } from '../dialogs/question.ts';
 import type { Action } from '../page.ts';
 import type { Screen } from '../screen.ts';
 import { span } from '../terminal/line.ts';
@@ -28,8 +28,9 @@ export async function askToConsume(
   const kind = group.noun === 'sub' ? 'subscription' : 'queue';
   const { actions } = await screen.client.users.rights({ kind, name: group.name }, { signal });
   if (!actions.includes('receive')) throw new Error(`You lack the consume right to ${group.name}. Ask its owner.`);
+  const isProtected = screen.connection.mark.protected === true;
   const start = (acksAll: boolean) => () => {
-    if (acksAll && screen.connection.mark.protected) throw new Error('This context is protected. Ack by key.');
+    if (acksAll && isProtected) throw new Error(`${protectedText} Ack by key.`);
     new Consumer(screen, group, acksAll).open(leaseMs);
   };
   ask(screen, {
@@ -37,6 +38,7 @@ export async function askToConsume(
     text: `Consume ${group.name}? Its messages arrive here until you press Esc. Other consumers do not get them.`,
     isRisky: true,
     answers: [
+      ...(isProtected ? [declining(screen, 'Cancel')] : []),
       { label: 'Ack each by key', note: 'Esc gives back the messages that you have not acked.', run: start(false) },
       { label: 'Ack all automatically', note: 'An acked message is gone. This cannot be undone.', run: start(true) },
     ],

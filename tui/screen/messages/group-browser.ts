@@ -1,5 +1,6 @@
 import type { BrowseState, Queue, Subscription } from '../../client/client.ts';
 import { counted, thousandsText, zoneSuffix } from '../../text/numbers.ts';
+import { askIfProtected } from '../dialogs/question.ts';
 import type { Action } from '../page.ts';
 import { verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
@@ -75,25 +76,17 @@ export class GroupBrowser {
   actions(): Action[] {
     const screen = this.#screen;
     const group = this.#group;
-    const { noun, name } = group;
+    const { noun } = group;
     const selected = this.#parent.selected;
     const actions: Action[] = [
       this.#retry(this.pane.marked),
       ...(this.pane.hasFocus ? [] : this.#leases.actions(group, this.#leases.of(group).slice(0, 1))),
       sendAction(screen, group),
-      {
-        key: 'receive',
-        label: 'receive',
-        name: `${noun} receive`,
-        inFooter: true,
-        changes: true,
-        refusal: selected?.paused && `${name} is paused, ${thousandsText(selected.counts.ready)} waiting. Z resumes.`,
-        run: (signal) => this.#receive(signal),
-      },
+      { ...receiveAction(screen, group, selected, (id) => this.#showReceived(id)), inFooter: true },
       ...watchActions(screen, noun, selected),
       ...this.#tabs().actions.map((action) => ({ ...action, inFooter: action.inFooter && this.pane.hasFocus })),
     ];
-    const refusal = `No ${noun === 'sub' ? 'subscription' : noun} is selected.`;
+    const refusal = noSelectionText(noun);
     return selected === undefined ? actions.map((action) => ({ ...action, refusal })) : actions;
   }
 
@@ -115,16 +108,11 @@ export class GroupBrowser {
 
   /** The action that retries these messages now. Without any, it retries all, or all that match the tab's search. */
   #retry(messages: readonly Message[], onDone = () => this.pane.unmarkAll()): Action {
-    const { noun, name } = this.#group;
     const isOpen = this.#tab === 'retrying';
     const search = isOpen && messages.length === 0 ? this.pane.search : '';
-    const label =
-      messages.length > 0 ? `retry ${thousandsText(messages.length)} now` : `retry ${search && 'matches '}now`;
-    const refusal =
-      (messages.length > 0 && !isOpen && 'Only messages of the tab "retrying" can be retried.') ||
-      (!this.#counts.retrying && `No message of ${name} waits for a retry.`);
-    const use = { verb: `${noun} retry`, values: { name, id: idsOf(messages), search }, onDone } as const;
-    return verbAction(this.#screen, { ...use, key: 'retry', label, inFooter: true, refusal });
+    const action = retryAction(this.#screen, this.#group, this.#counts.retrying, { messages, search, onDone });
+    const refusal = 'Only messages of the tab "retrying" can be retried.';
+    return messages.length > 0 && !isOpen ? { ...action, refusal } : action;
   }
 
   /** The counts of the tabs, in their order. A node of an older version does not count retrying messages. */
@@ -198,16 +186,60 @@ export class GroupBrowser {
     });
   }
 
-  /** Returns false if nothing came, so that an ack which was typed ahead does not hit another message. */
-  async #receive(signal: AbortSignal): Promise<boolean> {
-    const group = this.#group;
-    const id = await this.#leases.receive(group, signal);
-    if (id === undefined) return false;
-    this.#choice = { name: group.name, tab: 'received' };
+  #showReceived(id: string): void {
+    this.#choice = { name: this.#group.name, tab: 'received' };
     this.pane.select(id);
-    return true;
   }
 }
+
+/** The action that retries `messages` now, or else the matches of `search`, or else all that wait for a retry. */
+export function retryAction(
+  screen: Screen,
+  { noun, name }: GroupName,
+  retrying: number | undefined,
+  { messages = [], search = '', onDone }: { messages?: readonly Message[]; search?: string; onDone?: () => void } = {},
+): Action {
+  return verbAction(screen, {
+    verb: `${noun} retry`,
+    key: 'retry',
+    label: messages.length > 0 ? `retry ${thousandsText(messages.length)} now` : `retry ${search && 'matches '}now`,
+    inFooter: true,
+    values: { name, id: idsOf(messages), search },
+    refusal: !retrying && `No message of ${name} waits for a retry.`,
+    onDone: () => onDone?.(),
+  });
+}
+
+/** The action that receives one message. Without `show`, the status line has its payload. */
+export function receiveAction(
+  screen: Screen,
+  group: GroupName,
+  selected: Queue | Subscription | undefined,
+  show?: (id: string) => void,
+): Action {
+  const { noun, name } = group;
+  // False drops an ack that was typed ahead, so that it does not hit another message.
+  const run = async (signal: AbortSignal): Promise<boolean> => {
+    const id = await screen.keep(leasesOf).receive(group, signal, show === undefined);
+    if (id !== undefined) show?.(id);
+    return id !== undefined;
+  };
+  const change = { label: 'Receive', text: `Take a message of ${name} from its consumers?`, run };
+  return {
+    key: 'receive',
+    label: 'receive',
+    name: `${noun} receive`,
+    changes: true,
+    refusal:
+      selected === undefined
+        ? noSelectionText(noun)
+        : selected.paused && `${name} is paused, ${thousandsText(selected.counts.ready)} waiting. Z resumes.`,
+    run: (signal) => askIfProtected(screen, change, signal),
+  };
+}
+
+const noSelectionText = (noun: GroupName['noun']): string =>
+  `No ${noun === 'sub' ? 'subscription' : noun} is selected.`;
 
 export function sendAction(screen: Screen, { noun, name }: GroupName): Action {
   return verbAction(screen, {

@@ -25,7 +25,7 @@ import {
 } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { askToConsume } from '../../messages/consume.ts';
-import { GroupBrowser, sendAction, watchActions } from '../../messages/group-browser.ts';
+import { GroupBrowser, receiveAction, retryAction, sendAction, watchActions } from '../../messages/group-browser.ts';
 import { leasesOf } from '../../messages/leases.ts';
 import { delayedIn, type GroupName, groupClient } from '../../messages/message.ts';
 import type { Action, Page } from '../../page.ts';
@@ -187,23 +187,9 @@ export function groupActions(screen: Screen, noun: GroupNoun, group: ListedGroup
   const named = { noun, name: group?.name ?? '' };
   return [
     ...leases.actions(named, leases.of(named).slice(0, 1)),
-    verbAction(screen, {
-      verb: `${noun} retry`,
-      key: 'retry',
-      label: 'retry now',
-      inFooter: true,
-      values: { name: named.name, id: '', search: '' },
-      refusal: !group?.retrying && `No message of ${named.name} waits for a retry.`,
-    }),
+    retryAction(screen, named, group?.retrying),
     sendAction(screen, named),
-    {
-      key: 'receive',
-      label: 'receive',
-      name: `${noun} receive`,
-      changes: true,
-      refusal: group === undefined && `No ${words[noun]} is selected.`,
-      run: async (signal) => (await leases.receive(named, signal, true)) !== undefined,
-    },
+    receiveAction(screen, named, group),
     ...watchActions(screen, noun, group),
     ...manageActions(screen, noun, group),
   ];

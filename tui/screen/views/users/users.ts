@@ -35,7 +35,7 @@ const roleOf = ({ admin, disabled }: User): string => (disabled ? '✖ disabled'
 
 const quotaColumns = quotaNames.map(
   (name, index): Column<User> => ({
-    title: quotaOptions[name].label.replace(' requests', 's'),
+    title: name === 'maxQueues' ? 'queues+topics+subs' : quotaOptions[name].label.replace(' requests', 's'),
     align: 'right',
     drop: index + 1,
     text: (user) => useText(user, name),

@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -6,6 +7,7 @@ import { limits } from '../../proto/limits.ts';
 import type { BrokerCause } from '../../tui/client/client.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
+import { median, readThreadTimes, sumTimes } from './measure.ts';
 import type { Answer, Finding, Question, Scale } from './question.ts';
 
 const program = join(import.meta.dirname, '..', '..', 'tui', `main${extname(import.meta.filename)}`);
@@ -23,25 +25,37 @@ async function failMessages({ client: { messages } }: BenchBroker, queues: reado
     await Promise.all(queues.slice(start, start + atOnce).map(fail));
 }
 
-/** Times the whole command, with its start. The first run reads the errors, and later runs find them in a cache. */
+/** The CPU time of the node and of this process's ended children, in ms. A busy machine hardly changes it. */
+function cpuMs({ processes }: BenchBroker): number {
+  const stat = readFileSync('/proc/self/stat', 'latin1');
+  const [userTicks, systemTicks] = stat.slice(stat.lastIndexOf(')')).split(' ').slice(14);
+  return 10 * (Number(userTicks) + Number(systemTicks)) + sumTimes(readThreadTimes([processes[0]!.pid])) / 1_000;
+}
+
+/** Times the whole command, with its start. Fails unless it names this many queues. */
+async function runCommand(node: BenchBroker, queues: number): Promise<{ ms: number; cpuMs: number }> {
+  const env = { CHASQUI_URL: node.url, CHASQUI_TOKEN: node.token, CHASQUI_CONFIG_DIR: join(node.folder, 'config') };
+  const cpuBefore = cpuMs(node);
+  const since = performance.now();
+  const { stdout } = await promisify(execFile)(process.execPath, [program, 'why', '--json'], { env });
+  const times = { ms: performance.now() - since, cpuMs: cpuMs(node) - cpuBefore };
+  const causes: BrokerCause[] = JSON.parse(`[${stdout.trim().split('\n')}]`);
+  const found = causes.reduce((sum, cause) => sum + cause.queues, 0);
+  if (found !== queues) throw new Error(`chasqui why named ${found} queues instead of ${queues}.`);
+  return times;
+}
+
+/** Times several runs. The first reads the errors, and later runs find them in a cache. */
 async function timeCommand(node: BenchBroker, what: string, queues: number, scale: Scale): Promise<Finding[]> {
   await pause(2_000 * scale.seconds); // The node is still busy with checkpoints.
-  const env = { CHASQUI_URL: node.url, CHASQUI_TOKEN: node.token, CHASQUI_CONFIG_DIR: join(node.folder, 'config') };
-  const times: number[] = [];
-  for (let round = 0; round <= scale.peerRounds; round++) {
-    const since = performance.now();
-    const { stdout } = await promisify(execFile)(process.execPath, [program, 'why', '--json'], { env });
-    times.push(performance.now() - since);
-    const causes: BrokerCause[] = JSON.parse(`[${stdout.trim().split('\n')}]`);
-    const found = causes.reduce((sum, cause) => sum + cause.queues, 0);
-    if (found !== queues) throw new Error(`chasqui why named ${found} queues instead of ${queues}.`);
-  }
-  const [first, ...later] = times;
-  const median = later.sort((a, b) => a - b)[later.length >> 1]!;
-  return [
-    { what: `${what}: first run`, value: first!, unit: 'ms', atMost: 2_000 },
-    { what: `${what}: median of later runs`, value: median, unit: 'ms', atMost: 2_000 },
-  ];
+  const first = await runCommand(node, queues);
+  const later: (typeof first)[] = [];
+  for (let round = 0; round < scale.peerRounds; round++) later.push(await runCommand(node, queues));
+  const runs = { 'first run': first, 'median of later runs': median(later, ({ ms }) => ms) };
+  return Object.entries(runs).flatMap(([run, times]) => [
+    { what: `${what}: ${run}`, value: times.ms, unit: 'ms', atMost: 2_000 },
+    { what: `${what}: ${run}, CPU of node and command`, value: times.cpuMs, unit: 'ms' },
+  ]);
 }
 
 async function answer(scale: Scale): Promise<Answer> {

@@ -74,13 +74,14 @@ async function warningEvents({ place }: Scene): Promise<unknown[]> {
   return events.filter(({ level, code }) => level !== 'info' && !aboutTheMachine.includes(code));
 }
 
-/** Makes a dead letter, to prove that the silence of `why` and of the alert rules meant something. */
-async function expectComplaints({ client }: Scene, ask: AskPrometheus): Promise<void> {
-  await client.queues.create({ name: 'refunds' });
-  await client.queue('refunds').send({ payload: 1 });
-  const [message] = await client.queue('refunds').receiveBatch();
-  await message!.reject('no such order');
-  await expectWhy([/^no such order: 1 queue, 1 message /]);
+/** Makes dead letters, to prove that the silence of `why`, the events and the alert rules meant something. */
+async function expectComplaints(scene: Scene, ask: AskPrometheus): Promise<void> {
+  await scene.client.queues.create({ name: 'refunds' });
+  const queue = scene.client.queue('refunds');
+  await queue.send(Array.from({ length: 100 }, (_, payload) => ({ payload })));
+  await Promise.all((await queue.receiveBatch({ max: 100 })).map((message) => message.reject('no such order')));
+  await expectWhy([/^no such order: 1 queue, 100 messages /]);
+  await waitUntil('an event warns', async () => (await warningEvents(scene)).length > 0);
   await waitUntil('the alert fires', async () => (await firedAlerts(ask)).includes('ChasquiDeadLetters'));
 }
 

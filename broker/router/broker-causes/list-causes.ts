@@ -9,6 +9,7 @@ import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Directory } from '../directory.ts';
+import { explainFailures, mayCompare } from '../failures/explain-failures.ts';
 import { LeaderSurvey } from '../lists/leader-survey.ts';
 import { fullQuotasFor } from '../lists/statistics.ts';
 import { groupView, reasonsOf } from '../lists/views.ts';
@@ -20,6 +21,14 @@ import { subjectOfError, subjectOfQuota, subjectOfReason } from './subjects.ts';
 
 /** The number of queues and subscriptions that are examined before other work may run. */
 const examinedAtOnce = 2_000;
+
+/** A working queue or subscription with a few retries. They may all come from one sick worker among many. */
+interface Suspect {
+  readonly record: GroupRecord;
+  readonly parts: readonly GroupPart[];
+  readonly reasons: readonly Reason[];
+  readonly failedPerSecond: number;
+}
 
 /** Lists the causes of all problems that the actor may see, the worst first. It also answers while nodes are down. */
 export async function listCauses(
@@ -39,6 +48,7 @@ export async function listCauses(
     sorter.add(record, parts.get(record.id) ?? []);
     if (index % examinedAtOnce === examinedAtOnce - 1) await nextTurn();
   }
+  await sorter.addSuspects();
   return { ...selectCauses(sorter.list, query), sampled: sorter.sampled, missingPartitions: survey.missing.size };
 }
 
@@ -82,6 +92,7 @@ class ProblemSorter {
   readonly #actor: Actor;
   readonly #cluster: ClusterView;
   readonly #nodeCauses: readonly NodeCause[];
+  readonly #suspects: Suspect[] = [];
 
   constructor(survey: LeaderSurvey, actor: Actor, cluster: ClusterView) {
     const { directory } = survey;
@@ -101,7 +112,27 @@ class ProblemSorter {
     const all = reasonsOf(survey, this.#actor, record, groupView(ports, record, parts), parts);
     // The other findings would rest on incomplete counts.
     const reasons = all.filter(({ cause }) => (isLeaderless ? cause === 'no_leader' : cause !== 'keeping_up'));
-    const byError = !isLeaderless && this.#addErrors(record, parts, reasons);
+    const isFailing = reasons.some(({ cause }) => cause === 'failing');
+    const isSuspect = !isLeaderless && !isFailing && parts.some(({ retrying }) => retrying);
+    if (isSuspect && mayCompare(survey.directory.catalog, this.#actor, record)) {
+      const tries = parts.flatMap(({ symptoms }) => symptoms?.tries ?? []);
+      this.#suspects.push({ record, parts, reasons, failedPerSecond: tries.reduce((sum, one) => sum + one.failed, 0) });
+    } else this.#addReasons(record, isLeaderless ? [] : parts, reasons);
+  }
+
+  /** Adds the groups that `add` has put aside. Those with the most failures are first searched for a sick worker. */
+  async addSuspects(): Promise<void> {
+    const suspects = this.#suspects.sort((a, b) => b.failedPerSecond - a.failedPerSecond);
+    const searched = suspects.slice(0, limits.suspectsSearched);
+    const found = await Promise.all(searched.map(({ record }) => explainFailures(this.#survey, record, [])));
+    for (const [index, { record, parts, reasons }] of suspects.entries()) {
+      this.#addReasons(record, parts, [...(found[index] ?? []), ...reasons]);
+      if (index % examinedAtOnce === examinedAtOnce - 1) await nextTurn();
+    }
+  }
+
+  #addReasons(record: GroupRecord, parts: readonly GroupPart[], reasons: readonly Reason[]): void {
+    const byError = this.#addErrors(record, parts, reasons);
     for (const reason of reasons) {
       const isOfErrors = reason.cause === 'failing' || reason.cause === 'dead_letters';
       if (!byError || !isOfErrors) this.#addReason(record, reason);

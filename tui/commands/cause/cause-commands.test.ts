@@ -103,6 +103,23 @@ test('a few retries in a working queue are no cause, and pausing their cause spa
     );
   }));
 
+test('a few retries are a cause if they all come from one worker among many', () =>
+  withBroker(async (run, client) => {
+    await client.queues.create({ name: 'busy' });
+    const queue = client.queue('busy');
+    await queue.send(Array.from({ length: 181 }, () => ({ payload: 1 })));
+    for (let n = 0; n < 180; n++) {
+      const [message] = await queue.receiveBatch({ consumer: `web-${n % 20}`, max: 1 });
+      await (n % 20 === 0 ? message!.nack({ error: 'EROFS', delayMs: hour }) : message!.ack());
+    }
+    await queue.receiveBatch({ consumer: 'web-0' });
+    assert.equal(
+      (await client.queues.why('busy')).map(({ cause }) => cause),
+      ['keeping_up'],
+    );
+    assert.match((await run('why --table')).out, /^EROFS: 1 queue, 9 messages/);
+  }));
+
 test('more errors than a partition reads are sampled, and the totals say so', () =>
   withBroker(async (run, client) => {
     await client.queues.create({ name: 'mail' });

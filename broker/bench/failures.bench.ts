@@ -2,6 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { limits } from '../../proto/limits.ts';
 import { type BenchBroker, startBroker } from './bench-broker.ts';
 import { createQueues } from './create-queues.ts';
+import { readThreadTimes, sumTimes } from './measure.ts';
 import type { Answer, Finding, Question, Scale } from './question.ts';
 
 interface Workload {
@@ -37,18 +38,23 @@ async function measure(scale: Scale, workload: Workload) {
   await failPayments(node, 'payments', workload);
   await pause(2_000 * scale.seconds); // The node is still busy with checkpoints.
   const times: number[] = [];
+  const cpuTimes: number[] = [];
+  const cpuMs = () => sumTimes(readThreadTimes([node.processes[0]!.pid])) / 1_000;
   const remarks = new Set<string>();
   await node.processes[0]!.ask('timeTurns');
   for (let round = 0; round < scale.peerRounds; round++) {
+    const cpuBefore = cpuMs();
     const since = performance.now();
     const reasons = await node.client.queues.why('payments', { compare: true });
     times.push(performance.now() - since);
+    cpuTimes.push(cpuMs() - cpuBefore);
     const cause = reasons.flatMap(({ causes = [] }) => causes)[0]!;
     remarks.add(`${cause.sentence} ${cause.shared[0]?.sentence ?? cause.note}`);
   }
   const longestTurn = Number(await node.processes[0]!.ask('longestTurn'));
   const findings: Finding[] = [
     { what: `${what}: slowest call`, value: Math.max(...times), unit: 'ms', atMost: 1_000 },
+    { what: `${what}: most CPU time of the node for a call`, value: Math.max(...cpuTimes), unit: 'ms' },
     { what: `${what}: longest turn`, value: longestTurn, unit: 'ms', atMost: 50 },
   ];
   return { findings, remarks: [...remarks], durability: node.durability };

@@ -85,6 +85,15 @@ export class ExceptionSet extends PackedRows<Columns> {
     return { offset: offset[row]!, attempts: attempts[row]!, size: size[row]!, at: at[row]! };
   }
 
+  /** The message with the latest entry `at`. The set must not be empty. */
+  newest(): Exception {
+    const at = this.columns[3];
+    const end = this.head + this.count;
+    let newest = end - 1;
+    for (let row = this.head; row < end; row++) if (at[row]! > at[newest]!) newest = row;
+    return this.at(newest - this.head);
+  }
+
   offsetAt(index: number): number {
     assert(index >= 0 && index < this.count, `no element ${index} of ${this.count}`);
     return this.columns[0][this.head + index]!;

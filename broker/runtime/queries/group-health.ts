@@ -23,8 +23,7 @@ export async function loadLastDead(source: QuerySource, groups: Iterable<Deliver
     const died = source.leader?.activity.meters.get(group.id)?.died ?? 0;
     const known = lastDeadCache.get(group);
     if (known?.count === count && known.died === died) continue;
-    let newest = group.dead.at(count - 1);
-    for (let i = 0; i < count; i++) if (group.dead.at(i).at > newest.at) newest = group.dead.at(i);
+    const newest = group.dead.newest();
     wanted.set(newest.at, { group, offset: newest.offset, count, died });
   }
   for await (const { offset: at, entry } of readEntries(source, wanted.keys())) {

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { sqsGivenBack } from '../../../proto/sqs-workers.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../../runtime/test/with-runtime.ts';
@@ -197,6 +198,15 @@ test('a sick worker is a cause even if the others have finished its messages', (
     assert.equal(await rig.router.queues.consumers(ann, 'q'), []);
     const [{ name = '', failures = 0, hasLeft = false } = {}] = await rig.router.queues.workers(ann, 'q');
     assert.equal([name, failures, hasLeft], ['web-3:7', 19, true]);
+  }));
+
+test('an SQS worker that gives a first attempt back may be stopping, so that is no failure', () =>
+  withRuntime(async (rig) => {
+    const { send, work } = tools(rig);
+    await rig.router.createQueue(ann, 'q', { maxAttempts: 3 });
+    await send(1);
+    await work(() => sqsGivenBack, 0);
+    assert.is((await rig.router.queues.workers(ann, 'q'))[0]!.failures, 2);
   }));
 
 test('only readers learn values, errors, processes and their counts', () =>

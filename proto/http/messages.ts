@@ -325,6 +325,9 @@ export const MessageStatus = component('MessageStatus', {
   uuid: optionalString({
     description: 'Unlike `id`, it never repeats after a restore or in another broker. Absent below feature level 6',
   }),
+  dedupId: optionalString({
+    description: 'Only in a queue with `dedupUntil: end`. Empty if the message has none. Absent before release 0.4.0',
+  }),
   groups: Type.Array(
     exact({
       kind: oneOf(['queue', 'subscription']),

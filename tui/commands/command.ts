@@ -80,7 +80,7 @@ export interface Command<A extends ArgumentSet, O extends OptionSet, Row> {
   /**
    * Returns the command's confirmation prompt. The terminal UI always shows it, a shell only on `context.confirm()`.
    */
-  question?(invocation: Invocation<A, O>): string | undefined | Promise<string>;
+  question?(invocation: Invocation<A, O>): string | undefined | Promise<string | undefined>;
   /** Fetches the current values of the settings that the command changes, to prefill its form in the terminal UI. */
   current?(args: ArgumentsOf<A>, context: CommandContext): Promise<TypedValues>;
   /** Sums up the command's results in one line for the terminal UI. Default: the text of its only result. */

@@ -49,15 +49,15 @@ test('a payload goes to a file, the pager, a command and the editor, and each ti
       await terminal.press('Escape');
       await waitUntil('the command has ended', () => !processIsAlive(Number(pid)));
       await terminal.type('E');
-      await terminal.until(/Edit and resend/);
+      await terminal.until(/Edit and replace/);
       await terminal.press('C-o');
       await terminal.until(/● live[\s\S]*"city": ?"Lima"/);
       await terminal.press('Enter');
-      await terminal.until(/✔ Sent/);
+      await terminal.until(/✔ Resent/);
       const received = await chasqui.queue('orders').receiveBatch({ max: 2, waitMs: 5_000 });
       assert.equal(
         received.map((message) => message.json()),
-        [{ city: 'Cusco' }, { city: 'Lima' }],
+        [{ city: 'Lima' }],
       );
       for (const message of received) await message.ack();
       await terminal.press('C-c');

@@ -239,6 +239,7 @@ export function messageStatusJson(status: MessageStatus, asText?: AsText): Buffe
     events: group.events?.map(withInstants),
   }));
   const out = new JsonChunks([status]);
-  writeMessage(out, status, asText, `${optionalFields({ uuid: status.uuid })},"groups":${JSON.stringify(groups)}`);
+  const ids = optionalFields({ uuid: status.uuid, dedupId: status.dedupId });
+  writeMessage(out, status, asText, `${ids},"groups":${JSON.stringify(groups)}`);
   return out.join();
 }

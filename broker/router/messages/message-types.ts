@@ -157,5 +157,7 @@ export interface BrowsedMessage extends StoredMessage, DeliveryProgress, KeyOrde
 export interface MessageStatus extends StoredMessage {
   /** The message's own UUID, if it has a mark. */
   readonly uuid?: string | undefined;
+  /** The dedup id in a queue of unique jobs. Empty if the message has none. */
+  readonly dedupId?: string;
   readonly groups: readonly StatusInGroup[];
 }

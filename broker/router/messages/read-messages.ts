@@ -290,5 +290,7 @@ export async function messageStatus(
       : { ...group, progress: undefined };
   };
   const shown = groups.filter(isSeen).map(withRights);
-  return { ...storedMessage(port.partition, offset, entry), ...(mark && { uuid }), groups: shown };
+  const isUnique = directory.catalog.queueById(stream ?? 0)?.options.dedupUntil === 'end';
+  const unique = isUnique && { dedupId: entry.message!.dedupId ?? '' };
+  return { ...storedMessage(port.partition, offset, entry), ...(mark && { uuid }), ...unique, groups: shown };
 }

@@ -55,6 +55,10 @@ const placed = places.flatMap(([noun, view, row, keys]) =>
 export const isCommandName = (name: string): boolean =>
   Object.hasOwn(verbs, name) || placed.some((each) => each.name === name);
 
+/** Whether typed text is the start of a command, or of one of its words. */
+export const isPartOfCommand = (typed: string): boolean =>
+  [...Object.keys(verbs), ...placed.map(({ name }) => name)].some((name) => ` ${name}`.includes(` ${typed}`));
+
 /** An action for each verb that needs a view. It opens the view and names the key. The open view's come first. */
 export function placeActions(screen: Screen, here: readonly Action[]): Action[] {
   const isOpen = ({ view }: { view: string }) => Number(view === screen.view?.name);

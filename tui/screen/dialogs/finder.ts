@@ -164,7 +164,7 @@ export function openPalette(screen: Screen, here: () => readonly Action[]): void
   });
   openFinder(screen, {
     title: 'Go to',
-    hint: 'a command, option, queue, topic or subscription',
+    hint: 'a command, option, queue, topic, subscription or device',
     columns: [
       { title: '', cut: 'middle', minWidth: 24, text: ({ name }) => name, token: dimIfRefused },
       keysColumn,

@@ -7,7 +7,7 @@ import { clickable, span } from '../terminal/line.ts';
 import { causeOf, type GroupName, groupClient, type Message } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 import { loadedMax, MessageLoader } from './message-loader.ts';
-import { idsOf, redriveMany, repairActions, selectionOf } from './repair-actions.ts';
+import { deleteMatchesAction, idsOf, redriveMany, repairActions, selectionOf } from './repair-actions.ts';
 
 export function openDeadLetters(screen: Screen, noun: GroupName['noun'], name: string): void {
   screen.open(new DeadLetters(screen, { noun, name }));
@@ -60,7 +60,14 @@ class DeadLetters implements Page {
     return [
       { key: 'right', label: 'next cause', inFooter: true, refusal, run: go(1) },
       { key: 'left', label: 'previous cause', refusal, run: go(-1) },
+      deleteMatchesAction(this.#screen, this.#group, this.#list, (signal) => this.#matches(signal)),
     ];
+  }
+
+  async *#matches(signal: AbortSignal): AsyncGenerator<Message> {
+    const cause = this.#cause;
+    for await (const letter of this.#loader.allMatches(signal))
+      if (cause === undefined || causeOf(letter) === cause) yield letter;
   }
 
   #read(search: string) {

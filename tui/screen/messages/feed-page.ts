@@ -9,7 +9,7 @@ import { type Line, span, spread } from '../terminal/line.ts';
 import { type Message, messageMatcher, toMessage } from './message.ts';
 import { preciseTime } from './message-history.ts';
 import { MessageList, messageColumns, skippedText } from './message-list.ts';
-import { sendCopyAction } from './repair-actions.ts';
+import { editAction } from './repair-actions.ts';
 
 type FeedSource = { readonly queue: string } | { readonly filter: string };
 
@@ -69,7 +69,7 @@ class Feed implements Page {
       onMove: (by) => this.#pause(by !== Infinity),
       columns: () => [timeColumn, ...address],
       empty: () => ['New messages appear here as they arrive. Watching does not consume them.'],
-      actions: (messages) => [sendCopyAction(screen, messages, name)],
+      actions: (messages) => [editAction(screen, messages, { noun: 'queue', name })],
     });
     this.#follow(source).catch((error: unknown) => {
       this.#error = error;

@@ -90,7 +90,7 @@ test('the preview follows the cursor, and long numbers stay exact when shown, co
     assert.match(await ui.press('<tab>jy'), /"id": 12345678901234567890,.*✔ Copied \d+-\d+\./s);
     assert.equal(ui.copied, [json]);
     await ui.press('E<enter>');
-    const copy = (await client.queue('orders').receiveBatch({ max: 3 }))[2]!;
+    const copy = (await client.queue('orders').receiveBatch({ max: 3 }))[1]!;
     assert.equal([copy.text(), copy.headers], [json, { note: 'a\nb' }]);
   });
 });
@@ -182,7 +182,7 @@ test('a queue without a leader shows no count', () =>
     const page = await client.queues.list();
     const why = [{ cause: 'no_leader', since: null, facts: {}, sentence: 'No leader.' }];
     client.queues.list = async () => ({ ...page, queues: page.queues.map((queue) => ({ ...queue, why })) });
-    assert.match(await ui.press('<ctrl-r>'), /orders( +\?){8}.*\[ready\] leased +scheduled +dead /s);
+    assert.match(await ui.press('<ctrl-r>'), /orders( +\?){8}.*\[ready\] leased +scheduled +finished +dead /s);
   }));
 
 test.run();

@@ -12,10 +12,10 @@ import { delayedIn, type GroupName, groupClient, isLeaderless, type Message } fr
 import { preciseTime } from './message-history.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { MessageLoader } from './message-loader.ts';
-import { idsOf, redriveMany, repairActions, sendCopyAction } from './repair-actions.ts';
+import { deleteMatchesAction, editAction, idsOf, redriveMany, repairActions } from './repair-actions.ts';
 
 /** A state of messages, or `live` for the messages that pass through. */
-type GroupTab = BrowseState | 'retrying' | 'live';
+type GroupTab = BrowseState | 'retrying' | 'live' | 'finished';
 type Counts = Partial<Record<GroupTab, number | undefined>>;
 
 const noMessages = { value: [] };
@@ -43,19 +43,20 @@ export class GroupBrowser {
     this.#leases = screen.keep(leasesOf);
     this.#loader = new MessageLoader(screen);
     this.#passing = new FlowingMessages(screen);
-    const { age, left, consumer, due, cause, error, attempts, address } = messageColumns(screen);
+    const { age, left, consumer, due, cause, error, attempts, address, end } = messageColumns(screen);
     const columns = {
       live: [{ title: `time${zoneSuffix()}`, text: ({ publishedAt }: Message) => preciseTime(publishedAt) }],
       ready: [age, attempts],
       leased: [left, consumer, attempts],
       retrying: [{ ...due, title: 'next in' }, { ...attempts, drop: undefined }, error],
       scheduled: [due, attempts],
+      finished: [age, end],
       dead: [age, cause, attempts],
     };
     this.pane = new MessageList(screen, {
       title: (width) => this.#tabs().title(width),
       noun: 'message',
-      canMark: () => this.#tab !== 'live',
+      canMark: () => this.#isRepairable,
       loader: this.#loader,
       parent,
       scope: () => `${this.#group.name} ${this.#tab}`,
@@ -83,6 +84,7 @@ export class GroupBrowser {
       ...(this.pane.hasFocus ? [] : this.#leases.actions(group, this.#leases.of(group).slice(0, 1))),
       sendAction(screen, group),
       { ...receiveAction(screen, group, selected, (id) => this.#showReceived(id)), inFooter: true },
+      ...this.#matchActions(),
       ...watchActions(screen, noun, selected),
       ...this.#tabs().actions.map((action) => ({ ...action, inFooter: action.inFooter && this.pane.hasFocus })),
     ];
@@ -94,11 +96,34 @@ export class GroupBrowser {
     return { noun: this.#noun, name: this.#parent.selected?.name ?? '' };
   }
 
+  /** Whether the tab's messages are known to be in the queue or subscription still. */
+  get #isRepairable(): boolean {
+    return this.#tab !== 'live' && this.#tab !== 'finished';
+  }
+
+  /** The actions on all messages that match the tab's search, loaded or not. */
+  #matchActions(): Action[] {
+    const { search, hasFocus } = this.pane;
+    if (!this.#isRepairable) return [];
+    const redrive = {
+      ...redriveMany(this.#group, `the dead letters with ${search}`, { search }),
+      label: 'redrive matches',
+    };
+    return [
+      ...(this.#tab === 'dead' && search
+        ? [verbAction(this.#screen, { ...redrive, key: 'redriveAll', inFooter: true })]
+        : []),
+      ...(hasFocus
+        ? [deleteMatchesAction(this.#screen, this.#group, this.pane, (signal) => this.#loader.allMatches(signal))]
+        : []),
+    ];
+  }
+
   /** The actions of the list and of the inspector. Only the inspector passes `onDone`. */
   #actionsOn(messages: readonly Message[], onDone?: () => void): Action[] {
     const screen = this.#screen;
     const group = this.#group;
-    if (this.#tab === 'live') return [sendCopyAction(screen, messages, group.name)];
+    if (!this.#isRepairable) return [editAction(screen, messages, group)];
     return [
       this.#retry(onDone ? messages : this.pane.marked, onDone),
       ...this.#leases.actions(group, messages, onDone),
@@ -121,7 +146,9 @@ export class GroupBrowser {
     const known = selected && !isLeaderless(selected) ? selected : undefined;
     const { ready, leased, dead } = known?.counts ?? {};
     const scheduled = known && delayedIn(known);
-    return { ready, leased, ...(known?.retrying !== undefined && { retrying: known.retrying }), scheduled, dead };
+    const retrying = known?.retrying !== undefined && { retrying: known.retrying };
+    // The history decides how many finished messages are left, so they have no count.
+    return { ready, leased, ...retrying, scheduled, finished: undefined, dead };
   }
 
   get #liveNote(): string | undefined {
@@ -168,6 +195,7 @@ export class GroupBrowser {
     const state = this.#tab;
     this.#hasMoved &&= state === 'live' && this.pane.hasFocus;
     if (state === 'live') return this.#passing.read(group, rates.inPerSecond, search, this.#hasMoved);
+    if (state === 'finished') return this.#readFinished(counts, { search, wanted });
     // The node lists retrying messages as scheduled, too. They have had an attempt.
     const hidesRetrying = state === 'scheduled' && Boolean(this.#counts.retrying);
     if (hidesRetrying && this.#counts.scheduled === 0) return noMessages;
@@ -183,6 +211,19 @@ export class GroupBrowser {
       // Extending a lease, or an attempt that fails again, changes no count. So these tabs have no version.
       ...(state === 'leased' && { arrange }),
       ...(state !== 'leased' && state !== 'retrying' && { version: Object.values(counts).join() }),
+    });
+  }
+
+  #readFinished({ acked, expired, dropped }: Queue['counts'], query: { search: string; wanted: number }) {
+    const group = this.#group;
+    const total = acked + expired + dropped;
+    if (total === 0) return noMessages;
+    return this.#loader.read({
+      ...query,
+      key: `${group.noun} ${group.name} finished`,
+      total,
+      version: String(total),
+      page: (paging, call) => groupClient(this.#screen, group).finished(paging, call),
     });
   }
 
@@ -296,6 +337,7 @@ function emptyTexts(group: Queue | Subscription | undefined, tab: GroupTab, coun
     scheduled: counts.scheduled
       ? ['Too many retrying messages come first.', '/  search for a scheduled one']
       : ['No message is scheduled.', 'A message with a delay waits here until it is due.'],
+    finished: ['No finished message is in the history.', 'Acked, expired and dropped messages appear here.'],
     dead: [
       'No dead letters.',
       `A message becomes a dead letter if it is rejected or fails ${counted(options.maxAttempts, 'time')}.`,

@@ -1,4 +1,5 @@
 import { jobNameOf } from '../../../proto/job-name.ts';
+import { searchTerm } from '../../../proto/search-term.ts';
 import { reasonText } from '../../text/event-text.ts';
 import {
   bytesText,
@@ -16,12 +17,14 @@ import type { Screen } from '../screen.ts';
 import { type Area, type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { clickable, type Line, lineText, lineWidth, span } from '../terminal/line.ts';
 import type { Token } from '../terminal/theme.ts';
+import { ColumnChoice } from './column-choice.ts';
 import { headLines, type MessageActions, openInspector, payloadActions } from './inspector.ts';
 import { attemptsOf, errorOf, keyOrderText, type Message } from './message.ts';
 import { historyLines } from './message-history.ts';
 import type { MessageLoader } from './message-loader.ts';
 import { previewLines } from './payload.ts';
-import { PayloadColumns } from './payload-columns.ts';
+import { type MessageColumn, PayloadColumns } from './payload-columns.ts';
+import { ShownFields } from './typed-search.ts';
 
 /** The list of queues, subscriptions or topics whose selected row has the messages. */
 export type ParentList<Row> = Pick<List<Row>, 'selected' | 'isLoading'>;
@@ -30,7 +33,7 @@ interface MessageListSpec extends Omit<Extract<ListSpec<Message>, { rows: unknow
   readonly loader?: MessageLoader;
   readonly parent?: ParentList<unknown>;
   /** The columns between the id and the key. */
-  columns(): readonly Column<Message>[];
+  columns(): readonly MessageColumn[];
   readonly actions: MessageActions;
   /** Whether the list is one pane of many. It then has no id, key or size, and a preview only if it is tall. */
   readonly isCompact?: boolean;
@@ -45,20 +48,28 @@ export class MessageList extends List<Message> {
   /** The number of rows when the user asked for the last one, until the rest has arrived. */
   #rowsBeforeJump: number | undefined;
   readonly #sidePane: Pane = { draw: (size) => this.#drawSide(size) };
+  /** The chosen column and the known fields. They belong to one scope of the list. */
+  #table:
+    | { readonly scope: string | undefined; readonly choice: ColumnChoice; readonly fields: ShownFields }
+    | undefined;
 
   constructor(screen: Screen, spec: MessageListSpec) {
     const payloads = new PayloadColumns();
     super(screen, {
-      searchHint: 'words  !word  key:order-*  header.NAME:value  after:2h',
+      searchHint: 'words  !word  COLUMN:value  COLUMN>9  key:order-*  after:2h',
       ...spec,
       id: ({ id }) => id,
       gapAbove: ({ skipped = 0 }) => (skipped === 0 ? undefined : skippedText(skipped)),
-      rows: (query) => spec.rows(this.#rowsBeforeJump === undefined ? query : { ...query, wanted: Infinity }),
-      columns: (visible) => [
-        ...(spec.isCompact ? spec.columns() : [idColumn, ...spec.columns(), ...optionalColumns, sizeColumn]),
-        // In a narrow list, the payload gives way to the last error.
-        ...payloads.of(visible, `${spec.scope?.()} ${this.search}`, spec.columns().some(isError) ? 3 : undefined),
-      ],
+      rows: (query) => {
+        const wantsAll = this.#rowsBeforeJump !== undefined || this.#current.choice.chosen !== undefined;
+        return spec.rows(wantsAll ? { ...query, wanted: Infinity } : query);
+      },
+      columns: (visible) =>
+        this.#current.choice.highlight([
+          ...(spec.isCompact ? spec.columns() : [idColumn, ...spec.columns(), ...optionalColumns, sizeColumn]),
+          // In a narrow list, the payload gives way to the last error.
+          ...payloads.of(visible, `${spec.scope?.()} ${this.search}`, spec.columns().some(isError) ? 3 : undefined),
+        ]),
       actions: (message) => this.#actionsOn(message),
     });
     this.#screen = screen;
@@ -70,13 +81,47 @@ export class MessageList extends List<Message> {
     return this.#screen.focused(this.#screen.pages[0]) === this;
   }
 
+  get #current() {
+    const scope = this.#spec.scope?.();
+    if (this.#table === undefined || this.#table.scope !== scope)
+      this.#table = { scope, choice: new ColumnChoice(this), fields: new ShownFields() };
+    return this.#table;
+  }
+
+  /** Whether the list takes the node's search terms. Otherwise it only finds words. */
+  get #hasTerms(): boolean {
+    return this.#spec.searchText === undefined;
+  }
+
+  override get search(): string {
+    return super.search;
+  }
+
+  override set search(typed: string) {
+    super.search = this.#hasTerms ? this.#current.fields.searchOf(typed) : typed;
+  }
+
   /** While the parent list loads, these may still be the messages of its previous row. */
   override isLoading(): boolean {
     return super.isLoading() || this.#spec.parent?.isLoading() === true;
   }
 
   override actions(): Action[] {
-    const actions = super.actions();
+    const { isCompact, columns } = this.#spec;
+    const { choice, fields } = this.#current;
+    // A search waits for the first rows, because it may name their columns.
+    const withFields = (action: Action): Action => ({
+      ...action,
+      isInstant: this.search !== '',
+      run: (signal) => {
+        fields.add(this.rows);
+        return action.run(signal);
+      },
+    });
+    const actions = [
+      ...super.actions().map((action) => (action.key === 'search' ? withFields(action) : action)),
+      ...(this.#hasTerms && !isCompact ? choice.actions([...columns(), ...optionalColumns]) : []),
+    ];
     return this.#spec.parent?.isLoading() ? actions.map((action) => ({ ...action, isInstant: false })) : actions;
   }
 
@@ -100,8 +145,10 @@ export class MessageList extends List<Message> {
     const hasSide = screen.pages.some((page) => screen.layout(page).some(([pane]) => pane === this.#sidePane));
     const message = hasSide || height < (this.#spec.isCompact ? 20 : 4) ? undefined : this.selected;
     const rowsMax = Math.min(height - 2, Math.ceil(0.68 * height), Math.max(13, height - 11));
-    const listHeight = message ? Math.min(Math.max(this.rows.length + 1, 6), rowsMax) : height;
-    const box = super.draw({ width, height: listHeight }, isFocused);
+    const listHeight = message
+      ? Math.min(Math.max(this.rows.length + (this.#current.choice.chosen ? 2 : 1), 6), rowsMax)
+      : height;
+    const box = this.#drawTable({ width, height: listHeight }, isFocused);
     const foot = this.#foot(box.foot ?? []);
     if (message === undefined) return { ...box, foot };
     const lines = [
@@ -110,6 +157,16 @@ export class MessageList extends List<Message> {
       ...this.#details(message, { width, height: height - listHeight - 1 }, historyLines),
     ];
     return { ...box, foot, lines };
+  }
+
+  /** Draws the rows, and above them the counts of the chosen column. */
+  #drawTable({ width, height }: Size, isFocused: boolean): Box {
+    const { choice } = this.#current;
+    if (choice.chosen === undefined || this.rows.length === 0 || height < 3)
+      return super.draw({ width, height }, isFocused);
+    const box = super.draw({ width, height: height - 1 }, isFocused);
+    const isSample = this.#spec.streamNote?.() !== undefined || (this.#spec.loader?.hasMore ?? true);
+    return { ...box, lines: [choice.barLine(width, isSample), ...box.lines] };
   }
 
   #drawSide(size: Size): Box {
@@ -142,7 +199,8 @@ export class MessageList extends List<Message> {
     const age =
       frozenAt === undefined ? [] : [span(`as of ${timeOfDayText(frozenAt)}, Ctrl-R searches again `, 'warn')];
     if (selected === undefined) return age;
-    if (search !== '') return [...age, ...position, span(hasMore ? '+' : '', 'muted')];
+    if (search !== '' || (hasMore && this.#spec.total?.() === undefined))
+      return [...age, ...position, span(hasMore ? '+' : '', 'muted')];
     const isAtLimit = selected === rows.at(-1) && rows.length >= 100 && rows.length < (this.#spec.total?.() ?? 0);
     return isAtLimit ? [span('/ searches the rest · ', 'muted'), ...position] : position;
   }
@@ -186,6 +244,8 @@ export const skippedText = (count: number): string => `${Number.isNaN(count) ? '
 
 const isError = ({ text }: Column<Message>): boolean => text === errorOf;
 
+const errorTerm = (message: Message) => searchTerm('error', errorOf(message) || message.reason);
+
 const idColumn: Column<Message> = { title: 'id', text: ({ id }) => id };
 const sizeColumn: Column<Message> = {
   title: 'size',
@@ -196,10 +256,22 @@ const sizeColumn: Column<Message> = {
 };
 
 /** The columns that appear only if a listed message has a value for them. */
-const optionalColumns: readonly Column<Message>[] = [
-  { title: 'name', cut: 'end', drop: 1, text: (message) => jobNameOf(message) ?? '' },
-  { title: 'priority', align: 'right', drop: 2, text: ({ priority }) => String(priority ?? '') },
-  { title: 'key', cut: 'end', drop: 2, text: ({ key = '' }) => key },
+const optionalColumns: readonly MessageColumn[] = [
+  {
+    title: 'name',
+    cut: 'end',
+    drop: 1,
+    text: (message) => jobNameOf(message) ?? '',
+    term: (message) => searchTerm('name', jobNameOf(message)),
+  },
+  {
+    title: 'priority',
+    align: 'right',
+    drop: 2,
+    text: ({ priority }) => String(priority ?? ''),
+    term: ({ priority }) => `priority:${priority}`,
+  },
+  { title: 'key', cut: 'end', drop: 2, text: ({ key = '' }) => key, term: ({ key }) => searchTerm('key', key) },
   { title: 'order', drop: 1, text: keyOrderText },
 ];
 
@@ -216,14 +288,26 @@ export function messageColumns({ connection }: Screen) {
       text: ({ leaseUntil }) => timeLeftText(until(leaseUntil) || 0),
       token: ({ lease, leaseUntil }) => (lease && until(leaseUntil) < 10_000 ? 'danger' : undefined),
     },
-    consumer: { title: 'consumer', cut: 'end', text: ({ consumer = '', lease }) => (lease ? 'you' : consumer) },
-    attempts: { title: 'attempts', align: 'right', drop: 3, text: (message) => countText(attemptsOf(message)) },
-    error: { title: 'last error', cut: 'end', minWidth: 18, text: errorOf, token: () => 'warn' },
+    consumer: {
+      title: 'consumer',
+      cut: 'end',
+      text: ({ consumer = '', lease }) => (lease ? 'you' : consumer),
+      term: ({ consumer }) => consumer && searchTerm('consumer', consumer),
+    },
+    attempts: {
+      title: 'attempts',
+      align: 'right',
+      drop: 3,
+      text: (message) => countText(attemptsOf(message)),
+      term: (message) => `attempts:${attemptsOf(message)}`,
+    },
+    error: { title: 'last error', cut: 'end', minWidth: 18, text: errorOf, token: () => 'warn', term: errorTerm },
     cause: {
       title: 'cause',
       cut: 'end',
       text: (message) => errorOf(message) || reasonText(message.reason),
       token: () => 'warn',
+      term: errorTerm,
     },
     address: {
       title: 'address',
@@ -231,8 +315,14 @@ export function messageColumns({ connection }: Screen) {
       minWidth: 14,
       text: ({ address = '' }) => address,
       token: () => 'accent',
+      term: ({ address }) => searchTerm('address', address),
     },
-  } satisfies Record<string, Column<Message>>;
+    end: {
+      title: 'end',
+      cut: 'end',
+      text: ({ state = '', reason }) => (reason ? `${state}: ${reasonText(reason)}` : state),
+    },
+  } satisfies Record<string, MessageColumn>;
 }
 
 const alarms: Readonly<Record<string, Token>> = { retrying: 'warn', dead: 'danger' };

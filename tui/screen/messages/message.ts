@@ -1,10 +1,11 @@
 import { parseSearch } from '../../../broker/core/search/parse-search.ts';
-import type { BrowsedMessage, MessageStatus, Queue, Subscription } from '../../client/client.ts';
+import type { BrowsedMessage, FinishedMessage, MessageStatus, Queue, Subscription } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
 import { reasonText } from '../../text/event-text.ts';
 import type { Screen } from '../screen.ts';
 
-type MessageJson = Omit<MessageStatus, 'groups'> & Partial<BrowsedMessage>;
+type MessageJson = Omit<MessageStatus, 'groups'> &
+  Partial<Omit<BrowsedMessage, 'state'>> & { readonly state?: (BrowsedMessage | FinishedMessage)['state'] };
 
 /** A message of a queue, subscription, topic or feed. Its payload is kept as bytes, so long numbers stay exact. */
 export interface Message extends Omit<MessageJson, 'payload' | 'payloadBase64'> {

@@ -1,7 +1,30 @@
+import { searchTerm } from '../../../proto/search-term.ts';
 import type { Column } from '../lists/columns.ts';
 import { textWidth } from '../terminal/text-width.ts';
 import type { Message } from './message.ts';
-import { fieldsOf, labelsOf, summaryLine, summaryOf } from './payload.ts';
+import { fieldsOf, jsonFields, labelsOf, summaryLine, summaryOf } from './payload.ts';
+
+/** A column of messages. One with a `term` can be counted and filtered. */
+export interface MessageColumn extends Column<Message> {
+  /** The whole path of a payload's field. The title may be shorter. */
+  readonly field?: string;
+  /** Writes the search term for a message's cell. Undefined if no term can say it. */
+  term?(message: Message): string | undefined;
+}
+
+/** The column of a field of JSON payloads. */
+export const fieldColumn = (field: string, title = field || 'payload'): MessageColumn => ({
+  title,
+  field,
+  titleToken: 'json-name',
+  cut: 'end',
+  minWidth: Math.min(20, textWidth(title)),
+  text: (message) => fieldsOf(message).get(field) ?? '',
+  term: ({ bytes }) => {
+    const found = jsonFields(bytes).findLast(({ name }) => name === field);
+    return found && searchTerm({ json: found.path }, found.json);
+  },
+});
 
 /** Chooses the columns for the payloads of one list: one for each field, until a row of another shape is shown. */
 export class PayloadColumns {
@@ -10,7 +33,7 @@ export class PayloadColumns {
   #paths: readonly string[] | undefined;
 
   /** `drop` lets a narrow list drop all of them. Otherwise the first field stays. */
-  of(visible: readonly Message[], scope: string, drop?: number): Column<Message>[] {
+  of(visible: readonly Message[], scope: string, drop?: number): MessageColumn[] {
     if (scope !== this.#scope) this.#paths = undefined;
     this.#scope = scope;
     for (const fields of visible.map(fieldsOf)) {
@@ -22,13 +45,9 @@ export class PayloadColumns {
     if (paths.length === 0)
       return [{ title: 'payload', cut: 'end', minWidth: 24, drop, text: summaryOf, line: summaryLine }];
     return labelsOf(paths).map((title, at) => ({
-      title,
-      titleToken: 'json-name',
-      cut: 'end',
-      minWidth: Math.min(20, textWidth(title)),
+      ...fieldColumn(paths[at]!, title),
       // The last fields go first. The first three outlast the key and the attempts.
       drop: at === 0 ? drop : (drop ?? (at < 3 ? 0 : 3)) + at / 100,
-      text: (message) => fieldsOf(message).get(paths[at]!) ?? '',
     }));
   }
 }

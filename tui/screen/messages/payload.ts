@@ -62,31 +62,42 @@ export function fieldsOf(message: Message): PayloadFields {
   if (knownFields.has(bytes)) return knownFields.get(bytes)!;
   const [format] = formatsOf(message);
   const plain = () => (format === 'text' ? bytes.toString('utf8', 0, valueLengthMax) : hex(bytes.subarray(0, 64)));
-  knownFields.set(bytes, new Map(format === 'JSON' ? jsonFields(bytes) : [['', plain()]]));
+  const fields = format === 'JSON' ? jsonFields(bytes) : [{ name: '', value: plain() }];
+  knownFields.set(bytes, new Map(fields.map(({ name, value }) => [name, value])));
   return knownFields.get(bytes)!;
 }
 
-const isTime = (value: string): boolean => /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(value);
+export const isTime = (value: string): boolean => /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(value);
 const unquoted = (token: string): string => (/^"../s.test(token) ? JSON.parse(token) : token);
 
+/** A field of a JSON payload. `name` and `value` are for people, and `path` and `json` for a search. */
+interface JsonField {
+  readonly name: string;
+  readonly value: string;
+  readonly path: readonly string[];
+  readonly json: string;
+}
+
 /** The first fields of JSON text. A list is one value. Times come last, because the row already has one. */
-function jsonFields(json: Buffer): [path: string, value: string][] {
+export function jsonFields(json: Buffer): JsonField[] {
   const tokens: string[] = [];
   for (const token of tokensOf(json)) if (tokens.push(cutToken(token, valueLengthMax)) === tokensMax) break;
-  const fields: [string, string][] = [];
+  const fields: JsonField[] = [];
   const path: string[] = [];
   for (let at = 0; at < tokens.length && fields.length < fieldsMax; at++) {
     const token = tokens[at]!;
     if (token === '{' && tokens[at + 1] !== '}') path.push('');
     else if (token === '}') path.pop();
-    else if (tokens[at + 1] === ':') path[path.length - 1] = truncateText(unquoted(token), 40);
+    else if (tokens[at + 1] === ':') path[path.length - 1] = unquoted(token);
     else if (token !== ',' && token !== ':') {
       const end = endOfValue(tokens, at);
-      fields.push([path.join('.'), unquoted(tokens.slice(at, end + 1).join(''))]);
+      const text = tokens.slice(at, end + 1).join('');
+      const name = path.map((step) => truncateText(step, 40)).join('.');
+      fields.push({ name, value: unquoted(text), path: [...path], json: text });
       at = end;
     }
   }
-  return fields.sort(([, a], [, b]) => Number(isTime(a)) - Number(isTime(b)));
+  return fields.sort((a, b) => Number(isTime(a.value)) - Number(isTime(b.value)));
 }
 
 /** The index of the last token of the value that begins at `start`. */

@@ -1,18 +1,23 @@
 // The actions that redrive, resend and delete messages.
 
 import type { Values } from '../../commands/verb.ts';
-import { messageValues, publishTimeName } from '../../commands/verbs.ts';
-import { counted } from '../../text/numbers.ts';
+import { messageValues, publishTimeName, verbs } from '../../commands/verbs.ts';
+import { counted, thousandsText } from '../../text/numbers.ts';
 import type { Action } from '../page.ts';
 import { runVerb, type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import type { GroupName, Message } from './message.ts';
 import { formatsOf } from './payload.ts';
 
-export const idsOf = (messages: readonly Message[]): string => messages.map(({ id }) => id).join('\n');
+/** The most messages that one search may delete. Each takes its own requests. */
+const deletedMax = 10_000;
+
+type NamedMessage = Pick<Message, 'id' | 'publishedAt'>;
+
+export const idsOf = (messages: readonly NamedMessage[]): string => messages.map(({ id }) => id).join('\n');
 
 /** The values that name messages to a verb that deletes them. The publish times tell them from later ones with their ids. */
-export const selectionOf = (messages: readonly Message[]): Values => ({
+export const selectionOf = (messages: readonly NamedMessage[]): Values => ({
   id: idsOf(messages),
   ...Object.fromEntries(messages.map(({ id, publishedAt }) => [publishTimeName(id), publishedAt])),
 });
@@ -44,20 +49,8 @@ export function repairActions(
     messages.length > 1
       ? redriveMany(group, counted(messages.length, 'marked dead letter'), common.values)
       : { verb: `${noun} redrive`, label: 'redrive', isConfirmed: true, onDone };
-  const resend = verbAction(screen, {
-    ...common,
-    verb: `${noun} resend`,
-    key: 'resend',
-    label: 'edit',
-    refusal: editRefusal(messages),
-    form: {
-      title: `Edit and resend ${messages[0]?.id}`,
-      text: `${noun === 'queue' ? `Sends a new message to ${name}` : 'Publishes it to all matching subscriptions'}, then deletes the dead letter.`,
-    },
-    onDone,
-  });
   return [
-    isDead ? resend : sendCopyAction(screen, messages, name),
+    { ...editAction(screen, messages, group, onDone), inFooter: true },
     verbAction(screen, {
       ...common,
       ...redrive,
@@ -76,20 +69,82 @@ export function repairActions(
   ];
 }
 
-/** The action that edits a message and sends it as a new one, to its topic address or else to `queue`. */
-export function sendCopyAction(screen: Screen, messages: readonly Message[], queue = ''): Action {
-  const run: Action['run'] = (signal) => {
-    const message = messages[0]!;
-    const { id, address, bytes } = message;
-    const form = {
-      title: `Edit and resend ${id}`,
-      text: `Sends a new message to ${address ?? queue}. The old one stays.`,
-      values: messageValues({ ...message, payloadText: bytes.toString() }),
-    };
-    const verb = address === undefined ? 'queue send' : 'topic publish';
-    return runVerb(screen, { verb, label: 'resend', form, values: address ? { address } : { queue } }, signal);
+/** The action that completes a search, asks with the exact count, and then deletes only the messages that it found. */
+export function deleteMatchesAction(
+  screen: Screen,
+  { noun, name }: GroupName,
+  { search, rows }: { readonly search: string; readonly rows: readonly Message[] },
+  matches: (signal: AbortSignal) => AsyncIterable<Message>,
+): Action {
+  const run: Action['run'] = async (signal) => {
+    const ifDead = rows[0]?.state === 'dead' ? 'yes' : 'no';
+    const found: NamedMessage[] = [];
+    for await (const { id, publishedAt } of matches(signal))
+      if (found.push({ id, publishedAt }) > deletedMax)
+        throw new Error(`Over ${thousandsText(deletedMax)} messages match. Narrow the search, or use :${noun} purge.`);
+    if (found.length === 0) throw new Error('No message matches any more.');
+    const values = { name, ...selectionOf(found), ifDead };
+    const label = `delete the ${thousandsText(found.length)} matching ${search}`;
+    return runVerb(screen, { verb: `${noun} delete`, label, values }, signal);
   };
-  return { key: 'resend', label: 'edit', name: 'edit and resend', changes: true, refusal: editRefusal(messages), run };
+  const refusal = (search === '' || rows.length === 0) && 'Find the messages first, with / or =.';
+  return { key: 'deleteMatches', label: 'delete matches', inFooter: true, changes: true, refusal, run };
+}
+
+/** The action that replaces a dead letter or a queue's waiting message, and sends a copy of any other message. */
+export function editAction(screen: Screen, messages: readonly Message[], group?: GroupName, onDone = () => {}): Action {
+  const run: Action['run'] = async (signal) => {
+    const message = messages[0]!;
+    const replacement = group && (await replacementOf(screen, group, message, signal));
+    const use = replacement ? { ...replacement, onDone } : await copyOf(screen, message, group?.name ?? '', signal);
+    return runVerb(screen, use, signal);
+  };
+  const name = group ? `${group.noun} resend` : 'edit and send a copy';
+  return { key: 'resend', label: 'edit', name, changes: true, refusal: editRefusal(messages), run };
+}
+
+/** The use of `resend` for a message. Undefined if its state, or the user's rights, allow only a copy. */
+async function replacementOf({ client }: Screen, group: GroupName, message: Message, signal: AbortSignal) {
+  const { noun, name } = group;
+  const { id, address } = message;
+  const verb = `${noun} resend` as const;
+  const use = {
+    verb,
+    key: 'resend',
+    label: 'replace',
+    values: { name, ...selectionOf([message]), waiting: 'no' },
+  } as const;
+  // A feed does not know the state of its messages.
+  const state = message.state ?? (await client.messages.status(id, { signal }).catch(() => {}))?.groups[0]?.state;
+  if (message.state === 'dead' || (state === 'dead' && address === undefined)) {
+    const sends =
+      address === undefined ? `Sends a new message to ${name}` : 'Publishes it to all matching subscriptions';
+    return { ...use, form: { title: `Edit and resend ${id}`, text: `${sends}, then deletes the dead letter.` } };
+  }
+  const isWaiting = address === undefined && (state === 'ready' || state === 'scheduled');
+  if (!isWaiting || (await verbs[verb].refusal(client, use.values)) !== undefined) return undefined;
+  const values = { ...use.values, waiting: 'yes' };
+  const overtaking = await verbs[verb].prepare(values).question(client);
+  const kept = message.attempts ? 'keeps the expiry, and is ready at once' : 'keeps the due time and the expiry';
+  const text = `Replaces it with a new message, which ${kept}.${overtaking ? `\n${overtaking}` : ''}`;
+  return { ...use, values, form: { title: `Edit and replace ${id}`, text } };
+}
+
+/** The use of the verb that sends a copy, to the message's topic address or else to `queue`. */
+async function copyOf({ client }: Screen, message: Message, queue: string, signal: AbortSignal): Promise<VerbUse> {
+  const { id, address, bytes } = message;
+  const route =
+    address === undefined ? undefined : await client.topics.explain({ address }, { signal }).catch(() => {});
+  const names = route?.receivers.filter(({ gets }) => gets).map(({ name }) => name) ?? [];
+  const such = names.length > 0 ? `: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ' and others' : ''}` : '';
+  const receivers = address === undefined ? `A consumer of ${queue}` : `Every subscriber of ${address}`;
+  const form = {
+    title: `Edit and send a copy of ${id}`,
+    text: `${receivers} gets the copy${such}. The original stays as it is.`,
+    values: messageValues({ ...message, payloadText: bytes.toString() }),
+  };
+  const verb = address === undefined ? 'queue send' : 'topic publish';
+  return { verb, label: 'send a copy', form, values: address ? { address } : { queue } };
 }
 
 function editRefusal(messages: readonly Message[]): string | false {

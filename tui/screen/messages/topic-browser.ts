@@ -7,7 +7,7 @@ import { feedAction, pathColumn } from './feed-page.ts';
 import { messageMatcher, toMessage } from './message.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { MessageLoader } from './message-loader.ts';
-import { sendCopyAction } from './repair-actions.ts';
+import { editAction } from './repair-actions.ts';
 
 type TopicTab = 'newest' | 'oldest' | 'retained' | `from ${string}`;
 
@@ -44,7 +44,7 @@ export class TopicBrowser {
         parent.selected === undefined
           ? ['The messages of the selected row appear here.']
           : ['No messages here.', 'p  publish one', 'S  subscribe'],
-      actions: (messages) => [sendCopyAction(screen, messages)],
+      actions: (messages) => [editAction(screen, messages)],
     });
   }
 

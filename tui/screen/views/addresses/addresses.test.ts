@@ -31,8 +31,8 @@ test('an address shows its sender, its receivers, a plot for each number, and wh
     const text = await ui.until(/temperature 21.5 → 23/);
     assert.match(text, /climate +temperature 23 · power\.volts \[230,231\] · mode auto/);
     assert.match(text, /by ana, MQTT client sensor.*MQTT client ana\/panel: filter home\/#/s);
-    assert.match(text, /temperature +23 +[⠁-⣿]+┌ 23 .*[⠁-⣿] +└ 20 /s);
-    assert.match(text, /power\.volts\.1 +231 [ ·⠠]+⠤{6,} .*\n.*│ UTC\S* +└\d\d:\d\d:\d\d /);
+    assert.match(text, /temperature +23 +[⠁-⣿] +┌ 23 .*[⠁-⣿]·+└ 20 /s);
+    assert.match(text, /power\.volts\.1 +231 +⠄·{6,} .*\n.*│ UTC\S* +└\d\d:\d\d:\d\d /);
     await ui.expectFrames('addresses');
   }));
 
@@ -71,6 +71,12 @@ test('on a node without the address tree, the view opens with the clients', () =
     await using ui = new TestScreen(client, { view: 'clients' });
     await ui.until(/\[clients\].*panel/s);
     assert.match(await ui.press('<tab>'), 'This node runs an older version');
+  }));
+
+test(': finds an address in a closed branch, and an MQTT client', () =>
+  withHome(async (ui) => {
+    assert.match(await ui.press('0:plant/17<enter>'), /▸ +17 +17 /);
+    assert.match(await ui.press('0:panel<enter>'), /\[clients\].*▸ panel/s);
   }));
 
 test.run();

@@ -10,7 +10,7 @@ import { TextPane } from '../../lists/text-pane.ts';
 import { feedAction } from '../../messages/feed-page.ts';
 import { historyLines } from '../../messages/message-history.ts';
 import { summaryLine, summaryOf } from '../../messages/payload.ts';
-import { type Action, type Page, type Placed, withSpare } from '../../page.ts';
+import type { Action, Page, Placed } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen } from '../../screen.ts';
@@ -19,7 +19,8 @@ import { type Line, span } from '../../terminal/line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
 import { historyPane } from '../queues/history.ts';
 import { explainAction } from '../topics/explain.ts';
-import { valueLines, valuesOf } from './address-values.ts';
+import { silenceText, valueLines, valuesOf } from './address-values.ts';
+import { rhythmMessages } from './value-plots.ts';
 
 /** A branch with more addresses starts closed. */
 const openUpTo = 50;
@@ -31,6 +32,7 @@ const countText = ({ addresses }: AddressRow): string => `${thousandsText(addres
 /** `earlier` has the rows of the answer before. A value that has changed since then flashes. */
 function columnsOf({ connection }: Screen, earlier: readonly AddressRow[] = []): Column<AddressRow>[] {
   const before = (row: AddressRow) => earlier.filter(({ address }) => address === row.address).flatMap(valuesOf)[0];
+  const silence = (row: AddressRow) => silenceText(row, connection.now());
   const sign = ({ open }: AddressRow) => (open === undefined ? ' ' : open ? '▾' : '▹');
   return [
     {
@@ -38,7 +40,7 @@ function columnsOf({ connection }: Screen, earlier: readonly AddressRow[] = []):
       cut: 'middle',
       minWidth: 16,
       text: (row) => `${'  '.repeat(row.depth)}${sign(row)} ${row.name || '(empty level)'}`,
-      token: ({ open }) => (open === undefined ? undefined : 'accent'),
+      token: (row) => (silence(row) ? 'warn' : row.open === undefined ? undefined : 'accent'),
       spoken: ({ address }) => address,
     },
     {
@@ -59,7 +61,13 @@ function columnsOf({ connection }: Screen, earlier: readonly AddressRow[] = []):
       minWidth: 4,
       text: ({ lastAt }) => (lastAt ? shortDurationText(connection.now() - Date.parse(lastAt)) : ''),
     },
-    { title: 'rate', align: 'right', minWidth: 6, text: ({ inPerSecond }) => paceText(inPerSecond) || nothing },
+    {
+      title: 'rate',
+      align: 'right',
+      minWidth: 6,
+      text: (row) => silence(row) ?? (paceText(row.inPerSecond) || nothing),
+      token: (row) => (silence(row) && 'warn') || undefined,
+    },
     { title: 'retained', drop: 1, text: ({ retained }) => (retained ? 'yes' : ''), token: () => 'muted' },
   ];
 }
@@ -74,8 +82,20 @@ function readRows(screen: Screen, query: AddressesQuery): readonly AddressRow[] 
 
 /** Draws the first rows of a branch, without a cursor. */
 export function treeLines(screen: Screen, under: string, width: number, limit: number): Line[] {
-  const rows = readRows(screen, { under, limit, openUpTo });
+  const rows = readRows(screen, { under, limit, openUpTo, values: rhythmMessages });
   return rows.length === 0 ? [] : plainTable(columnsOf(screen), rows, width);
+}
+
+/** The entries of `:` that go to an address with the typed text in it. */
+export function addressCommands(screen: Screen, search: string): Action[] {
+  const query = { search, limit: 10, values: rhythmMessages };
+  const fetch = (call: PollCall) => screen.client.topics.addresses(query, call);
+  const { value } = screen.read(`palette addresses ${search}`, fetch, { version: '', delayMs: 60 });
+  return (value?.rows ?? []).map((row) => ({
+    name: `address ${row.address}`,
+    label: ['Go to this address', silenceText(row, screen.connection.now())].filter(Boolean).join(': '),
+    run: () => screen.show('clients', `address ${row.address}`),
+  }));
 }
 
 /** The addresses of all topics as a tree, with the values of the selected one. */
@@ -87,7 +107,8 @@ export class AddressesPage implements Page {
   readonly #details = new TextPane((size) => this.#detailsBox(this.list.selected!, size));
   /** The branches that the user has opened (true) or closed, the latest last. */
   readonly #choices = new Map<string, boolean>();
-  #wasSearch = false;
+  /** Whether the branches above the cursor open with the next request. */
+  #opensBranches = false;
   #earlier: readonly AddressRow[] | undefined;
 
   /** `onOldNode` is called if the node cannot list addresses. */
@@ -102,7 +123,12 @@ export class AddressesPage implements Page {
       id: ({ address }) => address,
       columns: () => columnsOf(screen, this.#earlier),
       window: async ({ search, at, limit }, call) => {
-        const query = { ...this.#shape(search, at), limit, ...(typeof at === 'string' ? { part: at } : at) };
+        const query = {
+          ...this.#shape(search, at),
+          limit,
+          values: rhythmMessages,
+          ...(typeof at === 'string' ? { part: at } : at),
+        };
         const answer = await screen.client.topics.addresses(query, call).catch((error: unknown) => {
           if (hasCode(error, 'route_not_found') || hasCode(error, 'upgrade_needed')) onOldNode();
           throw error;
@@ -131,11 +157,13 @@ export class AddressesPage implements Page {
       area.width >= 160
         ? splitColumns(area, Math.floor(area.width * 0.6))
         : splitRows(area, Math.min(Math.max(5, this.answer!.total + 3), Math.ceil(area.height * 0.55)));
-    // The details of a branch are a short tree. The details of an address fill the pane with plots and changes.
-    const { address, addresses, values } = this.list.selected;
+    // A branch has no values of its own, so it shows the chart of its topic.
+    const { address, values } = this.list.selected;
     const chart = historyPane(this.#screen, { kind: 'topic', name: topicOfName(address) });
-    const needed = values.length === 0 ? 2 * addresses + 3 : Infinity;
-    return [[this.list, first], ...withSpare([[this.#details, second]], needed, chart)];
+    return [
+      [this.list, first],
+      [values.length === 0 ? chart : this.#details, second],
+    ];
   }
 
   actions(): Action[] {
@@ -153,6 +181,13 @@ export class AddressesPage implements Page {
     ];
   }
 
+  /** Selects an address, and opens the branches above it. */
+  select(address: string): void {
+    this.#opensBranches = true;
+    this.list.search = '';
+    this.list.select(address);
+  }
+
   #choose(address: string, isOpen: boolean): void {
     this.#choices.delete(address);
     this.#choices.set(address, isOpen);
@@ -163,9 +198,9 @@ export class AddressesPage implements Page {
 
   /** The query fields that say which rows the tree has. When a search ends, the branches above the cursor open. */
   #shape(search: string, at: RowsQuery['at']) {
-    const levels = this.#wasSearch && search === '' && typeof at === 'object' ? at.around.split('/') : [];
+    const levels = this.#opensBranches && search === '' && typeof at === 'object' ? at.around.split('/') : [];
     for (let depth = 1; depth < levels.length; depth++) this.#choose(levels.slice(0, depth).join('/'), true);
-    this.#wasSearch = search !== '';
+    this.#opensBranches = search !== '';
     const chosen = (isOpen: boolean) => [...this.#choices.keys()].filter((one) => this.#choices.get(one) === isOpen);
     return search === '' ? { openUpTo, open: chosen(true), closed: chosen(false) } : { search };
   }
@@ -198,13 +233,18 @@ export class AddressesPage implements Page {
 
   #detailsBox(listed: AddressRow, { width, height }: Size): Box {
     const screen = this.#screen;
-    const { address: under, values } = listed;
-    const title = [span(truncateName(under, width - 12), 'accent'), span(listed.retained ? '  retained' : '', 'muted')];
-    if (values.length === 0) return { title, lines: treeLines(screen, under, width, 200) };
+    const { address: under } = listed;
+    const now = screen.connection.now();
+    const silence = silenceText(listed, now);
+    const title = [
+      span(truncateName(under, width - (silence ? 28 : 12)), 'accent'),
+      span(listed.retained ? '  retained' : '', 'muted'),
+      span(silence ? `  ${silence}` : '', 'warn'),
+    ];
     const rows = readRows(screen, { under, limit: 1, values: limits.addressValuesMax });
     const known = valuesOf(rows[0]?.address === under && rows[0].values.length > 0 ? rows[0] : listed);
     const life = historyLines(screen, known[0]!, width, true);
-    const lines = valueLines(known, { width, height: height - life.length });
+    const lines = valueLines(known, { width, height: height - life.length }, now);
     return { title, lines: [...life, ...lines] };
   }
 }

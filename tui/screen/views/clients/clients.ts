@@ -1,20 +1,39 @@
 import type { MqttClient } from '../../../client/client.ts';
 import { clientFacts, downText, filtersText, stateOf } from '../../../text/client-text.ts';
 import { relativeText, thousandsText } from '../../../text/numbers.ts';
+import { isPartOfCommand } from '../../dialogs/command-names.ts';
 import { type Column, countText } from '../../lists/columns.ts';
 import { detailsPage } from '../../lists/details-page.ts';
 import { List, type ListSpec } from '../../lists/list.ts';
 import { type Action, type Page, type Pane, withSpare } from '../../page.ts';
+import type { PollCall } from '../../polls.ts';
 import { type VerbUse, verbAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { clickable, type Line, span } from '../../terminal/line.ts';
-import { AddressesPage } from '../addresses/addresses.ts';
+import { AddressesPage, addressCommands } from '../addresses/addresses.ts';
 
 export const clientsView: ScreenView = {
   name: 'clients',
   tab: 'mqtt',
   open: mqttPage,
+  commands: (screen, typed) => {
+    const search = typed.replace(/^(address|client) +/, '');
+    // A search makes the node read the addresses of all topics, so the name of a command starts none.
+    if (!/^\S{3,200}$/.test(search) || isPartOfCommand(typed)) return [];
+    return [...addressCommands(screen, search), ...clientCommands(screen, search)];
+  },
 };
+
+/** The entries of `:` that go to an MQTT client with the typed text in its name. */
+function clientCommands(screen: Screen, search: string): Action[] {
+  const fetch = (call: PollCall) => screen.client.clients.list({ search, limit: 10, part: 'first' }, call);
+  const { value } = screen.read(`palette clients ${search}`, fetch, { version: '', delayMs: 60 });
+  return (value?.clients ?? []).map((client) => ({
+    name: `client ${client.name}`,
+    label: `Go to this MQTT client: ${stateOf(client)}`,
+    run: () => screen.show('clients', client.name),
+  }));
+}
 
 /** Two tabs: the address tree and the clients. A short tree leaves its spare rows to the clients. */
 function mqttPage(screen: Screen): Page {
@@ -52,8 +71,11 @@ function mqttPage(screen: Screen): Page {
       ];
     },
     select: (name) => {
-      tab = 'clients';
-      clients.select!(name);
+      // The name of a client starts with a user's name, which has no space.
+      const [, address] = /^address (.+)/s.exec(name) ?? [];
+      tab = address === undefined ? 'clients' : 'addresses';
+      if (address === undefined) clients.select!(name);
+      else tree.select(address);
     },
   };
 }

@@ -2,7 +2,7 @@ import type { FeedMessageJson } from '../../../client/client.ts';
 import { timeOfDayText } from '../../../text/numbers.ts';
 import { type Message, messageMatcher, toMessage } from '../../messages/message.ts';
 import { MessageList } from '../../messages/message-list.ts';
-import { sendCopyAction } from '../../messages/repair-actions.ts';
+import { editAction } from '../../messages/repair-actions.ts';
 import type { PollCall, Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
@@ -62,7 +62,9 @@ export class LatestFeed {
         'Messages appear here as they arrive. Watching does not take them.',
         'p  send one to the selected queue or topic',
       ],
-      actions: (messages) => [sendCopyAction(screen, messages, messages[0] && sourceOf(messages[0]))],
+      actions: (messages) => [
+        editAction(screen, messages, messages[0] && { noun: 'queue', name: sourceOf(messages[0]) }),
+      ],
     });
   }
 

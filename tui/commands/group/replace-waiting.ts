@@ -1,0 +1,98 @@
+// The steps of `resend --waiting`, which replaces a message that consumers may receive at any moment.
+import { searchTerm } from '../../../proto/search-term.ts';
+import type { BrowsedMessage, BrowseQuery, MessageStatus } from '../../client/client.ts';
+import { countText } from '../../text/numbers.ts';
+import type { CommandContext } from '../command.ts';
+import { CommandError } from '../command-error.ts';
+import { shownMessage } from './manage-commands.ts';
+
+/** A message, and its state in its queue. */
+export interface QueuedMessage {
+  readonly message: MessageStatus;
+  readonly place: MessageStatus['groups'][number];
+}
+
+/** Fetches a ready or scheduled message of a queue. @throws CommandError if it is in another state */
+export async function waitingMessage(name: string, id: string, context: CommandContext): Promise<QueuedMessage> {
+  const message = await shownMessage(id, context);
+  const place = message.groups.find((group) => group.kind === 'queue' && group.name === name);
+  if (place === undefined) throw new CommandError('message_not_found', `Queue ${name} has no message ${id}.`);
+  const { state } = place;
+  if (state === 'ready' || state === 'scheduled') return { message, place };
+  const fact = state === 'leased' || state === 'acked' ? `ran meanwhile, and is ${state}` : `is ${state}`;
+  throw new CommandError('message_gone', `Message ${id} ${fact}. Nothing was sent.`);
+}
+
+async function* browsed(name: string, query: BrowseQuery, context: CommandContext): AsyncGenerator<BrowsedMessage> {
+  const queue = (await context.client()).queue(name);
+  let cursor: string | undefined;
+  do {
+    const page = await queue.browse({ ...query, ...(cursor && { cursor }) }, context.call);
+    yield* page.messages;
+    cursor = page.cursor;
+  } while (cursor);
+}
+
+/** Counts the messages of the same key that wait behind this one. Only the first message of a key knows its count. */
+async function countBehind({ message, place }: QueuedMessage, context: CommandContext): Promise<number> {
+  const { blocks = 0, blockedBy, name, state } = place;
+  if (blockedBy === undefined || state !== 'ready') return blocks;
+  const first = await (await context.client()).messages.status(blockedBy, context.call);
+  let behind = first.groups[0]?.blocks ?? 0;
+  const search = searchTerm('key', message.key);
+  for await (const other of browsed(name, { state, ...(search && { search }) }, context)) {
+    if (other.blockedBy === blockedBy) behind -= 1;
+    if (other.id === message.id) break;
+  }
+  return Math.max(0, behind);
+}
+
+/** Says how many messages of its key will overtake a correction. Undefined if none will. */
+export async function overtakingText(queued: QueuedMessage, context: CommandContext): Promise<string | undefined> {
+  const count = await countBehind(queued, context);
+  if (count === 0) return undefined;
+  return `The correction cannot keep its place: ${countText(count, 'message')} with the key ${queued.message.key} will overtake it.`;
+}
+
+/** The due time and the expiry that a correction keeps. The pause before a retry is not kept. */
+export async function keptTimes(
+  queued: QueuedMessage | undefined,
+  hasNewDelay: boolean,
+  { client, call }: CommandContext,
+) {
+  const { dueAt, expiresAt, attempts } = queued?.place ?? {};
+  const due = dueAt !== undefined && attempts === 0 && !hasNewDelay ? { deliverAt: dueAt } : {};
+  if (expiresAt === undefined) return due;
+  // The node's clock counts, and this machine's may differ.
+  const { at } = await (await client()).stats({ scope: 'names' }, call);
+  return { ...due, ttlMs: Math.max(1, Date.parse(expiresAt) - Date.parse(at)) };
+}
+
+/** The fields that make a send replace a unique job atomically. Undefined for other messages. */
+export async function replacingFields(queued: QueuedMessage | undefined, context: CommandContext) {
+  if (queued === undefined) return undefined;
+  const { message, place } = queued;
+  const { id, dedupId, publishedAt } = message;
+  if (dedupId === undefined) {
+    const { options } = await (await context.client()).queues.info(place.name, context.call);
+    if (options.dedupUntil !== 'end') return undefined;
+    throw new CommandError('upgrade_needed', 'This node does not report the dedup id of a unique job. Upgrade it.');
+  }
+  if (dedupId === '') return undefined;
+  // `replace` drops the newest message with the id. A leader of release 0.3.0 may keep one behind a failed job.
+  for await (const other of browsed(place.name, { state: 'scheduled', search: `after:${publishedAt}` }, context))
+    if (other.blockedBy === id)
+      throw new CommandError('message_gone', `The newer job ${other.id} follows ${id}. Edit that one, or delete it.`);
+  return { dedupId, replace: true };
+}
+
+/** Deletes the original after its correction is stored, unless a consumer has it. Says what happened to it. */
+export async function removeOriginal({ message: { id }, place }: QueuedMessage, context: CommandContext) {
+  const { messages, queues } = await context.client();
+  const { state, reason, attempts } = (await messages.status(id, context.call)).groups[0]!;
+  const ran = state === 'leased' || state === 'acked' || attempts > place.attempts;
+  if (state === 'leased' || state === 'acked' || state === 'expired') return { deleted: false, ran };
+  if (state === 'dropped') return { deleted: reason === 'replaced', ran };
+  await queues.messages.remove(place.name, id, context.call);
+  return { deleted: true, ran };
+}

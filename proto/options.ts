@@ -194,6 +194,18 @@ export const groupOptions = {
     summary: 'Maximum number of leased messages',
     details: 'Counted over all consumers. 0 removes the limit. Needs a single partition',
   },
+  maxLeasedPerKey: {
+    type: 'integer',
+    min: 0,
+    max: limits.leasedMax,
+    level: 7,
+    singlePartition: true,
+    label: 'leased per key',
+    heading: 'Limits',
+    summary: 'Maximum number of leased messages of one key',
+    details:
+      'Counted over all consumers. 0 removes the limit. Needs delivery that is fair by key, and turns that on at creation',
+  },
   webhook: {
     type: 'text',
     max: limits.webhookUrlLengthMax,
@@ -239,6 +251,11 @@ export const groupOptions = {
     details: 'Counted over the whole cluster. 0 restores the default',
   },
 } as const satisfies OptionTable;
+
+/** Adds the options that the given ones imply for a new queue or subscription. */
+export function withImpliedOptions<Given extends object>(given: Given): Given {
+  return Reflect.get(given, 'maxLeasedPerKey') ? { fairBy: 'key', ...given } : given;
+}
 
 export type Labels = Readonly<Record<string, string>>;
 

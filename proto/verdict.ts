@@ -37,7 +37,9 @@ export interface Symptoms {
   awaited?: { readonly message: string };
   /** A failed message that holds back `blocks` later messages of its key. */
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
-  /** The keys of blocking messages, by id. They stand apart, because an older node shows `blocked` to every caller. */
+  /** A leased message whose key has reached `maxLeasedPerKey`, while more messages of that key are ready. */
+  fullKey?: { readonly message: string; readonly max: number };
+  /** The keys of these two messages, by id. They stand apart, because an older node shows `blocked` to every caller. */
   keys?: Readonly<Record<string, string>>;
   /** For each partition: the recent rates of failed and acked tries, whether a failed message is ready, some errors. */
   tries?: readonly { failed: number; acked: number; isReturned: boolean; errors: readonly string[] }[];
@@ -306,6 +308,15 @@ const warnings = [
       const key = keys?.[blocked!.message];
       const sentence = `Blocked key${key ? ` "${key}"` : ''}: ${blocked!.message} failed and is retried, ${count(blocked!.blocks)} waiting behind it.`;
       return { facts: { ...blocked!, ...(key && { key }) }, sentence };
+    },
+  },
+  {
+    cause: 'key_at_limit',
+    applies: ({ symptoms, paused }) => symptoms.fullKey !== undefined && !paused,
+    explain({ symptoms: { fullKey, keys } }) {
+      const key = keys?.[fullKey!.message];
+      const sentence = `${key ? `Key "${key}"` : 'A key'} is at its limit of ${count(fullKey!.max)} leased. Its other messages wait.`;
+      return { facts: { ...fullKey!, ...(key && { key }) }, sentence };
     },
   },
   {

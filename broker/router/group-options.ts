@@ -3,7 +3,7 @@ import { sqsRulesFeatureLevel } from '../../proto/feature-level.ts';
 import { QueueOptionsPatch } from '../../proto/http/queues.ts';
 import { limits } from '../../proto/limits.ts';
 import type { OptionSpec } from '../../proto/option-spec.ts';
-import { type GroupOptions, groupOptions, type Labels, mergeLabels } from '../../proto/options.ts';
+import { type GroupOptions, groupOptions, type Labels, mergeLabels, withImpliedOptions } from '../../proto/options.ts';
 import { retryContradiction } from '../../proto/retry-options.ts';
 import { parseRate, rateRule } from '../../proto/typed-rate.ts';
 import { BrokerError } from '../core/broker-error.ts';
@@ -33,7 +33,8 @@ export function toGroupOptions(
   partitions = 1,
   before?: LoggedOptions,
 ): LoggedOptions {
-  const checked = checkFields(QueueOptionsPatch, patch);
+  const given = checkFields(QueueOptionsPatch, patch);
+  const checked = before ? given : withImpliedOptions(given);
   const { expiredTo, overflow, webhook, webhookSecret, webhookConcurrency, webhookHeaders, labels, ...same } = checked;
   const merged = decodeGroupOptions({
     ...(before ?? defaultGroupOptions),
@@ -54,6 +55,7 @@ export function toGroupOptions(
     (overflow && overflowFault(kind, overflow, merged)) ??
     retryContradiction(merged) ??
     (before && fixedFault(kind, before, merged)) ??
+    keyLimitFault(kind, merged) ??
     partitionsFault(partitions, merged);
   if (detail !== undefined) throw new BrokerError('invalid_options', { detail });
   return merged;
@@ -125,6 +127,11 @@ function overflowFault(kind: GroupKind, overflow: string, { maxLength, maxBytes 
     return 'A subscription cannot reject messages published to its topic: its overflow is drop-oldest.';
   }
   return maxLength === 0 && maxBytes === 0 ? 'An overflow needs a maxLength or a maxBytes.' : undefined;
+}
+
+function keyLimitFault(kind: GroupKind, { maxLeasedPerKey, fairBy }: LoggedOptions): string | undefined {
+  if (maxLeasedPerKey === undefined || fairBy === 'key') return undefined;
+  return `maxLeasedPerKey needs fairBy: key, which only a new ${kind} can get. Create one with maxLeasedPerKey.`;
 }
 
 function fixedFault(kind: GroupKind, before: LoggedOptions, after: LoggedOptions): string | undefined {

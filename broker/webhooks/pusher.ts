@@ -198,7 +198,10 @@ export class Pusher {
     const { runtime, log, requests, onOutOfFiles } = this.#tools;
     const { kind, name, options } = this.#record;
     const health = this.#health;
-    const request = { sentAt: runtime.steadyNow, isLimited: Boolean(options.rate || options.maxLeased) };
+    const request = {
+      sentAt: runtime.steadyNow,
+      isLimited: Boolean(options.rate || options.maxLeased || options.maxLeasedPerKey),
+    };
     const answer = await this.#post(delivery, slot, timeoutMs);
     if (answer === undefined) return source.release([delivery]);
     const before = health.outage;

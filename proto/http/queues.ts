@@ -43,7 +43,7 @@ export const Verdict = Type.Array(
   exact({
     cause: Type.String({
       description:
-        'no_leader, not_enough_copies, full, quota_full, paused, webhook_stopped, webhook_down, webhook_waiting, dead_not_moved, no_consumers, deadlock, held_too_long, blocked_key, failing, rate_limited, falling_behind, dedup_full, dead_letters or keeping_up. More may be added',
+        'no_leader, not_enough_copies, full, quota_full, paused, webhook_stopped, webhook_down, webhook_waiting, dead_not_moved, no_consumers, deadlock, held_too_long, blocked_key, key_at_limit, failing, rate_limited, falling_behind, dedup_full, dead_letters or keeping_up. More may be added',
     }),
     since: Type.Unsafe<string | null>({ type: ['string', 'null'], description: 'An instant, or null if unknown' }),
     facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()])),

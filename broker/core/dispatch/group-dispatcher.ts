@@ -1,4 +1,3 @@
-import { BusyMap } from '../../../proto/busy-map.ts';
 import { limits } from '../../../proto/limits.ts';
 import { Entry, type IMessage } from '../../../proto/log-messages.ts';
 import { assert, fail } from '../assert.ts';
@@ -11,6 +10,7 @@ import { type Audience, Audiences } from './audiences.ts';
 import { BacklogReader, scanLimit } from './backlog-reader.ts';
 import type { EndingMessage, Grant, Lease, Waiter } from './lease.ts';
 import { leaseNonce } from './lease-nonce.ts';
+import { LeaseTable } from './lease-table.ts';
 import type { Candidate } from './match-window.ts';
 import type { RateLimits } from './rate-limits.ts';
 
@@ -74,7 +74,7 @@ type Reading =
 export class GroupDispatcher {
   readonly group: DeliveryGroup;
   /** Leases by offset. Invariant: a message that is here or in `ending` is not picked for delivery. */
-  readonly leases = new BusyMap<number, Lease>();
+  readonly leases: LeaseTable;
   /** Offsets of unleased messages whose expiry or removal is appended but not committed. */
   readonly ending = new Set<number>();
   readonly waiters = new Map<number, Waiter>();
@@ -99,6 +99,7 @@ export class GroupDispatcher {
 
   constructor(group: DeliveryGroup, fold: GroupFold) {
     this.group = group;
+    this.leases = new LeaseTable(group);
     this.#fold = fold;
     this.#backlog = this.#restartDelivery();
   }
@@ -229,6 +230,7 @@ export class GroupDispatcher {
     const picked = order.choose(wanted, {
       below: seek?.next ?? Number.POSITIVE_INFINITY,
       isTaken: (offset) => this.isTaken(offset),
+      roomOf: (key) => this.leases.roomOf(key),
       hasPlain: () => plain.length > 0,
       takePlain: () => {
         const next = plain.pop()!;
@@ -312,11 +314,20 @@ export class GroupDispatcher {
       this.#read('delivery', free, false, host);
       return;
     }
-    const alive = this.#endOverdue(taken, host, now);
+    const alive = this.#withinKeyLimit(this.#endOverdue(taken, host, now));
     const fresh = this.#audience?.select(alive) ?? alive;
     const given = this.#share(fresh, host, now);
     for (const { candidate } of fresh.slice(given)) this.#putBack(candidate);
     for (const candidate of unread) this.#putBack(candidate);
+  }
+
+  /** Puts back the messages whose key has got other leases, such as resumed ones, while they were read. */
+  #withinKeyLimit(taken: readonly Taken[]): readonly Taken[] {
+    if (this.group.definition.maxLeasedPerKey === undefined) return taken;
+    const byKey = Map.groupBy(taken, ({ candidate }) => candidate.turn?.key ?? 0);
+    const excess = new Set([...byKey].flatMap(([key, own]) => own.slice(Math.max(0, this.leases.roomOf(key)))));
+    for (const { candidate } of excess) this.#putBack(candidate);
+    return taken.filter((one) => !excess.has(one));
   }
 
   /** Ends a lease and makes its message deliverable again, without counting a delivery attempt. */

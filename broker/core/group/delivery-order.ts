@@ -64,6 +64,8 @@ export interface Chooser {
   readonly below: number;
   /** Whether a message is leased, or is about to expire or be dropped. */
   isTaken(offset: number): boolean;
+  /** The number of further leases that the key with this hash may get. */
+  roomOf(key: number): number;
   /** Whether the ordinary backlog, which has priority 0, has a message to deliver. */
   hasPlain(): boolean;
   takePlain(): Choice;
@@ -218,19 +220,28 @@ export class DeliveryOrder {
     const lastKeys = [...this.#lastKeys];
     let share = this.#share;
     const choices: Choice[] = [];
+    const chosenOfKey = new Map<number, number>();
+    const isAllowed = (key: number, offset: number) =>
+      offset < chooser.below && chooser.roomOf(key) > (chosenOfKey.get(key) ?? 0);
     while (choices.length < wanted && waiting.length > 0) {
       const [priority, after] = nextPriority(waiting, share);
       const next = isPlain(priority)
         ? { ...chooser.takePlain(), key: 0 }
-        : this.#take(priority, lastKeys[priority]!, chooser);
+        : this.#take(priority, lastKeys[priority]!, chooser, isAllowed);
       if (next !== undefined) {
         share = after;
         lastKeys[priority] = next.key;
+        if (Number.isFinite(chooser.roomOf(next.key))) chosenOfKey.set(next.key, (chosenOfKey.get(next.key) ?? 0) + 1);
         choices.push({ offset: next.offset, from: next.from, turn: { priority, key: next.key, share } });
       }
       if (next === undefined || !hasMore(priority)) waiting.splice(waiting.indexOf(priority), 1);
     }
     return choices;
+  }
+
+  /** Whether a message of this key waits for its turn. It needs round robin among keys. */
+  hasDeliverable(key: number): boolean {
+    return [...this.#deliverable.values()].some((table) => table.first([key])?.[0] === key);
   }
 
   /** Advances the round robin among priorities and keys, once a picked message has been delivered. */
@@ -253,17 +264,24 @@ export class DeliveryOrder {
   }
 
   /** Picks the oldest available message of this priority. With round robin among keys, of the key after `lastKey`. */
-  #take(priority: number, lastKey: number, { below, isTaken }: Chooser): OrderedMessage | undefined {
+  #take(
+    priority: number,
+    lastKey: number,
+    { isTaken }: Chooser,
+    isAllowed: (key: number, offset: number) => boolean,
+  ): OrderedMessage | undefined {
     const table = this.#deliverable.get(priority)!;
     for (const start of this.#options.fairBy === 'key' ? [lastKey + 1, 0] : [0]) {
       for (let row = table.first([start]); row !== undefined; ) {
         const [key, offset] = row as [number, number];
-        if (offset < below) {
-          table.remove(row);
-          this.#chosen.add(offset);
-          if (!isTaken(offset)) return this.#messageAt(offset);
+        if (!isAllowed(key, offset)) {
+          row = table.first([key + 1]);
+          continue;
         }
-        row = table.first([offset < below ? key : key + 1]);
+        table.remove(row);
+        this.#chosen.add(offset);
+        if (!isTaken(offset)) return this.#messageAt(offset);
+        row = table.first([key]);
       }
     }
     return undefined;

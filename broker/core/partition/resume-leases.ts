@@ -14,9 +14,9 @@ import { returnedEntry } from './settle-entries.ts';
 export function resumeLeases(leader: LeaderState, dispatcher: GroupDispatcher, input: InputOf<'settle'>): boolean {
   const { group, leases, ending } = dispatcher;
   const again = () => leader.deferred.operations.push(input);
-  const hasRoom = ({ action }: SettleItem) =>
-    action.kind === 'ack' ||
-    (action.kind === 'extend' && leases.size < (group.definition.maxLeased ?? limits.leasedMax));
+  const { maxLeased = limits.leasedMax } = group.definition;
+  const hasRoom = ({ action, claim }: SettleItem) =>
+    action.kind === 'ack' || (action.kind === 'extend' && leases.size < maxLeased && leases.hasRoomFor(claim!.offset));
   const resumed = new Map<Lease, SettleItem>();
   for (const item of input.items) {
     const expired = item.claim?.group === group.id && leader.lastEnds.expired(item.claim);

@@ -16,6 +16,7 @@ const words: Partial<Record<Cause, readonly [title: string, advice: string]>> = 
   deadlock: ['Possible deadlock', 'If jobs wait for other jobs, use two queues.'],
   held_too_long: ['A worker holds a message too long', 'If the worker hangs, take the message back.'],
   blocked_key: ['A failed message blocks its key', 'Fix the failure and retry the message, or delete it.'],
+  key_at_limit: ['A key is at its limit', 'Wait, or raise --max-leased-per-key.'],
   rate_limited: ['Rate limit used up', 'Wait, or raise the rate.'],
   falling_behind: ['Falling behind', 'Add consumers. If an option limits delivery, raise that limit instead.'],
   dedup_full: ['Too many dedup ids', 'Shorten the dedup window.'],

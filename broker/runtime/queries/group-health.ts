@@ -34,26 +34,41 @@ export async function loadLastDead(source: QuerySource, groups: Iterable<Deliver
   }
 }
 
-/** Caches the errors and the blocked key of each group, until its failed messages change. */
+/** Caches the errors and the blocked or full key of each group, until its failed messages change. */
 const failuresCache = new WeakMap<DeliveryGroup, { version: string; errors: string[]; keys: Symptoms['keys'] }>();
 /** The commonest error is taken from this many retrying messages, spread over all of them. */
 const errorsSampled = 20;
 
-/** Reads and caches a sample of each group's errors and its blocked key, before a health check. */
+/** Reads and caches a sample of each group's errors and its blocked or full key, before a health check. */
 export async function loadFailures(source: QuerySource, groups: readonly DeliveryGroup[]): Promise<void> {
   await loadLastDead(source, groups);
   for (const group of groups) {
     const { count } = group.retrying;
-    const blocked = blockedKey(source.partition, group)?.message;
-    const version = count || blocked ? `${count} ${blocked} ${source.leader?.activity.of(group.id).failed?.total}` : '';
+    const named = [blockedKey(source.partition, group), fullKey(source, group)].flatMap((one) => one?.message ?? []);
+    const version =
+      count || named.length ? `${count} ${named} ${source.leader?.activity.of(group.id).failed?.total}` : '';
     if (version === (failuresCache.get(group)?.version ?? '')) continue;
     const length = Math.min(count, errorsSampled);
     const sample = Array.from({ length }, (_, i) => group.retrying.offsetAt(Math.floor((i * count) / length)));
     const causes = await readDeadLetterCauses(source, group, sample);
     const errors = Array.from(causes.values(), ({ error, reason }) => firstLine(error || reason));
-    const { value: row } = await readEntries(source, blocked ? [parseMessageId(blocked).offset] : []).next();
-    failuresCache.set(group, { version, errors, keys: row && { [blocked!]: firstLine(row.entry.message?.key ?? '') } });
+    failuresCache.set(group, { version, errors, keys: await readKeys(source, named) });
   }
+}
+
+async function readKeys(source: QuerySource, ids: readonly string[]): Promise<Symptoms['keys']> {
+  if (ids.length === 0) return undefined;
+  const offsets = new Set(ids.map((id) => parseMessageId(id).offset));
+  const keys: Record<string, string> = {};
+  for await (const { offset, entry } of readEntries(source, offsets))
+    keys[formatMessageId(source.partition, offset)] = firstLine(entry.message?.key ?? '');
+  return keys;
+}
+
+function fullKey({ leader, partition }: QuerySource, { id, definition }: DeliveryGroup): Symptoms['fullKey'] {
+  const offset = leader?.dispatcher(id)?.leases.ofFullKey();
+  if (offset === undefined) return undefined;
+  return { message: formatMessageId(partition, offset), max: definition.maxLeasedPerKey! };
 }
 
 function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: number): Symptoms {
@@ -99,6 +114,8 @@ export function symptomsOf(source: QuerySource, group: DeliveryGroup): Symptoms 
   if (cut && cut.until > source.now) symptoms.forgetsIds = { partition, since: cut.at, earlyMs: cut.until - cut.at };
   const blocked = blockedKey(partition, group);
   if (blocked) symptoms.blocked = blocked;
+  const atLimit = fullKey(source, group);
+  if (atLimit) symptoms.fullKey = atLimit;
   if (leader.isRateUsedUp(group, now)) symptoms.rateUsedUp = true;
   if (lease) Object.assign(symptoms, heldSymptom(source, lease), awaitedSymptom(source, group));
   return group.definition.webhook ? { ...symptoms, ...source.hooks.webhookSymptoms?.(group.id) } : symptoms;

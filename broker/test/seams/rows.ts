@@ -4,7 +4,7 @@ import { deadTo, queueMove } from './rows/dead-letters.ts';
 import { feed } from './rows/feeds.ts';
 import { namedJobs, uniqueIds } from './rows/jobs.ts';
 import { mqttSession, mqttShare, wildcardShare } from './rows/mqtt.ts';
-import { orderedQueue, plainQueue, subscription } from './rows/queues.ts';
+import { limitPerKey, orderedQueue, plainQueue, subscription } from './rows/queues.ts';
 import { results } from './rows/results.ts';
 import { schedule } from './rows/schedules.ts';
 import { sqs, sqsSubscription } from './rows/sqs.ts';
@@ -13,6 +13,7 @@ import { webhook } from './rows/webhooks.ts';
 export const rows: readonly Row[] = [
   plainQueue,
   orderedQueue,
+  limitPerKey,
   subscription,
   results,
   uniqueIds,

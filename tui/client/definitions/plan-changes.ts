@@ -1,7 +1,8 @@
 // Compares definitions with a broker's. It does no I/O.
+
 import { everyUser, nameOfPattern } from '../../../proto/address-pattern.ts';
 import { firstLevel, reservedTopic } from '../../../proto/mqtt-names.ts';
-import { deadChainOf } from '../../../proto/options.ts';
+import { deadChainOf, withImpliedOptions } from '../../../proto/options.ts';
 import { isSecretSent, Secret } from './secret.ts';
 import {
   type DefinitionSet,
@@ -102,7 +103,7 @@ function compare(kind: Kind, given: Item, state: BrokerState, find: Lookup): Cha
   const existing = state.existing.get(keyOf(kind, item));
   const createsQueue = find('queue', item.queue) !== undefined && !existingItem(state, 'queue', item.queue);
   const differences = existing && [
-    ...differencesOf(kind, existing.item, item),
+    ...differencesOf(kind, existing.item, withImpliedOptions(item)),
     ...restartsOf(existing.item, item, createsQueue && kind === 'schedule', state),
   ];
   if (differences?.length === 0) return undefined;

@@ -64,6 +64,7 @@ function wayOut({ cause, facts }: Reason, own: (verb: string, ...flags: string[]
     held_too_long: own('take-back', String(facts.message)),
     blocked_key: own('browse', '--state', 'blocking'),
     failing: facts.retrying ? own('retry') : own('consumers'),
+    key_at_limit: own('update', '--max-leased-per-key', String(2 * Number(facts.max))),
     rate_limited: own('info'),
     falling_behind: own('consumers'),
     dedup_full: own('info'),

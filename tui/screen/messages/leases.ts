@@ -25,13 +25,14 @@ interface HeldMessage {
 
 function whyNothingCame({ name, counts, paused, options }: Queue | Subscription): string {
   if (counts.ready === 0) return `No message is ready in ${name}.`;
-  const { maxLeased, rate, ordered } = options;
+  const { maxLeased, maxLeasedPerKey, rate, ordered } = options;
   const ready = `${thousandsText(counts.ready)} ready in ${name}, but`;
   if (paused) return `${ready} it is paused. Z resumes.`;
   if (maxLeased && counts.leased >= maxLeased)
     return `${ready} only ${thousandsText(maxLeased)} may be leased at once.`;
   const causes = [
     rate && `delivery is limited to ${rate}`,
+    maxLeasedPerKey && `only ${thousandsText(maxLeasedPerKey)} of one key may be leased at once`,
     ordered === 'key' && 'each waits for an earlier message of its key',
   ];
   return `${ready} ${causes.filter(Boolean).join(', or ') || 'none was delivered. Try again'}.`;

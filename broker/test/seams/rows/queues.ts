@@ -34,6 +34,23 @@ export const orderedQueue: Row = {
   },
 };
 
+/** All messages have one key, and the worker's old jobs use up its limit. */
+export const limitPerKey: Row = {
+  name: 'limit for each key',
+  async open(cell) {
+    const queue = await cell.createQueue({ maxLeasedPerKey: roundSize });
+    const worker = startHoldingWorker(cell, queue);
+    return {
+      send: (payloads) => queue.send(payloads.map((payload) => ({ payload, key: 'acme' }))).then(idsOf),
+      hold: worker.hold,
+      async letGo() {
+        if (cell.keeps === 'leases') assert.equal(await queue.receiveBatch(), [], 'a full key got another lease');
+        await worker.letGo();
+      },
+    };
+  },
+};
+
 export const subscription: Row = {
   name: 'subscription',
   async open(cell) {

@@ -4,7 +4,7 @@ import type { NaiveCatalog } from './naive-catalog.ts';
 interface State {
   /** Queue or topic → its owner; undefined if it is public. */
   readonly owners: ReadonlyMap<string, string | undefined>;
-  /** User and pattern → rights. */
+  /** User, pattern and the owner to whom the grant is limited → rights. */
   readonly grants: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -13,6 +13,10 @@ export class NaiveRights {
   readonly #catalog: NaiveCatalog;
   /** The states, indexed by the number of applied entries. */
   readonly #states: State[] = [{ owners: new Map(), grants: new Map() }];
+
+  /** The offset of the entry that first gave each grant. */
+  readonly #givenAt = new Map<string, number>();
+  #level = 1;
 
   constructor(catalog: NaiveCatalog) {
     this.#catalog = catalog;
@@ -25,14 +29,30 @@ export class NaiveRights {
 
   /** Applies an entry. The catalog model must have applied it first. */
   applied(bytes: Uint8Array): void {
-    const { grantDefined } = Entry.decode(bytes);
+    const { grantDefined, featureLevelRaised } = Entry.decode(bytes);
     const before = this.#states.at(-1)!;
     const places = this.#catalog.definitions.filter(({ kind }) => kind !== 'subscription');
     const owners = new Map(places.map(({ name, owner, isPrivate }) => [name, isPrivate ? owner : undefined]));
     const grants = new Map(before.grants);
-    if (grantDefined)
-      grants.set(`${grantDefined.user} ${grantDefined.grant?.pattern}`, grantDefined.grant?.rights ?? []);
+    if (grantDefined) {
+      const key = `${grantDefined.user} ${grantDefined.grant?.pattern} ${grantDefined.owner ?? ''}`;
+      if (!grants.get(key)?.length) this.#givenAt.set(key, this.end);
+      grants.set(key, grantDefined.grant?.rights ?? []);
+    }
+    const level = Math.max(this.#level, featureLevelRaised?.level ?? 0);
+    if (this.#level < 5 && level >= 5) this.#limitToOwners(grants);
+    this.#level = level;
     this.#states.push({ owners, grants });
+  }
+
+  /** Level 5 limits each older grant to the owner who had its name when it was given. */
+  #limitToOwners(grants: Map<string, readonly string[]>): void {
+    for (const [key, rights] of [...grants]) {
+      const named = this.#catalog.definitions.find(({ name }) => name === key.split(' ')[1]);
+      if (named === undefined || named.id > this.#givenAt.get(key)!) continue;
+      grants.delete(key);
+      grants.set(`${key}${named.owner}`, rights);
+    }
   }
 
   /**

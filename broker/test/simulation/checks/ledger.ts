@@ -161,7 +161,7 @@ export class Ledger extends SendLedger {
     if (isLive && this.#isResurrected(record, lease, askedAt)) {
       this.report('resurrected', `${id} was acked and is delivered as attempt ${attempt}`);
     }
-    if (isLive) this.#checkLeases(id, record, now);
+    if (isLive) this.#checkLeases(delivery, record, now);
     const told = { term: this.#termOf(lease), moves: found.queue.moves, leasedAt };
     const granted = { id, ...found, attempt, ...told, until: delivery.leaseUntil, isOver: false };
     record.leases.push(granted);
@@ -423,9 +423,10 @@ export class Ledger extends SendLedger {
     }
   }
 
-  #checkLeases(id: string, record: MessageRecord, now: number): void {
+  #checkLeases({ id, lease: token }: Delivery, record: MessageRecord, now: number): void {
     for (const lease of record.leases) {
-      if (this.#isHeld(lease, now)) {
+      // A ZooKeeper that has gone back may name the term of an old lease as the current one.
+      if (this.#isHeld(lease, now) && lease.term >= this.#termOf(token)) {
         this.report('leased twice', `${id} is delivered at ${now} and leased until ${lease.until}`);
       }
     }

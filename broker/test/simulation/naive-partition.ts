@@ -278,9 +278,13 @@ export class NaivePartition {
       !all.some((one) => outcome === Outcome.ACKED && isBlocked(queue, one)),
       `${queue.name} acks a blocked message`,
     );
-    if (outcome === Outcome.DROPPED_CANCELLED) for (const message of all) noteReplaced(queue, message, now);
     if (outcome === Outcome.DEAD) this.#bury(queue, settled, all, now);
-    else for (const message of all) end(message, outcome);
+    else this.#endAll(queue, all, outcome, now);
+  }
+
+  #endAll(queue: NaiveQueue, all: readonly NaiveMessage[], outcome: number, now: number): void {
+    if (outcome === Outcome.DROPPED_CANCELLED) noteReplaced(queue, all, now);
+    for (const message of all) end(message, outcome);
     if (outcome === Outcome.EXPIRED) for (const message of all) mustHaveExpired(queue, message, now, false);
   }
 

@@ -12,11 +12,13 @@ export function isBehind(queue: NaiveQueue, message: NaiveMessage): boolean {
   return holdersOf(queue, message.dedupId).indexOf(message) > 0;
 }
 
-/** Checks that a message which is dropped for its replacement has one. */
-export function noteReplaced(queue: NaiveQueue, message: NaiveMessage, at: number): void {
-  const holders = holdersOf(queue, message.dedupId);
-  must(holders.slice(0, -1).includes(message), `${message.offset} is dropped, but no later message holds its id`);
-  message.replacedAt = at;
+/** Checks that each message which is dropped for its replacement has one. */
+export function noteReplaced(queue: NaiveQueue, messages: readonly NaiveMessage[], at: number): void {
+  for (const message of messages) {
+    const holders = holdersOf(queue, message.dedupId);
+    must(holders.slice(0, -1).includes(message), `${message.offset} is dropped, but no later message holds its id`);
+    message.replacedAt = at;
+  }
 }
 
 /** Checks a new message against the holders of its id, and drops the one that it replaces. */

@@ -38,6 +38,8 @@ test('counts of a long list say that they are a sample, and a deletion counts al
       await ui.press('<tab>>>');
       await ui.until(/DE █ 200 +sample of 2,000/);
       assert.match(await ui.press('=<ctrl-x>'), /Delete 2250 messages.*▸ Keep.*Delete the 2,250 matching/s);
+      await ui.press('<escape>/customer.id=2400<enter><ctrl-x><down><enter>');
+      await ui.until(/No message matches.*Message \S+ deleted/s);
     },
   ));
 

@@ -12,7 +12,14 @@ import { delayedIn, type GroupName, groupClient, isLeaderless, type Message } fr
 import { preciseTime } from './message-history.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { MessageLoader } from './message-loader.ts';
-import { deleteMatchesAction, editAction, idsOf, redriveMany, repairActions } from './repair-actions.ts';
+import {
+  deleteMatchesAction,
+  editAction,
+  idsOf,
+  redriveMany,
+  repairActions,
+  takeBackAction,
+} from './repair-actions.ts';
 
 /** A state of messages, or `live` for the messages that pass through. */
 type GroupTab = BrowseState | 'retrying' | 'live' | 'finished';
@@ -84,7 +91,8 @@ export class GroupBrowser {
       ...(this.pane.hasFocus ? [] : this.#leases.actions(group, this.#leases.of(group).slice(0, 1))),
       sendAction(screen, group),
       { ...receiveAction(screen, group, selected, (id) => this.#showReceived(id)), inFooter: true },
-      ...this.#matchActions(),
+      // A search limits `M` also while the list of queues has the focus.
+      ...this.#matchActions().filter(({ key }) => key === 'redriveAll'),
       ...watchActions(screen, noun, selected),
       ...this.#tabs().actions.map((action) => ({ ...action, inFooter: action.inFooter && this.pane.hasFocus })),
     ];
@@ -103,19 +111,13 @@ export class GroupBrowser {
 
   /** The actions on all messages that match the tab's search, loaded or not. */
   #matchActions(): Action[] {
-    const { search, hasFocus } = this.pane;
-    if (!this.#isRepairable) return [];
-    const redrive = {
-      ...redriveMany(this.#group, `the dead letters with ${search}`, { search }),
-      label: 'redrive matches',
-    };
+    const screen = this.#screen;
+    const { search } = this.pane;
+    const redrive = redriveMany(this.#group, `the dead letters with ${search}`, { search });
+    const onKey = { key: 'redriveAll', label: 'redrive matches', inFooter: true } as const;
     return [
-      ...(this.#tab === 'dead' && search
-        ? [verbAction(this.#screen, { ...redrive, key: 'redriveAll', inFooter: true })]
-        : []),
-      ...(hasFocus
-        ? [deleteMatchesAction(this.#screen, this.#group, this.pane, (signal) => this.#loader.allMatches(signal))]
-        : []),
+      ...(this.#tab === 'dead' && search ? [verbAction(screen, { ...redrive, ...onKey })] : []),
+      deleteMatchesAction(screen, this.#group, this.pane, (signal) => this.#loader.allMatches(signal)),
     ];
   }
 
@@ -124,10 +126,12 @@ export class GroupBrowser {
     const screen = this.#screen;
     const group = this.#group;
     if (!this.#isRepairable) return [editAction(screen, messages, group)];
+    const isHeldByOthers = messages.length > 0 && messages.every(({ state, lease }) => state === 'leased' && !lease);
     return [
       this.#retry(onDone ? messages : this.pane.marked, onDone),
       ...this.#leases.actions(group, messages, onDone),
-      ...repairActions(screen, group, messages, { onDone }),
+      ...(isHeldByOthers ? [takeBackAction(screen, group, messages)] : []),
+      ...repairActions(screen, group, messages, { onDone }).toSpliced(1, 0, ...(onDone ? [] : this.#matchActions())),
     ];
   }
 

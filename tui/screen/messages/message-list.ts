@@ -118,10 +118,14 @@ export class MessageList extends List<Message> {
         return action.run(signal);
       },
     });
-    const actions = [
-      ...super.actions().map((action) => (action.key === 'search' ? withFields(action) : action)),
-      ...(this.#hasTerms && !isCompact ? choice.actions([...columns(), ...optionalColumns]) : []),
-    ];
+    const ofList = super.actions().map((action) => (action.key === 'search' ? withFields(action) : action));
+    const ofTable = this.#hasTerms && !isCompact ? choice.actions([...columns(), ...optionalColumns]) : [];
+    // A narrow footer has room for the table's keys only if they come before the list's own.
+    const actions = ofList.toSpliced(
+      ofList.findLastIndex(({ key }) => key === 'copy'),
+      0,
+      ...ofTable,
+    );
     return this.#spec.parent?.isLoading() ? actions.map((action) => ({ ...action, isInstant: false })) : actions;
   }
 

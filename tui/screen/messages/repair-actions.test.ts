@@ -113,4 +113,13 @@ test('a leased message and the message of a subscription are copied, and the for
     assert.match(await ui.press('<escape>3<tab>E'), 'Every subscriber of shop/eu gets the copy: billing, stock.');
   }));
 
+test('b takes the selected message back from another consumer', () =>
+  withQueues(queueWith({ leaseMs: 3_600_000 }, orders(2)), async (ui, client) => {
+    const [first, second] = await client.queue('orders').receiveBatch({ max: 2, consumer: 'worker-7' });
+    assert.match(await ui.press('<ctrl-r><tab>ljb'), `message ${second!.id}?`);
+    await ui.press('<down><enter>');
+    await ui.until(/\[leased 1\]/);
+    assert.is((await client.messages.status(first!.id)).groups[0]!.state, 'leased');
+  }));
+
 test.run();

@@ -69,6 +69,12 @@ export function repairActions(
   ];
 }
 
+/** The action that takes messages back from the workers that hold them. */
+export function takeBackAction(screen: Screen, { noun, name }: GroupName, messages: readonly Message[]): Action {
+  const values = { name, ...selectionOf(messages) };
+  return verbAction(screen, { verb: `${noun} take-back`, key: 'release', label: 'take back', inFooter: true, values });
+}
+
 /** The action that completes a search, asks with the exact count, and then deletes only the messages that it found. */
 export function deleteMatchesAction(
   screen: Screen,

@@ -49,8 +49,9 @@ function anyValue(spec: OptionSpec): fc.Arbitrary<unknown> {
 
 test('one apply takes a queue or subscription from any options to any others', () =>
   withNodeAndClient(async ({ definitions }) => {
+    // A limit for each key implies `fairBy`, which is fixed.
     const changeable = Object.entries<OptionSpec>(groupOptions).filter(
-      ([name, { fixed }]) => !fixed && !name.startsWith('webhook'),
+      ([name, { fixed }]) => !fixed && !name.startsWith('webhook') && name !== 'maxLeasedPerKey',
     );
     const values = Object.fromEntries(changeable.map(([name, spec]) => [name, anyValue(spec)]));
     const options = fc.record({ ...values, deadTo: fc.constantFrom('', 'dead') }, { requiredKeys: [] });

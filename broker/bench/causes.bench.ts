@@ -35,9 +35,10 @@ function cpuMs({ processes }: BenchBroker): number {
 /** Times the whole command, with its start. Fails unless it names this many queues. */
 async function runCommand(node: BenchBroker, queues: number): Promise<{ ms: number; cpuMs: number }> {
   const env = { CHASQUI_URL: node.url, CHASQUI_TOKEN: node.token, CHASQUI_CONFIG_DIR: join(node.folder, 'config') };
+  const args = [program, 'why', '--json', '--timeout', '2m'];
   const cpuBefore = cpuMs(node);
   const since = performance.now();
-  const { stdout } = await promisify(execFile)(process.execPath, [program, 'why', '--json'], { env });
+  const { stdout } = await promisify(execFile)(process.execPath, args, { env });
   const times = { ms: performance.now() - since, cpuMs: cpuMs(node) - cpuBefore };
   const causes: BrokerCause[] = JSON.parse(`[${stdout.trim().split('\n')}]`);
   const found = causes.reduce((sum, cause) => sum + cause.queues, 0);

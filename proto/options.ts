@@ -204,7 +204,7 @@ export const groupOptions = {
     heading: 'Limits',
     summary: 'Maximum number of leased messages of one key',
     details:
-      'Counted over all consumers. 0 removes the limit. Needs delivery that is fair by key, and turns that on at creation',
+      'Counted over all consumers. 0 removes the limit. Needs delivery that is fair by key, and turns that on at creation. Needs a single partition',
   },
   webhook: {
     type: 'text',

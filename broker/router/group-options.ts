@@ -141,7 +141,8 @@ function fixedFault(kind: GroupKind, before: LoggedOptions, after: LoggedOptions
 
 /** Returns an error text if a subscription with several partitions has an option that needs a single one. */
 function partitionsFault(partitions: number, options: LoggedOptions): string | undefined {
-  const [name] = specs.find(([one, spec]) => spec.singlePartition && options[one] !== undefined) ?? [];
+  // The last one is named, because `maxLeasedPerKey` may have implied `fairBy`.
+  const [name] = specs.findLast(([one, spec]) => spec.singlePartition && options[one] !== undefined) ?? [];
   if (partitions <= 1 || name === undefined) return undefined;
   return `${name} needs a single partition, and this subscription reads ${partitions}. Use a queue, or a topic with one partition.`;
 }

@@ -149,6 +149,7 @@ test('bash completes nouns, verbs, options and choices', () => {
     '--max-length',
     '--max-bytes',
     '--max-leased',
+    '--max-leased-per-key',
   ]);
   assert.equal(completed('chasqui queue ls --sort '), [
     'name',

@@ -283,7 +283,7 @@ export class NaivePartition {
   }
 
   #endAll(queue: NaiveQueue, all: readonly NaiveMessage[], outcome: number, now: number): void {
-    if (outcome === Outcome.DROPPED_CANCELLED) noteReplaced(queue, all, now);
+    if (outcome === Outcome.DROPPED_CANCELLED && queue.hasUniqueIds) noteReplaced(queue, all, now);
     for (const message of all) end(message, outcome);
     if (outcome === Outcome.EXPIRED) for (const message of all) mustHaveExpired(queue, message, now, false);
   }

@@ -133,7 +133,7 @@ export class TestScreen implements AsyncDisposable {
       if (UPDATE_FRAMES) writeFileSync(file, text);
       if (FRAME_PICTURES)
         writeFileSync(join(FRAME_PICTURES, `${name}-${size}.ansi`), styledText(frame.picture, { colors: 256 }));
-      assert.snapshot(withoutTabs(text), withoutTabs(readFileSync(file, 'utf8')), `${name}-${size}`);
+      expectFrame(`${name}-${size}`, withoutTabs(text), withoutTabs(readFileSync(file, 'utf8')));
     }
     await this.resize(before.width, before.height);
   }
@@ -204,4 +204,19 @@ function steadyNumber(number: number, key: string): number {
   if (key.endsWith('PerSecond')) return 5;
   if (/^(rss|free|used|store)Bytes$/.test(key)) return 2 ** 31;
   return /At$|Until$/.test(key) && number > 1e12 ? steadyTime(number) : number;
+}
+
+/** Fails with the first row in which a frame differs from its recording. */
+function expectFrame(name: string, drawn: string, recorded: string): void {
+  if (drawn === recorded) return;
+  const recordedRows = recorded.split('\n');
+  const drawnRows = drawn.split('\n');
+  const row = drawnRows.findIndex((line, index) => line !== recordedRows[index]);
+  const lines = [
+    `The frame ${name} differs in row ${row + 1}.`,
+    `recorded: ${recordedRows[row]}`,
+    `drawn:    ${drawnRows[row]}`,
+    'To renew the frames: UPDATE_FRAMES=1 npm test -- tui/screen',
+  ];
+  assert.unreachable(lines.join('\n'));
 }

@@ -42,7 +42,7 @@ export const eventTable = {
   },
   counts_estimated: {
     level: 'warn',
-    text: 'The log of {name} contains a wrong settlement. Releases before 0.3.0 could write one after a restore. The counts of {name} are estimates until it is empty.',
+    text: 'Internal fault: the log of {name} contains a wrong settlement, so its counts are estimates until it is empty. One possible cause is a restore with release 0.2.0 or older. Otherwise, please report it.',
   },
   log_cut: { level: 'warn', text: 'This node dropped {entries} entries of partition {partition}: {reason}.' },
   node_waits: { level: 'error', text: 'This node waits and serves nothing. {reason}' },

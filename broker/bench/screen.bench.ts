@@ -91,7 +91,9 @@ const steps: readonly (readonly [name: string, keys: string, expected?: RegExp])
   ['the colon key', ':', /Go to/],
   ['a name after the colon key', 'q-000042', /queue q-000042/],
   ['', escapeKey, /q quit/],
-  ['0, to home', '0', homeText],
+  ['0, to home', '0', /▸ ✖ smtp 421[\s\S]*╭ Topics/],
+  ['j and k on the causes', 'j', /╭ ✖ smtp 550/],
+  ['j and k on the causes', 'k', /╭ ✖ smtp 421/],
   // Tab may change only the colours of two borders.
   ['Tab on home', '\t'],
   ['Tab on home', '\t'],
@@ -158,7 +160,7 @@ async function loadFindings(screen: Screen, node: BenchBroker, seconds: number):
   const places = [
     ['home', '0', homeText],
     ['map in motion', 'F', /^(?![\s\S]*╭ Topics)[\s\S]*╭ Flow/],
-    ['queues', '1j', /▸[^\n]*orders/],
+    ['queues', ':queue orders\r', /▸[^\n]*orders[\s\S]*╭ Messages/],
     ['the feed', 'f', /Live feed of/],
   ] as const;
   for (const [name, keys, expected] of places) {
@@ -174,14 +176,26 @@ async function loadFindings(screen: Screen, node: BenchBroker, seconds: number):
   return findings;
 }
 
+/** Fails one message in each of these queues. Every tenth has another error. */
+async function failQueues({ client }: BenchBroker, names: readonly string[]): Promise<void> {
+  const fail = async (name: string, index: number): Promise<void> => {
+    await client.queue(name).send({ payload: { to: 'ada@example.test' } });
+    const [message] = await client.queue(name).receiveBatch({ max: 1 });
+    await message!.nack({
+      error: index % 10 === 0 ? 'smtp 550 no such user' : 'smtp 421 try later',
+      delayMs: 3_600_000,
+    });
+  };
+  for (let from = 0; from < names.length; from += 50) await Promise.all(names.slice(from, from + 50).map(fail));
+}
+
 async function answer(scale: Scale): Promise<Answer> {
   await using node = await startBroker(scale);
   const count = Math.min(10 * scale.queues, limits.queuesMax) - 1;
   scale.note(`creating ${count} queues`);
-  await createQueues(
-    node.client,
-    Array.from({ length: count }, (_, n) => `q-${String(n).padStart(6, '0')}`),
-  );
+  const names = Array.from({ length: count }, (_, n) => `q-${String(n).padStart(6, '0')}`);
+  await createQueues(node.client, names);
+  await failQueues(node, names.slice(0, Math.max(100, Math.ceil(count / 100))));
   await node.client.messages.send(Array.from({ length: 500 }, () => ({ queue: 'q-000077', payload: 1 })));
   await pause(4_000 * scale.seconds); // The node is still busy with the checkpoints of the new queues.
   using screen = await openScreen(node);
@@ -198,6 +212,6 @@ async function answer(scale: Scale): Promise<Answer> {
 
 export const screen: Question = {
   name: 'screen',
-  asks: 'How soon the screen shows the result of a key among 100,000 queues, and its CPU at rest and under traffic',
+  asks: 'How soon the screen shows the result of a key among 100,000 queues, of which 1,000 fail, and its CPU at rest and under traffic',
   answer,
 };

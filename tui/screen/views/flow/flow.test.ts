@@ -210,4 +210,36 @@ test('a snapshot shows the map, and an empty map says how to fill it', () =>
     assert.match(text, /payments.*✖ database is down/);
   }));
 
+test('the map names the workers, and marks one that fails every job while the others succeed', async () => {
+  const given = async (client: Chasqui) => {
+    await client.queues.create({ name: 'mail' });
+    await client.queue('mail').send(orders(91));
+    for (let turn = 0; turn < 90; turn += 1) {
+      const consumer = `web-${turn % 3}`;
+      const [message] = await client.queue('mail').receiveBatch({ max: 1, consumer });
+      await (consumer === 'web-2' ? message!.nack({ error: 'EROFS', delayMs: 600_000 }) : message!.ack());
+    }
+    await client.queue('mail').receiveBatch({ max: 1, consumer: 'web-2', leaseMs: 600_000 });
+    await client.queues.create({ name: 'reports' });
+    await client.queue('reports').send(orders(2));
+    for (const consumer of ['a', 'b'])
+      await client.queue('reports').receiveBatch({ max: 1, consumer, leaseMs: 600_000 });
+  };
+  await withScreen({ view: 'flow', given }, async (ui) => {
+    await ui.until(/admin .*▶ ✖ web-2.*▶ a, b .*All 30 failures were on web-2/s);
+  });
+});
+
+test('the map draws ? for the figures of a queue without a leader', () =>
+  withScreen({ view: 'flow', given: (client) => client.queues.create({ name: 'orders' }) }, async (ui, client) => {
+    const list = client.queues.list.bind(client.queues);
+    const why = [{ cause: 'no_leader', since: null, facts: {}, sentence: 'No leader.' }];
+    client.queues.list = async (...call) => {
+      const page = await list(...call);
+      return { ...page, queues: page.queues.map((queue) => ({ ...queue, why })) };
+    };
+    assert.match(await ui.press('<ctrl-r>'), /· +\? .*▶ \?/);
+    assert.not.match(ui.text.slice(ui.text.indexOf('╭ Flow'), ui.text.indexOf('╭ Queue ')), /0\/s|no workers/);
+  }));
+
 test.run();

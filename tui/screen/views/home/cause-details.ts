@@ -116,7 +116,8 @@ function summaryText({ connection }: Screen, cause: BrokerCause, since: string |
           dead && `${about}${counted(dead, 'dead letter')}`,
         ]
       : [isMany ? messages && counted(messages, 'message') : affected[0]?.sentence.replace(/\.$/, '')];
-  const counts = amounts.filter(Boolean).join(', ');
+  const counts =
+    amounts.filter(Boolean).join(', ') || (cause.kind === 'error' && 'the failed messages are ready again');
   const subject = [isMany ? groupsText(queues, subscriptions) : affected[0]?.name, counts].filter(Boolean).join(': ');
   const at = Date.parse(since ?? '');
   const start = since && `Since ${timeOfDayText(at)}, ${shortDurationText(connection.now() - at)} ago.`;

@@ -4,9 +4,8 @@ import type { BrokerCause } from '../../../client/client.ts';
 import { brokerCauses } from '../../../operations/broker-causes.ts';
 import { hasCode } from '../../../operations/has-code.ts';
 import { counted } from '../../../text/numbers.ts';
-import type { PollCall, Reading } from '../../polls.ts';
+import type { PollCall, PollOptions, Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
-import { clamp } from '../../terminal/box.ts';
 import { clusterProblems } from '../cluster/problems.ts';
 import { nounOf } from '../queues/queues.ts';
 import { troublesIn } from '../queues/verdict.ts';
@@ -30,11 +29,8 @@ export const isOfCluster = ({ kind }: BrokerCause): boolean =>
 
 /** Reads the causes that need attention, the worst first. */
 export function readCauses(screen: Screen): Reading<Causes> {
-  const { queues = 0, subscriptions = 0, droppedPublishes = [] } = screen.connection.totals().value ?? {};
-  const everyMs = 1_000 * clamp(Math.ceil((queues + subscriptions) / groupsPerSecond), 1, 10);
-  // The version keeps a key after a rest from asking a large broker at once.
-  const options = everyMs > 1_000 ? { version: String(Math.floor(Date.now() / everyMs)) } : {};
-  const reading = screen.read('causes', (call) => fetchCauses(screen, call), options);
+  const { droppedPublishes = [] } = screen.connection.totals().value ?? {};
+  const reading = screen.read('causes', (call) => fetchCauses(screen, call), paceOf(screen));
   const { value, error } = reading;
   if (value === undefined && error === undefined) return reading;
   const listed = value?.causes ?? [];
@@ -51,6 +47,19 @@ export function readCauses(screen: Screen): Reading<Causes> {
   const causes = [...(isExplained ? [] : causesOfCluster(screen)), ...listed, ...dropped];
   causes.sort((a, b) => Number(b.severity === 'failure') - Number(a.severity === 'failure'));
   return { ...reading, value: { causes, unlisted: value ? value.unlisted : 0 } };
+}
+
+/** The time at which the causes of a large broker were last due. */
+const lastRound = () => ({ at: Date.now() });
+
+/** Asks a large broker less often, and still less often while only the window's title needs the answer. */
+function paceOf(screen: Screen): PollOptions {
+  const { queues = 0, subscriptions = 0 } = screen.connection.totals().value ?? {};
+  const seconds = Math.min(Math.ceil((queues + subscriptions) / groupsPerSecond), 10);
+  if (seconds <= 1) return {};
+  const round = screen.keep(lastRound);
+  if (Date.now() - round.at >= seconds * (screen.view?.name === 'home' ? 1_000 : 6_000)) round.at = Date.now();
+  return { version: String(round.at) };
 }
 
 async function fetchCauses(screen: Screen, call: PollCall): Promise<Causes> {

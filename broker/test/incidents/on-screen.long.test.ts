@@ -53,7 +53,7 @@ const expected: Readonly<Record<string, OnScreen>> = {
   "a webhook's target down": { names: /is down.*HTTP 503/, keys: '<enter>', answer: /▸ ✖ +shipments/ },
   'a full quota': { names: /quota of bob is full.*topic camera/, keys: '<enter>', answer: /▸ .*bob/ },
   'a full disk': { names: /The disk of node1 is full.*Enlarge the disk/, ...nodesShown },
-  'a dead node': { names: /n3 does not answer.*Start the node/, ...nodesShown },
+  'a dead node': { names: /n3 does not answer.*Start the node.*Your data is safe/, ...nodesShown },
   'a cut-off node': { names: /n3 is cut off.*Repair the network/, ...nodesShown },
   'one broken link': { names: /link between n1 and n3 is broken.*Repair the route/, ...nodesShown },
   'two dead nodes of three': { names: /n[23] does not answer.*newsletter.*Start the node/, ...nodesShown },

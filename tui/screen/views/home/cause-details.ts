@@ -16,11 +16,13 @@ import { type Chart, chartLines, sparkLine } from '../../terminal/charts.ts';
 import { keyLabel } from '../../terminal/input.ts';
 import { type Line, lineWidth, paragraph, span } from '../../terminal/line.ts';
 import { textWidth, truncateText } from '../../terminal/text-width.ts';
+import { safetyOf } from '../cluster/safety.ts';
 import { readHistory } from '../queues/history.ts';
 import { readComparison } from '../queues/queues.ts';
 import { severityLooks } from '../queues/verdict.ts';
 import { groupNameOf, openAction, readWorstGroup, repairsOf } from './cause-actions.ts';
 import type { CauseList } from './cause-list.ts';
+import { isOfCluster } from './causes.ts';
 
 /** Rows that belong together. In a small pane, the parts with the lowest `need` get the rows. */
 interface Part {
@@ -62,10 +64,11 @@ function detailLines(screen: Screen, cause: BrokerCause, { width, height }: Size
   const parts: Part[] = [
     { need: 0, lines: heading },
     { need: 1, lines: paragraph(summaryText(screen, cause, since), width) },
+    { need: 3, lines: safetyLines(screen, cause, width) },
     { need: 2, lines: findings.flatMap((sentence) => paragraph(where + sentence, width, 'warn')) },
     { need: isError ? 6 : 2, lines: groupLines(cause, width) },
     {
-      need: findings.length > 0 || isError ? 7 : 3,
+      need: isError ? 7 : 2,
       lines: adviceLines(cause, findings.length ? undefined : reason, width),
     },
     { need: 5, lines: worst ? exampleLines(screen, cause, worst, width) : [] },
@@ -129,6 +132,14 @@ function findingsOf(screen: Screen, { id, affected }: BrokerCause): string[] {
   const compared = readComparison(screen, groupNameOf(affected[0]!)).filter((each) => each.id === id);
   const sentencesOf = ({ workers, shared }: FailureCause) => [...workers, ...shared].map(({ sentence }) => sentence);
   return [...new Set(compared.flatMap(sentencesOf))];
+}
+
+/** Whether the data is safe, for a cause that lies in the cluster. */
+function safetyLines({ connection }: Screen, cause: BrokerCause, width: number): Line[] {
+  const { value, error } = connection.cluster();
+  if (!isOfCluster(cause) || value === undefined || error !== undefined) return [];
+  const { text, token } = safetyOf(value);
+  return paragraph(text, width, token);
 }
 
 /** The worst queues and subscriptions of a cause that has several. */

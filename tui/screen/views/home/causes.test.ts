@@ -47,6 +47,19 @@ test('an action on many queues reports the ones that failed', () =>
     await ui.until(/Paused 4 queues\. 1 of 5 failed/);
   }));
 
+test('a red cause says when the attempts succeed again', async () => {
+  const given = async (client: Chasqui) => {
+    await fail(client, 'pay', ...Array<string>(10).fill('database is down'));
+    for (const max of [100, 100, 100]) {
+      await client.queue('pay').send(Array.from({ length: max }, () => ({ payload: { to: 'ada@example.test' } })));
+      await Promise.all((await client.queue('pay').receiveBatch({ max })).map((message) => message.ack()));
+    }
+  };
+  await withScreen({ given }, async (ui) => {
+    assert.match(detailsOf(ui), /\d+% of recent attempts succeeded, so a retry may work now/);
+  });
+});
+
 test('a key that is pressed twice does not repair the cause that moves under the cursor', async () => {
   const given = async (client: Chasqui) => {
     await fail(client, 'first', 'bank is down', 'bank is down');

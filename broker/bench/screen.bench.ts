@@ -72,7 +72,7 @@ async function openScreen({ token, url, folder }: BenchBroker) {
 type Screen = Awaited<ReturnType<typeof openScreen>>;
 
 const homeText = /╭ Topics/;
-const queuesText = /▸[^\n]*q-000077[\s\S]*╭ Messages/;
+const queuesText = /▸[^\n]*q-000077[\s\S]*╭ q-000077/;
 
 /** One round of keys, each with the text that shows its result. Steps without a name only lead to the next. */
 const steps: readonly (readonly [name: string, keys: string, expected?: RegExp])[] = [
@@ -160,7 +160,7 @@ async function loadFindings(screen: Screen, node: BenchBroker, seconds: number):
   const places = [
     ['home', '0', homeText],
     ['map in motion', 'F', /^(?![\s\S]*╭ Topics)[\s\S]*╭ Flow/],
-    ['queues', ':queue orders\r', /▸[^\n]*orders[\s\S]*╭ Messages/],
+    ['queues', ':queue orders\r', /▸[^\n]*orders[\s\S]*╭ orders/],
     ['the feed', 'f', /Live feed of/],
   ] as const;
   for (const [name, keys, expected] of places) {

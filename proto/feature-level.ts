@@ -59,6 +59,8 @@ export const sqsFormFeatureLevel = 6;
 export const takeBackFeatureLevel = 7;
 /** The feature level from which every leader samples failures for a comparison, and counts attempts by worker. */
 export const comparisonFeatureLevel = 7;
+/** The feature level from which every leader finds and cancels a job by its dedup id. */
+export const jobsByIdFeatureLevel = 7;
 /** The feature level from which every leader lists finished messages. */
 export const finishedFeatureLevel = 7;
 /** The feature level from which every node accepts an SQS receipt handle that ends with the offset of a redrive. */

@@ -316,6 +316,12 @@ const requests: { readonly [T in PlainInput['type']]: Fields<Extract<PlainInput,
   redrive: { group: isNatural, offsets: areOffsets, by: isText, keepsAttempts: isMaybeTrue },
   retry: { group: isNatural, offsets: areOffsets, delayed: (value) => typeof value === 'boolean', by: isText },
   seek: { group: isNatural, from: isNatural, time: isNumber, by: isText },
+  cancel: {
+    group: isNatural,
+    dedupId: isText,
+    by: isText,
+    ownFrom: (value) => value === undefined || isNatural(value),
+  },
   takeBack: {
     group: isNatural,
     offset: isNatural,

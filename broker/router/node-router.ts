@@ -32,6 +32,7 @@ import type { QueueView } from './lists/view-types.ts';
 import { groupView, groupViews } from './lists/views.ts';
 import type { FeedQuery, FeedView, LatestQuery } from './messages/feed-types.ts';
 import { type FeedNodes, gatherFeed } from './messages/gather-feed.ts';
+import { cancelJob, findJob } from './messages/jobs-by-id.ts';
 import type { MessageStatus, MessageToSend, SendIdentity } from './messages/message-types.ts';
 import { checkedAgain, pollFeed } from './messages/poll-feed.ts';
 import { readLatest } from './messages/read-latest.ts';
@@ -169,6 +170,14 @@ export class NodeRouter implements Router {
   async messageStatus(actor: Actor, id: string, { history = false } = {}): Promise<MessageStatus> {
     this.#directory.mustServe();
     return messageStatus(this.#directory, actor, id, history);
+  }
+
+  findJob(actor: Actor, queue: string, dedupId: string) {
+    return findJob(this.#directory, actor, queue, dedupId);
+  }
+
+  cancelJob(actor: Actor, queue: string, dedupId: string) {
+    return cancelJob(this.#directory, actor, queue, dedupId);
   }
 
   messageEnds(actor: Actor, query: EndsQuery, signal: AbortSignal): Promise<Ends> {

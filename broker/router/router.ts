@@ -1,6 +1,7 @@
 import type { BrokerCauses, BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type { ClusterSettings, ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery, RouteExplanation } from '../../proto/http/explain.ts';
+import type { CancelResult } from '../../proto/http/jobs.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { Contact } from '../runtime/membership/reach.ts';
@@ -12,6 +13,7 @@ import type { GroupCalls, SubscriptionCalls } from './group-types.ts';
 import type { ListPage, ListRequest, OverviewCalls, StatsQuery, StatsView } from './lists/list-types.ts';
 import type { QueueView } from './lists/view-types.ts';
 import type { FeedMessage, FeedQuery, FeedView, LatestQuery } from './messages/feed-types.ts';
+import type { FoundJob } from './messages/jobs-by-id.ts';
 import type { MessageStatus, MessageToSend, SendIdentity, SendResult } from './messages/message-types.ts';
 import type { Ends, EndsQuery } from './messages/result-types.ts';
 import type { QueueDefinitions } from './queue-definitions.ts';
@@ -52,6 +54,9 @@ export interface Router {
   messageStatus(actor: Actor, id: string, options?: { readonly history?: boolean }): Promise<MessageStatus>;
   /** Tells how messages of queues have ended. If none has, waits for one until `signal` aborts. */
   messageEnds(actor: Actor, query: EndsQuery, signal: AbortSignal): Promise<Ends>;
+  /** The newest job with a dedup id. Undefined if the history has none, or if the actor may not read its result. */
+  findJob(actor: Actor, queue: string, dedupId: string): Promise<FoundJob | undefined>;
+  cancelJob(actor: Actor, queue: string, dedupId: string): Promise<CancelResult>;
   explainRoute(actor: Actor, query: ExplainQuery): Promise<RouteExplanation>;
   /** Lists the causes of all problems that the caller may see, the worst first. */
   causes(actor: Actor, query: BrokerCausesQuery): Promise<BrokerCauses>;

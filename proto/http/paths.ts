@@ -48,7 +48,11 @@ function groupPaths(root: string) {
 }
 export type GroupPaths = ReturnType<typeof groupPaths>;
 
-export const queuePaths = groupPaths('/v1/queues');
+export const queuePaths = {
+  ...groupPaths('/v1/queues'),
+  job: (name: string) => `/v1/queues/${segment(name)}/job`,
+  cancel: (name: string) => `/v1/queues/${segment(name)}/cancel`,
+} as const;
 export const subscriptionPaths = {
   ...groupPaths('/v1/subscriptions'),
   seek: (name: string) => `/v1/subscriptions/${segment(name)}/seek`,

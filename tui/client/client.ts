@@ -34,6 +34,7 @@ export type {
 } from '../../proto/http/feeds.ts';
 export type { FinishedMessage, FinishedPage, FinishedQuery } from '../../proto/http/finished.ts';
 export type { History, HistoryQuery } from '../../proto/http/history.ts';
+export type { CancelResult } from '../../proto/http/jobs.ts';
 export type {
   BrowsedMessage,
   BrowsePage,
@@ -121,6 +122,7 @@ export type { WhyOptions } from './resources/groups.ts';
 export type { SendOptions } from './resources/messages.ts';
 export type { NamedJob, NamedQueue } from './resources/named-queue.ts';
 export type { QueueClient } from './resources/queue-client.ts';
+export type { Job } from './resources/queues.ts';
 export type { RedriveOptions, RedriveStep } from './resources/redrive-at-rate.ts';
 export type { AckOptions, EndedMessage } from './resources/results.ts';
 export type { NewSchedule } from './resources/schedules.ts';

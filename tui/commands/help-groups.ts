@@ -17,10 +17,10 @@ export const commandGroups: Groups = {
 export const verbGroups: Groups = {
   Manage: /^(create|update|pause|resume)$/,
   'Send and receive': /^(send|publish|receive|work)$/,
-  Inspect: /^(ls|info|why|history|consumers|browse|read|latest|tree|tail)$/,
+  Inspect: /^(ls|info|why|history|consumers|browse|find|read|latest|tree|tail)$/,
   Settle: /^(ack|nack|reject|extend|release)$/,
   Repair: /^(retry|redrive|take-back|resend|move|seek)$/,
-  Delete: /^(delete|clear|purge|rm)$/,
+  Delete: /^(delete|cancel|clear|purge|rm)$/,
   More: /./,
 };
 

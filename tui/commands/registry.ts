@@ -64,6 +64,7 @@ const registry: Readonly<Loaders> = {
   ...from('queue', queues, 'send'),
   ...groupCommands('queue', queueKind),
   ...from('queue', () => import('./queue/move.ts'), 'move'),
+  ...from('queue', () => import('./queue/job-commands.ts'), 'find', 'cancel'),
   ...sharedWith('topic', async () => (await topics()).topicKind)(resources, 'create', 'ls', 'info', 'update', 'rm'),
   'topic history': async () => (await histories()).history((await topics()).topicKind),
   ...from('topic', topics, 'purge', 'publish', 'read', 'latest', 'clear', 'tail'),

@@ -12,6 +12,7 @@ import { messageValues, resend } from './group/resend.ts';
 import { ack, extend, nack, reject, release } from './group/settle-commands.ts';
 import { takeBack } from './group/take-back.ts';
 import { parseDuration } from './parse/duration.ts';
+import { cancel, find } from './queue/job-commands.ts';
 import { move } from './queue/move.ts';
 import { queueKind, send } from './queue/queue-commands.ts';
 import { create, rm, update } from './resource-commands.ts';
@@ -43,7 +44,7 @@ const ofGroups = { update, rm, purge, pause, resume, delete: deleteMessages, red
 
 /** The commands that the screen can run, by name. */
 export const verbs = {
-  ...verbsOf('queue ', { ...commandsOf(queueKind, { create, ...ofGroups }), send, move }),
+  ...verbsOf('queue ', { ...commandsOf(queueKind, { create, ...ofGroups }), send, move, find, cancel }),
   ...verbsOf('sub ', { ...commandsOf(sub.subscriptionKind, ofGroups), create: sub.create, seek: sub.seek }),
   ...verbsOf('topic ', commandsOf(topic.topicKind, { create, update, rm })),
   ...verbsOf('topic ', { purge: topic.purge, publish: topic.publish, clear: topic.clear }),

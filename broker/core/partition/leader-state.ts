@@ -41,7 +41,9 @@ export class LeaderState implements DispatchHost {
   /** Requests that are postponed until a read or commit finishes, and are then handled again. */
   readonly deferred = {
     definitions: [] as InputOf<'applyDefinitions'>[],
-    operations: [] as InputOf<'purge' | 'redrive' | 'retry' | 'deleteMessage' | 'dropMoved' | 'seek' | 'settle'>[],
+    operations: [] as InputOf<
+      'purge' | 'redrive' | 'retry' | 'deleteMessage' | 'dropMoved' | 'seek' | 'settle' | 'cancel'
+    >[],
     publishes: [] as InputOf<'publish'>[],
     topicPurges: [] as InputOf<'purgeTopic'>[],
   };

@@ -152,6 +152,8 @@ interface Requests {
   };
   /** Ends the lease of a message as a failed attempt. With `attempt`, only the lease of that attempt. */
   takeBack: { group: number; offset: number; attempt: number | undefined; by: string };
+  /** Drops the unfinished jobs with a unique id. With `ownFrom`, only waiting jobs that `by` sent from that offset on. */
+  cancel: { group: number; dedupId: string; by: string; ownFrom: number | undefined };
   /** Deletes dead letters whose copies are in another queue. */
   dropMoved: { group: number; letters: readonly CopiedLetter[] };
   /** Records that the moved letters of the history were sent again, after a restore or a recovery. */
@@ -220,6 +222,7 @@ export type ReplyValue =
   | { readonly type: 'arrivals'; readonly sessions: readonly number[]; readonly end: number }
   | { readonly type: 'done'; readonly count: number }
   | ({ readonly type: 'takenBack' } & TakenBack)
+  | { readonly type: 'cancelled'; readonly jobs: readonly { readonly offset: number; readonly wasLeased: boolean }[] }
   | ({ readonly type: 'sought' } & Moved)
   | ({ readonly type: 'refused' } & Refused);
 

@@ -18,6 +18,7 @@ import type { PartitionLog } from '../log/partition-log.ts';
 import type { Tally } from '../memory/budget.ts';
 import { ScheduleRuns } from '../schedule/schedule-runs.ts';
 import { Activity } from './activity.ts';
+import { cancel } from './cancelling.ts';
 import { applyDefinitions, sealQueue, sealTopic } from './definitions.ts';
 import { DueMessages } from './due-messages.ts';
 import { EarlierTokens } from './earlier-tokens.ts';
@@ -198,6 +199,7 @@ export class QueuePartition {
       this.#parts.tokens.adoptAndSettle(input);
     },
     endLeases: (input) => endLeases(this.#leader, input),
+    cancel: (input) => cancel(this.#leader, input),
     takeBack: (input) => takeBack(this.#leader, input),
     handOver: (input) => this.#parts.handOver.begin(input),
     applyDefinitions: (input) => applyDefinitions(this.#leader, this.#parts.runs, input),

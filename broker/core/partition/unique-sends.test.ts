@@ -221,6 +221,7 @@ const steps: ((leader: OneQueueLeader, n: number) => unknown)[] = [
   (leader) => leader.ask({ type: 'retry', group: 1, offsets: undefined, delayed: true, by: 'u' }),
   (leader) => leader.ask({ type: 'purge', group: 1, scope: 'waiting', by: 'u' }),
   deleteOne,
+  (leader, n) => leader.ask({ type: 'cancel', group: 1, dedupId: job(n).dedupId, by: '', ownFrom: undefined }),
   (leader, n) => leader.tick(15 * n),
   (leader) => leader.slowDown(),
   (leader) => leader.slowDown(),

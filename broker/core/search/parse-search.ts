@@ -143,6 +143,7 @@ const builders: ReadonlyMap<string, TestBuilder> = new Map([
   ['key', byText(({ message }) => message.key)],
   ['address', byAddress],
   ['sender', byText(({ message }) => message.publishedBy)],
+  ['dedup', byText(({ message }) => message.dedupId)],
   ['consumer', byText(({ consumer }) => consumer)],
   ['priority', byNumber(({ message }) => message.lane ?? 0)],
   ['attempts', byNumber(({ attempts }) => attempts)],

@@ -30,6 +30,7 @@ import { clientRoutes } from './routes/clients.ts';
 import { clusterRoutes } from './routes/cluster.ts';
 import { groupRoutes } from './routes/group.ts';
 import { historyRoutes } from './routes/history.ts';
+import { jobRoutes } from './routes/jobs.ts';
 import { feedRoutes } from './routes/live-feeds.ts';
 import { messageRoutes } from './routes/messages.ts';
 import { operationRoutes } from './routes/operations.ts';
@@ -95,6 +96,7 @@ const routes = [
   userRoutes,
   accessRoutes,
   queueRoutes,
+  jobRoutes,
   topicRoutes,
   subscriptionRoutes,
   groupRoutes,

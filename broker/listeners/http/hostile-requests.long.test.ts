@@ -177,6 +177,8 @@ const easyRouter: EdgeScript['router'] = {
   },
   send: async (_actor, messages) =>
     messages.map((_, offset) => ({ id: `1-${offset}`, partition: 1, offset, copies: 1, duplicate: false })),
+  findJob: async () => undefined,
+  cancelJob: async () => ({ cancelled: [] }),
   messageEnds: async () => ({ ends: [], refused: [] }),
   messageStatus: async () => ({ ...message, groups: [] }),
   latest: async () => [],

@@ -164,6 +164,7 @@ const request = fc.oneof(
   record({ type: of('retry'), group: natural, offsets: maybe(fc.array(natural)), delayed: fc.boolean(), by: text }),
   record({ type: of('redrive'), group: natural, offsets: maybe(fc.array(natural)), by: text }),
   record({ type: of('seek'), group: natural, from: natural, time: fc.double({ noNaN: true }), by: text }),
+  record({ type: of('cancel'), group: natural, dedupId: text, by: text, ownFrom: maybe(natural) }),
   record({ type: of('takeBack'), group: natural, offset: natural, attempt: maybe(natural), by: text }),
   record({ type: of('deleteMessage'), group: natural, offset: natural, from: natural, size: natural, by: text }),
 );

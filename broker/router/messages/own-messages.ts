@@ -52,7 +52,8 @@ export async function limitReplacing(
   });
 }
 
-async function ownJobsFrom(user: UserRecord, port: PartitionPort, queue: number): Promise<number> {
+/** The offset from which the unique jobs of a queue can be this account's. */
+export async function ownJobsFrom(user: UserRecord, port: PartitionPort, queue: number): Promise<number> {
   const before = earliestSend(user, queue);
   if (before <= 0 || queuesWithoutOlderJobs.get(user)?.has(queue)) return 0;
   const from = await port.query({ type: 'endOfOlderJobs', group: queue, before });

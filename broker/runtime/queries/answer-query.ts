@@ -1,6 +1,7 @@
 import { scheduleParts } from '../schedules/schedule-parts.ts';
 import { addressAnswers } from './address-pages.ts';
 import { browseGroup } from './browse-group.ts';
+import { findJob } from './find-job.ts';
 import { finishedMessages, historyStart } from './finished-messages.ts';
 import { readLatest } from './latest-messages.ts';
 import { readLive } from './live-pages.ts';
@@ -41,6 +42,7 @@ const answering: { readonly [T in PartitionQuery['type']]: Answering<QueryOf<T>>
   ends: messageEnds,
   locate: locateMessage,
   endOfOlderJobs,
+  job: findJob,
   topicPage: readTopicPage,
   newest: readNewest,
   latest: readLatest,

@@ -171,6 +171,17 @@ const table: Readonly<Record<string, Row>> = {
   getMessage: { needs: 'consume', refusal: 'message_not_found' },
   waitForMessage: { needs: 'consume', refusal: 'message_not_found' },
   waitForMessages: { needs: 'consume', json: ({ queued }) => ({ ids: [queued] }), refusal: 'message_not_found' },
+  findJob: {
+    needs: 'its rule',
+    rule: (caller, isPrivate) => has('consume')(caller, isPrivate) || has('publish')(caller, isPrivate),
+    query: () => '?dedupId=a',
+  },
+  cancelJob: {
+    needs: 'its rule',
+    rule: (caller, isPrivate) => has('admin')(caller, isPrivate) || has('publish')(caller, isPrivate),
+    json: () => ({ dedupId: 'a' }),
+    answer: 'invalid_options',
+  },
   endPoll: { needs: 'an account' },
   feed: { needs: 'watch', query: ({ queue }) => `?queue=${queue}` },
   latestMessages: { needs: 'consume', query: ({ queue }) => `?queue=${queue}` },

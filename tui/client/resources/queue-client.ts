@@ -1,3 +1,4 @@
+import type { CancelResult } from '../../../proto/http/jobs.ts';
 import type { Receipt } from '../../../proto/http/messages.ts';
 import type { Queue } from '../../../proto/http/queues.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
@@ -10,7 +11,7 @@ import type { CallOptions } from '../transport/transport.ts';
 import { GroupClient, type GroupDependencies } from './group-client.ts';
 import type { Messages } from './messages.ts';
 import type { NamedQueue } from './named-queue.ts';
-import type { Queues } from './queues.ts';
+import type { Job, Queues } from './queues.ts';
 
 const sendUsage: Usage<Partial<SendAndWaitOptions>> = {
   call: 'send(message, …)',
@@ -75,6 +76,22 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
   ): Promise<Result> {
     const { timeoutMs = this.#parts.receiving.timeoutMs } = options;
     return replyOf(await this.send<Result>(expiringAfter(timeoutMs, message), { ...options, timeoutMs, wait: true }));
+  }
+
+  /**
+   * Finds the newest job with a dedup id, with its state, progress and result. It finds an unfinished unique job at
+   * once, and any other job as far as the history reaches. Resolves to undefined if there is none that you may read.
+   */
+  find<Result = unknown>(dedupId: string, options?: CallOptions): Promise<Job<Result> | undefined> {
+    return this.#parts.groups.findJob(this.name, dedupId, options);
+  }
+
+  /**
+   * Drops every unfinished job with a dedup id, and frees the id. A worker that has such a job may still finish it.
+   * @throws ChasquiError `invalid_options` unless the queue has `dedupUntil: 'end'`, `forbidden`, `outcome_unknown`.
+   */
+  cancel(dedupId: string, options?: CallOptions): Promise<CancelResult> {
+    return this.#parts.groups.cancelJob(this.name, dedupId, options);
   }
 
   /** Returns this handle with a payload type for each name of a job: `named<{ resize: Picture; mail: Mail }>()`. */

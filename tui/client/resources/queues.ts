@@ -1,15 +1,42 @@
+import type { CancelResult, Job as JobJson } from '../../../proto/http/jobs.ts';
 import { queuePaths } from '../../../proto/http/paths.ts';
 import type { CreateQueue, ListQueuesQuery, Queue, QueuePage } from '../../../proto/http/queues.ts';
+import type { MessageEnd } from '../../../proto/http/results.ts';
 import { encodeJson } from '../send/encode-json.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type CreateOptions, createIfNotExists, createOptions } from './create-if-not-exists.ts';
 import { Groups } from './groups.ts';
+import { decodeEnd } from './results.ts';
+
+/** The state of a job that was found by its dedup id. */
+export interface Job<Result = unknown> extends Omit<JobJson, 'result' | 'resultBase64'> {
+  /** The worker's result: a JSON value, a string for `text/…`, or else bytes. Absent if the ack had none. */
+  readonly result?: Result;
+}
 
 /** REST calls that manage queues. */
 export class Queues extends Groups<Queue> {
   constructor(calls: AuthorizedCalls) {
     super(calls, queuePaths);
+  }
+
+  /** Finds the newest job with a dedup id. See `QueueClient.find`. */
+  async findJob<Result = unknown>(
+    queue: string,
+    dedupId: string,
+    options: CallOptions = {},
+  ): Promise<Job<Result> | undefined> {
+    const path = `${queuePaths.job(queue)}?${new URLSearchParams({ dedupId, base64: 'true' })}`;
+    const { job } = await this.calls.ask<{ job?: JobJson }>({ ...options, method: 'GET', path, repeatable: true });
+    return job && decodeEnd<Result>(job as MessageEnd);
+  }
+
+  /** Drops the unfinished jobs with a dedup id. See `QueueClient.cancel`. */
+  cancelJob(queue: string, dedupId: string, options: CallOptions = {}): Promise<CancelResult> {
+    const body = encodeJson({ dedupId });
+    // A repeated call could cancel a newer job, and would not tell what the first one did.
+    return this.calls.ask({ ...options, method: 'POST', path: queuePaths.cancel(queue), body, repeatable: false });
   }
 
   /**

@@ -46,6 +46,9 @@ export const uniqueIds: Row = {
         assert.is(duplicate ? id : undefined, keeper, 'the id was not held by exactly the surviving message');
         keeper = (await queue.send(draft('keeper'))).id;
         assert.equal(idsOf((await queue.browse({ state: 'scheduled' })).messages), [keeper]);
+        assert.is((await queue.find('keeper'))?.id, keeper);
+        const { id: spare } = await queue.send(draft('spare'));
+        assert.equal((await queue.cancel('spare')).cancelled, [{ id: spare, wasLeased: false }]);
       },
     };
   },

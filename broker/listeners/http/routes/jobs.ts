@@ -1,0 +1,34 @@
+import * as schemas from '../../../../proto/http/jobs.ts';
+import { routesOf } from '../describe-route.ts';
+import { withInstants } from '../instant.ts';
+import { endJson } from '../result-json.ts';
+
+const route = routesOf('queues');
+
+/** The REST routes that reach a job by its dedup id. */
+export const jobRoutes = [
+  route('GET /v1/queues/:name/job', 'findJob', {
+    summary: 'Find the newest job with a dedup id',
+    description:
+      'Finds an unfinished unique job at once, and any other job as far as the history reaches. The answer has no `job` if there is none, or if the caller may not read its result.',
+    permission: 'the sender of the job, or a user who may read the messages of its queue',
+    querystring: schemas.JobQuery,
+    answers: { 200: { description: 'The job, if there is one', schema: schemas.FoundJob } },
+    errors: ['upgrade_needed'],
+    handle: async ({ router }, { identity, params, query: { dedupId, base64 } }) => {
+      const job = await router.findJob(identity, params.name, dedupId);
+      if (job === undefined) return Buffer.from('{}');
+      return Buffer.from(`{"job":${'attempts' in job ? JSON.stringify(withInstants(job)) : endJson(job, base64)}}`);
+    },
+  }),
+
+  route('POST /v1/queues/:name/cancel', 'cancelJob', {
+    summary: 'Cancel the unfinished jobs with a dedup id',
+    description: 'Drops them in one step, which frees the id. The queue must have `dedupUntil: end`.',
+    permission: 'the sender of a waiting job, the owner of the queue or an admin',
+    body: schemas.CancelRequest,
+    answers: { 200: { description: 'The jobs that were dropped', schema: schemas.CancelResult } },
+    errors: ['invalid_options', 'upgrade_needed'],
+    handle: ({ router }, { identity, params, body }) => router.cancelJob(identity, params.name, body.dedupId),
+  }),
+];

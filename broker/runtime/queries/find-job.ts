@@ -1,0 +1,31 @@
+import { Entry } from '../../../proto/log-messages.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { Answers, QueryOf } from './partition-query.ts';
+import { firstKept, groupIn, type QuerySource } from './query-source.ts';
+import { lastMatches, readLast } from './topic-pages.ts';
+
+/** The messages in one read, and the reads in one query. Other work runs between two reads. */
+const rowsAtOnce = 200;
+const readsMax = 25;
+
+/** Finds the newest message of a queue with a dedup id: among the unfinished unique jobs, and then in the history. */
+export async function findJob(source: QuerySource, query: QueryOf<'job'>): Promise<Answers['job']> {
+  const { group, dedupId } = query;
+  const holder = groupIn(source, group).uniqueIds?.holdersOf(dedupId).at(-1);
+  if (holder !== undefined) return { offset: holder.offset };
+  let below = query.below ?? groupIn(source, group).nextMatchFrom;
+  for (let read = 0; read < readsMax; read++) {
+    const from = firstKept(source.log);
+    const offsets = below > from ? await lastMatches(source, group, { from, below }, rowsAtOnce) : [];
+    if (offsets.length === 0) {
+      // A deposed leader does not know the newest messages, and must not deny that they exist.
+      if (await source.isStillLeader()) return {};
+      throw new BrokerError('partition_unavailable');
+    }
+    const rows = await readLast(source, offsets);
+    const found = rows.findLast(({ bytes }) => Entry.decode(bytes).message?.dedupId === dedupId);
+    if (found !== undefined) return { offset: found.offset };
+    below = offsets[0]!;
+  }
+  return { below };
+}

@@ -1,0 +1,37 @@
+import { type Static, Type } from 'typebox';
+import { limits } from '../limits.ts';
+import { MessageEnd } from './results.ts';
+import { Counter, component, exact, Instant, oneOf, optionalBoolean } from './shared.ts';
+
+const dedupId = Type.String({ minLength: 1, maxLength: limits.dedupIdLengthMax, examples: ['remind-42'] });
+
+/** `GET /v1/queues/{name}/job` */
+export const JobQuery = exact({
+  dedupId,
+  base64: optionalBoolean({ description: 'true: JSON and text results also come as `resultBase64`' }),
+});
+
+export const Job = component('Job', {
+  ...MessageEnd.properties,
+  state: oneOf(['ready', 'scheduled', 'leased', 'acked', 'dead', 'expired', 'dropped']),
+  attempts: Type.Optional(Type.Integer({ ...Counter, description: 'The failed attempts of an unfinished job' })),
+  dueAt: Type.Optional(Instant),
+  progress: Type.Optional(Type.Unknown({ description: 'The progress that its worker reported last' })),
+});
+export type Job = Static<typeof Job>;
+
+export const FoundJob = component('FoundJob', { job: Type.Optional(Type.Ref('Job')) });
+
+/** `POST /v1/queues/{name}/cancel` */
+export const CancelRequest = component('CancelRequest', { dedupId });
+
+export const CancelResult = component('CancelResult', {
+  cancelled: Type.Array(
+    exact({
+      id: Type.String(),
+      wasLeased: Type.Boolean({ description: 'Its worker may still finish the job, but cannot ack it' }),
+    }),
+    { description: 'Empty if no unfinished job had the id' },
+  ),
+});
+export type CancelResult = Static<typeof CancelResult>;

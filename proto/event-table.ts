@@ -106,6 +106,10 @@ export const eventTable = {
   },
   disk_largest_part: { level: 'warn', text: 'The largest part of the store is {filler}, with {usedMiB} MiB.' },
   disk_has_room: { level: 'info', text: 'The disk has space again: {freeMiB} MiB are free.' },
+  history_trimmed_early: {
+    level: 'info',
+    text: 'The history of partition {partition} goes back only {seconds} s, because {reason}. Older finished messages and their results are deleted early.',
+  },
   quota_full: {
     level: 'warn',
     text: 'The quota of {user} is full at {limit} bytes. Their queues and topics take no new messages. Largest part: {filler}.',

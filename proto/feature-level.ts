@@ -126,6 +126,8 @@ const levelRules: readonly LevelRule[] = [
   { level: 6, applies: (entry) => entry.userDefined?.quotas?.mqtt5WhenFull },
   { level: 6, applies: (entry) => entry.userDefined?.name?.includes(':') },
   { level: 6, applies: (entry) => entry.userDefined?.passwordHash?.startsWith(wrappedHashPrefix) },
+
+  { level: 7, applies: (entry) => entry.settingsDefined?.historyMs || entry.settingsDefined?.historyBytes },
 ];
 
 /** The feature level that the cluster must have before its catalog takes this entry: the highest among its fields. */

@@ -233,6 +233,12 @@ export const limits = {
   /** A run of a schedule that is later than this counts as missed. It is much longer than a failover. */
   scheduleLateMsMax: 60_000,
   topicPartitionsMax: 256,
+  historyMsDefault: 3600_000,
+  historyMsMin: 60_000,
+  historyMsMax: 30 * 24 * 3600_000,
+  historyBytesDefault: 64 * 1024 * 1024,
+  historyBytesMin: 8 * 1024 * 1024,
+  historyBytesMax: 4 * 1024 * 1024 * 1024,
   retentionMsDefault: 7 * 24 * 3600_000,
   retentionMsMin: 1_000,
   retentionMsMax: 10 * 366 * 24 * 3600_000,

@@ -59,6 +59,10 @@ export const nodeMetricTable = {
     labels: ['outcome'],
   },
   chasqui_dedup_ids_forgotten_total: { type: 'counter', help: 'Dedup ids that a full partition forgot too early.' },
+  chasqui_history_early_trims_total: {
+    type: 'counter',
+    help: 'Trims that deleted finished messages and results before their time, because the history or the disk was full.',
+  },
   chasqui_schedule_runs_sent_total: { type: 'counter', help: 'Due runs of schedules that sent their message.' },
   chasqui_schedule_runs_skipped_total: {
     type: 'counter',

@@ -126,6 +126,7 @@ export class NodeMetrics {
     setTotal(metrics.chasqui_messages_acked_total, figures.acked);
     setByLabel(metrics.chasqui_messages_failed_total, 'outcome', figures.failures);
     setTotal(metrics.chasqui_dedup_ids_forgotten_total, figures.forgottenIds);
+    setTotal(metrics.chasqui_history_early_trims_total, figures.earlyTrims);
     setTotal(metrics.chasqui_schedule_runs_sent_total, figures.scheduleRuns.sent);
     setByLabel(metrics.chasqui_schedule_runs_skipped_total, 'reason', figures.scheduleRuns.skipped);
     setByLabel(metrics.chasqui_webhooks, 'state', this.webhooks?.states ?? {});

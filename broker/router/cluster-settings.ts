@@ -11,7 +11,9 @@ export async function readSettings(directory: Directory, actor: Actor): Promise<
   await directory.catchUp();
   const { catalog } = directory;
   const { closed, dropsAbsentQos0 } = catalog.settings;
-  if (!closed) return { closed, dropsAbsentQos0 };
+  const { ms, bytes } = directory.runtime.historyLimits;
+  const settings = { closed, dropsAbsentQos0, historyMs: ms, historyBytes: bytes };
+  if (!closed) return settings;
   const isShown = isShownTo(catalog, actor);
   const list = (kind: Kind) => {
     const all = directory.records(kind).sorted();
@@ -19,7 +21,7 @@ export async function readSettings(directory: Directory, actor: Actor): Promise<
     return { count: found.length, names: found.slice(0, limits.publicNamesMax).map(({ name }) => name) };
   };
   const stillPublic = { queues: list('queue'), topics: list('topic'), subscriptions: list('subscription') };
-  return { closed, dropsAbsentQos0, stillPublic };
+  return { ...settings, stillPublic };
 }
 
 /** Changes the settings that `patch` names. The entry holds no others, so it cannot undo a concurrent change. */

@@ -33,7 +33,8 @@ test('only a logged-in admin changes settings, and two changes at once both hold
     await Promise.all([{ closed: true }, { dropsAbsentQos0: true }].map((one) => router.updateSettings(root, one)));
     const { closed, dropsAbsentQos0 } = await router.settings(ann);
     assert.equal([closed, dropsAbsentQos0], [true, true]);
-    assert.equal(await router.updateSettings(root, { closed: false }), { closed: false, dropsAbsentQos0: true });
+    const opened = await router.updateSettings(root, { closed: false });
+    assert.equal([opened.closed, opened.dropsAbsentQos0, opened.stillPublic], [false, true, undefined]);
   }));
 
 test('closing lists what stays public, up to a limit, and a token sees only its own names', () =>

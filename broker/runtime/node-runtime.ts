@@ -7,6 +7,7 @@ import {
 } from '../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { ClusterIdentity } from '../core/catalog/catalog-contents.ts';
+import type { HistoryLimits } from '../core/log/history-span.ts';
 import { Definitions } from './catalog/definitions.ts';
 import { FeatureLevel } from './catalog/feature-level.ts';
 import { LostRights } from './catalog/lost-rights.ts';
@@ -35,6 +36,7 @@ import { querySourceOf } from './queries/query-source.ts';
 import { RecordsDistrusted } from './recovery/admission.ts';
 import { Scheduler } from './schedules/scheduler.ts';
 import { Startup } from './startup.ts';
+import { EarlyTrims } from './store/early-trims.ts';
 import { ignoreFullDisk, Journal } from './store/journal.ts';
 import { Maintenance, type MaintenanceSettings } from './store/maintenance.ts';
 import type { SnapshotChunk } from './store/snapshot.ts';
@@ -82,6 +84,7 @@ export class NodeRuntime {
   readonly #hosted: HostedPartitions;
   readonly #journal: Journal;
   readonly #maintenance: Maintenance;
+  readonly #earlyTrims: EarlyTrims;
   readonly #spaceWatch: SpaceWatch;
   readonly #eventWatch: EventWatch;
   readonly #activityWatch: ActivityWatch;
@@ -109,7 +112,12 @@ export class NodeRuntime {
     this.feeds = new FeedHub(clock, this.memory.feeds, (input) => {
       for (const runner of this.#hosted.data) runner.tell(input);
     });
-    this.#maintenance = new Maintenance(storage, clock, options.maintenance);
+    this.#earlyTrims = new EarlyTrims(this.events);
+    this.#maintenance = new Maintenance(storage, clock, options.maintenance, {
+      // The catalog may be stale on a cut-off node, and empty during a snapshot. Its limits might then delete too much.
+      limits: () => (this.reach.isCutOff || !this.catalog.log.fold.cluster ? undefined : this.historyLimits),
+      trimmedEarly: (trim) => this.#earlyTrims.note(trim, this.steadyNow),
+    });
     const onFailure = (error: Error) => this.#fail(error);
     this.#journal = new Journal(storage, onFailure, options.onJournalWritten);
     this.#spaceWatch = new SpaceWatch(storage, this.#journal);
@@ -193,6 +201,7 @@ export class NodeRuntime {
       coordinatorServers: this.membership.coordinatorServers ?? [],
       refusingSends: refusingSends(this.#hosted, this.membership, this.freeBytes),
       scheduleRuns: this.#scheduler.runs,
+      earlyTrims: this.#earlyTrims.count,
       journal: this.#journal,
       storage: this.storageStats,
     };
@@ -224,6 +233,13 @@ export class NodeRuntime {
     // Cached, because a snapshot in progress can leave the catalog empty.
     this.#cluster ??= this.catalog.log.fold.cluster;
     return this.#cluster!;
+  }
+
+  /** The age and size of each data partition's history: an admin's settings, or else the defaults. */
+  get historyLimits(): HistoryLimits {
+    const { historyMs, historyBytes } = this.catalog.log.fold.settings;
+    const { ms, bytes } = this.#options.maintenance.history;
+    return { ms: historyMs ?? ms, bytes: historyBytes ?? bytes };
   }
 
   get queueRunners(): readonly QueueRunner[] {

@@ -98,6 +98,20 @@ const settings = {
     description: 'New queues, topics and subscriptions are private, and creating one needs a grant',
   }),
   dropsAbsentQos0: Type.Boolean({ description: 'The session of an absent MQTT client keeps no QoS 0 messages' }),
+  historyMs: Type.Optional(
+    Type.Integer({
+      minimum: limits.historyMsMin,
+      maximum: limits.historyMsMax,
+      description: 'How long finished messages and their results are kept. A change needs feature level 7',
+    }),
+  ),
+  historyBytes: Type.Optional(
+    Type.Integer({
+      minimum: limits.historyBytesMin,
+      maximum: limits.historyBytesMax,
+      description: 'The most bytes of finished messages and results in each partition. A change needs feature level 7',
+    }),
+  ),
 };
 const names = exact({ count: Counter, names: Type.Array(Type.String(), { maxItems: limits.publicNamesMax }) });
 

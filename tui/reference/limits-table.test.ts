@@ -6,7 +6,6 @@ import { bridgeStatesMax } from '../../broker/listeners/mqtt/bridge-states.ts';
 import { mqttLimits } from '../../broker/listeners/mqtt/mqtt-limits.ts';
 import { packetItemsMax } from '../../broker/listeners/mqtt/packets/decode.ts';
 import { willBytesMax } from '../../broker/router/quotas/full-quotas.ts';
-import { maintenanceDefaults } from '../../broker/runtime/store/maintenance.ts';
 import { lineBytesMax } from '../../broker/start/create-log.ts';
 import { callSocket } from '../../proto/call-socket.ts';
 import { limits } from '../../proto/limits.ts';
@@ -16,7 +15,6 @@ import { scheduleOptions } from '../../proto/schedule-options.ts';
 const constants = {
   ...limits,
   mqtt: mqttLimits,
-  history: maintenanceDefaults.history,
   bridgeStatesMax,
   callSocket,
   groupOptions,

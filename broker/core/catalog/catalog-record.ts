@@ -136,6 +136,10 @@ export interface SharedSettings {
   readonly closed: boolean;
   /** The session of an absent MQTT client keeps no QoS 0 messages. */
   readonly dropsAbsentQos0: boolean;
+  /** The age limit of each partition's history. Absent until an admin sets it. */
+  readonly historyMs?: number;
+  /** The size limit of each partition's history. Absent until an admin sets it. */
+  readonly historyBytes?: number;
 }
 
 export interface SettingsRecord extends SharedSettings {
@@ -266,8 +270,17 @@ export function signingKeyOf(definition: Definition<'signingKeyDefined'>, offset
 }
 
 export function settingsOf(given: Definition<'settingsDefined'>, id: number, before?: SharedSettings): SettingsRecord {
-  const read = (name: keyof SharedSettings) => given[name] ?? before?.[name] ?? false;
-  return { kind: 'settings', id, closed: read('closed'), dropsAbsentQos0: read('dropsAbsentQos0') };
+  const read = (name: 'closed' | 'dropsAbsentQos0') => given[name] ?? before?.[name] ?? false;
+  const historyMs = given.historyMs || before?.historyMs;
+  const historyBytes = given.historyBytes || before?.historyBytes;
+  return {
+    kind: 'settings',
+    id,
+    closed: read('closed'),
+    dropsAbsentQos0: read('dropsAbsentQos0'),
+    ...(historyMs && { historyMs }),
+    ...(historyBytes && { historyBytes }),
+  };
 }
 
 /** The key under which a checkpoint stores a catalog record: the log offset of its creation. */

@@ -12,7 +12,7 @@ export interface HistoryLimits {
   readonly ms: number;
 }
 
-/** Samples the size and age of a log, to find the offset at which to trim it. */
+/** Samples the size and age of a topic's messages, to find the offset at which to trim them. */
 export class HistorySampler {
   /** The log growth between two sampled trim points. Should be a small fraction of the retention limit. */
   sampleBytes = 256 * 1024;
@@ -21,8 +21,6 @@ export class HistorySampler {
   readonly #samples: SpanSample[] = [];
   #bytes = 0;
   #count = 0;
-  /** The offset after the newest entry, and that entry's date. */
-  #end = { offset: 0, at: Number.POSITIVE_INFINITY };
 
   add(offset: number, bytes: number, at: number): void {
     const last = this.#samples.at(-1);
@@ -31,22 +29,6 @@ export class HistorySampler {
     }
     this.#bytes += bytes;
     this.#count += 1;
-    this.#end = { offset: offset + 1, at };
-  }
-
-  /** The offset below which to trim the log. Undefined until its size or age exceeds the limit by an eighth. */
-  trimBelow(limits: HistoryLimits, now: number): number | undefined {
-    const first = this.#samples[0];
-    if (first === undefined) return undefined;
-    const slack = 9 / 8;
-    const tooMuch = this.#bytes - first.bytes > limits.bytes * slack || now - first.at > limits.ms * slack;
-    if (!tooMuch) return undefined;
-    const kept = this.#samples.find((s) => this.#bytes - s.bytes <= limits.bytes && now - s.at <= limits.ms);
-    if (kept !== undefined) return kept.offset;
-    // Even the newest entry is too old.
-    if (now - this.#end.at > limits.ms) return this.#end.offset;
-    const last = this.#samples.at(-1)!;
-    return last === first ? undefined : last.offset;
   }
 
   /** The newest sampled log offset beyond the retention limits. All earlier entries are beyond them too. */
@@ -57,11 +39,6 @@ export class HistorySampler {
   trim(below: number): void {
     const kept = this.#samples.findIndex((sample) => sample.offset >= below);
     this.#samples.splice(0, kept < 0 ? this.#samples.length : kept);
-  }
-
-  /** Bytes of all entries since the log began. */
-  get totalBytes(): number {
-    return this.#bytes;
   }
 
   /** The size of the log entries that retention has not trimmed yet. */

@@ -3,7 +3,7 @@ import { Entry, type IEntry, ReplicaState } from '../../../proto/log-messages.ts
 import { assert, fail } from '../assert.ts';
 import { EpochHistory, type LeaderEpochStart } from './epoch-history.ts';
 import type { Fold } from './fold.ts';
-import { HistorySampler } from './history-span.ts';
+import { LogHistory } from './log-history.ts';
 import { endOf, type RowBatch } from './row-batch.ts';
 
 /** A leader's new entries, encoded. The runtime adds the checksums. */
@@ -45,7 +45,7 @@ export const emptyLog: StoredLog = { floor: 0, end: 0, highWatermark: 0, starts:
  */
 export class PartitionLog<F extends Fold = Fold> {
   readonly fold: F;
-  readonly span = new HistorySampler();
+  readonly span = new LogHistory();
   /** The log has no gaps from here on. Below, only entries that are still needed remain. */
   floor: number;
   /** The offset after the last entry that is committed and applied. Clients see only entries below it. */
@@ -266,12 +266,12 @@ export class PartitionLog<F extends Fold = Fold> {
 
   /** Encodes the partition-wide state for a checkpoint at the high watermark. Queues and the like are stored apart. */
   checkpointHeader(): Uint8Array {
-    const { samples } = this.span;
+    const points = this.span.pointsAt(this.highWatermark);
     return ReplicaState.encode({
       fold: this.fold.header(),
-      spanOffsets: samples.map((sample) => sample.offset),
-      spanBytes: samples.map((sample) => sample.bytes),
-      spanTimes: samples.map((sample) => sample.at),
+      spanOffsets: points.map((point) => point.offset),
+      spanBytes: points.map((point) => point.bytes),
+      spanTimes: points.map((point) => point.at),
       trimmed: this.trimmed,
     }).finish();
   }
@@ -281,9 +281,8 @@ export class PartitionLog<F extends Fold = Fold> {
     const { fold, trimmed, spanOffsets, spanBytes, spanTimes } = ReplicaState.decode(header);
     this.fold.restore(fold, parts);
     this.trimmed = trimmed;
-    // A log needs no `count`: its offsets count the entries.
-    const samples = spanOffsets.map((offset, i) => ({ offset, bytes: spanBytes[i]!, count: 0, at: spanTimes[i]! }));
-    this.span.restore(samples, spanBytes.at(-1) ?? 0, 0);
+    const points = spanOffsets.map((offset, i) => ({ offset, bytes: spanBytes[i]!, at: spanTimes[i]! }));
+    this.span.restore(points, trimmed, offset);
     this.highWatermark = offset;
     this.committed = Math.max(this.committed, offset);
     this.logEnd = Math.max(this.logEnd, offset);
@@ -315,7 +314,7 @@ export class PartitionLog<F extends Fold = Fold> {
     this.fold.apply(offset, entry);
     // Trim entries do not count as history. Otherwise an idle node would trim its own trims for ever.
     if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
-    else this.span.add(offset, bytes, entry.timestamp ?? 0);
+    else this.span.add(offset, bytes, entry.timestamp);
     this.highWatermark = offset + 1;
   }
 

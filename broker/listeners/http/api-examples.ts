@@ -348,7 +348,12 @@ export const apiExamples = {
     ],
     cursor: 'ZVt7Im4xIjpbIm1tcTJ4OHcwIiw1XX1d',
   } satisfies nodes.ClusterEvents,
-  ClusterSettings: { closed: false, dropsAbsentQos0: false } satisfies nodes.ClusterSettings,
+  ClusterSettings: {
+    closed: false,
+    dropsAbsentQos0: false,
+    historyMs: 3_600_000,
+    historyBytes: 67_108_864,
+  } satisfies nodes.ClusterSettings,
   ClusterSettingsPatch: { closed: false } satisfies nodes.ClusterSettingsPatch,
   KeyReplacement: {
     endedSessions: 3,

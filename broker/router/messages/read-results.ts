@@ -15,6 +15,15 @@ const notFound = {
   detail: 'There is no such message, it is not a message of a queue, or you may not read its result.',
 } as const;
 
+/** The error for a result that has left the history. It says so if the history was trimmed early. */
+function resultGone({ shortHistoryMs }: EndReport) {
+  if (shortHistoryMs === undefined) return { code: 'result_gone' } as const;
+  const detail =
+    `The history of the message's partition was trimmed early, and goes back only ${Math.floor(shortHistoryMs / 1_000)} s. ` +
+    'If the disk has room, an admin can keep more: chasqui cluster settings --history-bytes SIZE.';
+  return { code: 'result_gone', detail } as const;
+}
+
 /** Tells how messages of queues have ended, with their results. If none has ended, it waits for one. */
 export async function readEnds(directory: Directory, actor: Actor, query: EndsQuery, signal: AbortSignal) {
   directory.mustServe();
@@ -48,7 +57,7 @@ async function shownTo(directory: Directory, actor: Actor, partition: number, re
     if (end === 'pending') continue;
     const id = formatMessageId(partition, report.offset);
     if (typeof end === 'object') ends.push({ id, ...end });
-    else refused.push({ id, error: end === 'result_gone' ? { code: end } : notFound });
+    else refused.push({ id, error: end === 'result_gone' ? resultGone(report) : notFound });
   }
   const known = reports.filter((report) => report.origin?.digest && !isHidden(report));
   const digests = Object.fromEntries(

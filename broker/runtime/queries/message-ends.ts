@@ -115,7 +115,9 @@ async function reportFromLog(source: QuerySource, search: EndSearch, asked: read
   return wanted.map(({ offset, origin, queue, from }) => {
     const hit = found.get(offset);
     if (hit) return { offset, origin: origin ?? { queue: hit.queue, sender: '', tokenHash: 0 }, end: hit.end };
-    return { offset, origin, end: isPartial ? 'pending' : endWithoutEntry(source.log, queue, from) };
+    const end = isPartial ? 'pending' : endWithoutEntry(source.log, queue, from);
+    const { shortHistoryMs } = source;
+    return { offset, origin, end, ...(end === 'result_gone' && shortHistoryMs !== undefined && { shortHistoryMs }) };
   });
 }
 

@@ -385,6 +385,8 @@ export interface EndReport {
   readonly offset: number;
   readonly origin: MessageOrigin | undefined;
   readonly end: MessageEnd | 'pending' | 'result_gone' | 'message_not_found';
+  /** The time that the history covers, in ms. Set with `result_gone`, if the history was trimmed early. */
+  readonly shortHistoryMs?: number;
   /** The progress of a leased message, as JSON. */
   readonly progress?: string;
 }

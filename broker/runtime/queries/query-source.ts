@@ -23,6 +23,8 @@ export interface QuerySource {
   readonly leader:
     | Pick<QueuePartition, 'activity' | 'dispatcher' | 'isRateUsedUp' | 'rates' | 'totals' | 'workers'>
     | undefined;
+  /** The time that the history covers, in ms, if a trim has left less than its age limit. */
+  readonly shortHistoryMs?: number | undefined;
   readonly redelivered: Pick<RateMeter, 'rate'>;
   readonly storage: Pick<StorageAdapter, 'read' | 'readBlocks' | 'readOffsets' | 'readStreams'>;
   readonly hooks: Pick<NodeHooks, 'webhookSymptoms'>;
@@ -68,6 +70,9 @@ export function querySourceOf(runner: QueueRunner, runtime: QueriedNode, signal?
     },
     get leader() {
       return runner.machine;
+    },
+    get shortHistoryMs() {
+      return runner.log.trimmed > 0 ? runner.log.span.shortenedTo(runtime.now) : undefined;
     },
     redelivered: runner.redelivered,
     storage: runtime.storage,

@@ -134,6 +134,7 @@ test('two snapshots and a maintenance round run one after the other', async () =
     new MemoryStorageAdapter(),
     { now: () => 0, steady: () => 0, setBy: 0, every: () => () => {} },
     { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 1, ms: 1 }, sweepOffsets: 1 },
+    { limits: () => undefined, trimmedEarly: () => {} },
   );
   const course: string[] = [];
   const readings = ['first', 'second'].map((name) =>

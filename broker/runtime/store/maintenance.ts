@@ -1,3 +1,4 @@
+import { limits } from '../../../proto/limits.ts';
 import type { CheckpointPart, IndexBlock, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { GarbageRound } from '../../core/group/garbage.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
@@ -6,6 +7,7 @@ import type { Fold, FoldPart } from '../../core/log/fold.ts';
 import type { HistoryLimits } from '../../core/log/history-span.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { Clock } from '../time/clock.ts';
+import type { EarlyTrim } from './early-trims.ts';
 import { type PrunedStorage, Pruner } from './prune.ts';
 
 export interface MaintenanceSettings {
@@ -13,6 +15,7 @@ export interface MaintenanceSettings {
   readonly checkpointEntries: number;
   /** The minimum time between checkpoints, unless eight times `checkpointEntries` have arrived. */
   readonly checkpointMs: number;
+  /** The limits of the catalog's history, and of the other partitions until an admin sets others. */
   readonly history: HistoryLimits;
   /**
    * A sweep scans the log for topic messages to delete. It runs early only after topics and subscriptions have released
@@ -24,14 +27,11 @@ export interface MaintenanceSettings {
 export const maintenanceDefaults: MaintenanceSettings = {
   checkpointEntries: 8_192,
   checkpointMs: 1_000,
-  history: { bytes: 64 * 1024 * 1024, ms: 3_600_000 },
+  history: { bytes: limits.historyBytesDefault, ms: limits.historyMsDefault },
   sweepOffsets: 1_000,
 };
 
-/**
- * When disk space is low, the byte limit of retained log history is divided by this. With the default limit, the
- * largest message still fits.
- */
+/** When disk space is low, the history keeps at most its default size divided by this. */
 const shortHistory = 32;
 /** A checkpoint is also due after this many bytes, because a few large messages do not reach the entry count. */
 const checkpointBytesMax = 8 * 1024 * 1024;
@@ -52,6 +52,13 @@ export interface MaintainedPartition {
   /** Whether this node leads the partition and serves it. */
   readonly isServing: boolean;
   tell(input: { readonly type: 'trim'; readonly below: number }): void;
+}
+
+/** The node's part in trimming the history. */
+export interface HistoryKeeper {
+  /** Returns the limits that hold for the cluster. Undefined while they are unknown: nothing is trimmed then. */
+  limits(): HistoryLimits | undefined;
+  trimmedEarly(trim: EarlyTrim): void;
 }
 
 interface Progress {
@@ -86,13 +93,14 @@ export class Maintenance {
   #finishBy: number | undefined;
   readonly #clock: Clock;
   readonly #settings: MaintenanceSettings;
+  readonly #keeper: HistoryKeeper;
   readonly #progress = new Map<MaintainedPartition, Progress>();
   /** The pass of checkpointing and log pruning that is running or queued. */
   #running: Promise<void> | undefined;
   /** Resolves when all queued work has ended. */
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(storage: StorageAdapter, clock: Clock, settings: MaintenanceSettings) {
+  constructor(storage: StorageAdapter, clock: Clock, settings: MaintenanceSettings, keeper: HistoryKeeper) {
     this.#storage = storage;
     this.#pruned = {
       readBlocks: async (...asked) => {
@@ -111,6 +119,7 @@ export class Maintenance {
     };
     this.#clock = clock;
     this.#settings = settings;
+    this.#keeper = keeper;
   }
 
   /**
@@ -118,7 +127,7 @@ export class Maintenance {
    * before replay, so that messages settled since the checkpoint are marked for deletion again.
    */
   prepare({ span, fold }: PartitionLog<Fold>, floor: number): void {
-    span.sampleBytes = Math.ceil(this.#settings.history.bytes / 256);
+    span.limits = this.#settings.history;
     if (fold instanceof GroupFold) fold.garbage.floor = floor;
   }
 
@@ -208,13 +217,22 @@ export class Maintenance {
 
   /** Asks the leader to drop log history beyond the size or age limit, once per offset. It takes effect at commit. */
   #maybeTrim(partition: MaintainedPartition, progress: Progress): void {
+    const { span, fold } = partition.log;
+    const hasMessages = fold instanceof GroupFold;
+    const history = hasMessages ? this.#keeper.limits() : this.#settings.history;
+    if (history === undefined) return;
+    // Followers need the limits too, because they may lead later.
+    span.limits = history;
     if (!partition.isServing || this.#keepsMoves(partition, progress)) return;
-    const { bytes, ms } = this.#settings.history;
-    const history = { bytes: this.isLowOnSpace ? bytes / shortHistory : bytes, ms };
-    const below = partition.log.span.trimBelow(history, this.#clock.now());
-    if (below === undefined || below <= progress.trimRequested) return;
-    progress.trimRequested = below;
-    partition.tell({ type: 'trim', below });
+    const { isLowOnSpace } = this;
+    const now = this.#clock.now();
+    const bytesMax = isLowOnSpace ? Math.min(history.bytes, this.#settings.history.bytes / shortHistory) : undefined;
+    const point = span.dueTrim(now, bytesMax);
+    if (point === undefined || point.offset <= progress.trimRequested) return;
+    progress.trimRequested = point.offset;
+    partition.tell({ type: 'trim', below: point.offset });
+    if (!hasMessages || !span.isEarly(point, now)) return;
+    this.#keeper.trimmedEarly({ partition: partition.partition, keptMs: Math.max(0, now - point.at), isLowOnSpace });
   }
 
   /** Whether the history must stay for now, because it may have the only copies of moved dead letters. */

@@ -8,13 +8,18 @@ import { password, withCommands } from '../test/with-commands.ts';
 test('an admin closes the broker, sees what stays public, and grants a prefix', () =>
   withCommands(async ({ run, folder }) => {
     await run('queue create old');
-    assert.equal((await run('cluster settings')).rows, [{ closed: false, dropsAbsentQos0: false }]);
+    const defaults = { closed: false, dropsAbsentQos0: false, historyMs: 3_600_000, historyBytes: 2 ** 26 };
+    assert.equal((await run('cluster settings')).rows, [defaults]);
     assert.match((await run('cluster settings --closed yes')).err, 'Only an admin may do this.');
     await run(`login --data ${folder}/data`);
     assert.is((await run('cluster settings --closed ja')).exitCode, 2);
-    await run('cluster settings --keep-absent-qos0 no');
+    assert.match((await run('cluster settings --history 5s')).err, 'From 1m to 30d, not 5s.');
+    await run('cluster settings --keep-absent-qos0 no --history 2d --history-bytes 1GiB');
     const { out } = await run('cluster settings --closed yes', { terminal: { stdout: true } });
-    assert.match(out, /closed +yes\nkeep absent QoS 0 +no\npublic queues +1: old\npublic topics +none/);
+    assert.match(
+      out,
+      /closed +yes\nkeep absent QoS 0 +no\nhistory +2d\nhistory bytes +1 ?GiB\npublic queues +1: old\npublic topics +none/,
+    );
     assert.match((await run('queue create team.a --context bob')).err, 'This broker is closed.');
     await run(['grant', 'add', 'bob', 'team.*', '--admin']);
     for (const created of [true, false]) {

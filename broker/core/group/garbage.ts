@@ -1,4 +1,5 @@
 import { IntervalSet } from './interval-set.ts';
+import { ReleasedRanges } from './released-ranges.ts';
 
 /** Learns which log entries a group no longer needs, so that they can be deleted from the store. */
 export interface EndObserver {
@@ -49,12 +50,14 @@ export class Garbage implements EndObserver {
    * The most topic messages below the floor that may have become garbage since the last sweep.
    *
    * A topic and its subscriptions share one stored copy of a message. When one of them releases it, another may still
-   * need it. So releases are only counted, and a sweep checks the stored messages once
+   * need it. So releases are only noted, and a sweep checks the released messages once
    *   sharedEnded ≥ max(sweepOffsets, sharedRows)
    * or its timer is due. The count is not stored. It starts infinite, which forces a sweep after a restart, unless
    * the checkpoint shows that the partition has only queues.
    */
   sharedEnded = Number.POSITIVE_INFINITY;
+  /** The offsets of the releases that `sharedEnded` counts. A sweep reads no others, unless that count is infinite. */
+  readonly released = new ReleasedRanges();
   /** The number of topic messages that the last garbage sweep kept because they were still needed. */
   sharedRows = 0;
   /** Counts the messages that subscriptions release. They cannot be deleted yet, because others may share them. */
@@ -90,7 +93,10 @@ export class Garbage implements EndObserver {
   }
 
   sharedRangeEnded(from: number, to: number): void {
-    this.sharedEnded += Math.max(0, Math.min(to, this.floor) - from);
+    const end = Math.min(to, this.floor);
+    if (from >= end) return;
+    this.sharedEnded += end - from;
+    this.released.add(from, end);
   }
 
   /** Marks a deleted queue's index and messages as garbage. Topic messages are shared, so they stay. */
@@ -106,6 +112,14 @@ export class Garbage implements EndObserver {
 
   get isEmpty(): boolean {
     return this.#intervals.size === 0 && this.#offsets.length === 0 && this.#removedGroups.length === 0;
+  }
+
+  /** The most log entries that are marked for deletion. Infinite after a removal, whose size is unknown. */
+  get count(): number {
+    if (this.#removedGroups.length > 0) return Number.POSITIVE_INFINITY;
+    let count = this.#offsets.length;
+    for (const set of this.#intervals.values()) for (const [from, to] of set) count += to - from;
+    return count;
   }
 
   /** Returns the log entries and indexes marked for deletion so far, and clears the marks. */

@@ -35,8 +35,13 @@ export const maintenanceDefaults: MaintenanceSettings = {
 const shortHistory = 32;
 /** A checkpoint is also due after this many bytes, because a few large messages do not reach the entry count. */
 const checkpointBytesMax = 8 * 1024 * 1024;
-/** The longest time that obsolete log entries wait for the checkpoint that deletes them. */
+/** The time that obsolete log entries wait for the checkpoint that deletes them, unless checkpoints are large. */
 const garbageMs = 10_000;
+/**
+ * A checkpoint rewrites all delayed messages and dead letters of a changed queue. From `bytes` on, it is written for
+ * garbage alone only if each `bytesPerEntry` of it deletes a log entry, or after `waitMs`.
+ */
+const largeCheckpoint = { bytes: 256 * 1024, bytesPerEntry: 16 * 1024, waitMs: 300_000 };
 /** The minimum pause before the next periodic scan for topic messages that can be deleted. */
 const sweepMs = 30_000;
 /** After a scan for deletable topic messages, the next periodic one waits at least this many times its duration. */
@@ -66,6 +71,8 @@ interface Progress {
   /** The log's total bytes at the last checkpoint. */
   checkpointBytes: number;
   checkpointAt: number;
+  /** The size of the largest part of the last checkpoint. The next one probably writes that part again. */
+  largestPartBytes: number;
   /** The offset in the latest request to trim the log's history. It prevents asking for the same trim twice. */
   trimRequested: number;
   /** Obsolete log entries that failed checkpoints left behind. The next checkpoint deletes them. */
@@ -138,7 +145,7 @@ export class Maintenance {
     const checkpointAt = this.#clock.steady();
     const checkpointBytes = partition.log.span.totalBytes;
     const checkpoint = { checkpointOffset, checkpointBytes, checkpointAt };
-    this.#progress.set(partition, { ...checkpoint, trimRequested: 0, unpruned: [], sweepAt: 0 });
+    this.#progress.set(partition, { ...checkpoint, largestPartBytes: 0, trimRequested: 0, unpruned: [], sweepAt: 0 });
   }
 
   /** Stops checkpointing and pruning a partition. Resolves when no work on it is running. */
@@ -203,7 +210,9 @@ export class Maintenance {
     if (entries >= checkpointEntries * 8) return true;
     const age = this.#clock.steady() - progress.checkpointAt;
     const isLong = entries >= checkpointEntries || log.span.totalBytes - progress.checkpointBytes >= checkpointBytesMax;
-    return (isLong && age >= checkpointMs) || (age >= garbageMs && hasGarbage(log, progress));
+    if (isLong && age >= checkpointMs) return true;
+    if (age < garbageMs || !hasGarbage(log, progress)) return false;
+    return age >= largeCheckpoint.waitMs || isWorthCheckpoint(log, progress);
   }
 
   /** Whether the periodic scan for deletable topic messages is due. */
@@ -256,6 +265,7 @@ export class Maintenance {
     if (groups) progress.unpruned.push(groups.garbage.take());
     const parts = log.fold.takeDirtyParts(new Map(blocks.map(({ group, lastOffset }) => [group, lastOffset + 1])));
     const plan = { offset: log.highWatermark, header: log.checkpointHeader(), parts, blocks };
+    progress.largestPartBytes = parts.reduce((largest, { state }) => Math.max(largest, state?.length ?? 0), 0);
     // Take the cursors now too. Later cursors would delete index blocks that later garbage still needs.
     const cursors = groups ? cursorsOf(plan, groups) : new Map();
     const needsLastSweep = groups !== undefined && !groups.sharesMessages && groups.garbage.sharedEnded > 0;
@@ -296,11 +306,20 @@ export class Maintenance {
     const { garbage } = fold;
     const since = this.#clock.steady();
     const ended = garbage.sharedEnded;
+    const released = garbage.released.take();
+    const { floor } = log;
+    const pruner = new Pruner(this.#pruned, partition);
     garbage.sharedEnded = 0;
     try {
-      garbage.sharedRows = await new Pruner(this.#pruned, partition).sweepSharedRows(fold, log.floor);
+      let kept = 0;
+      // After a start, the earlier releases are unknown.
+      for (const [from, to] of Number.isFinite(ended) ? released : [[0, floor] as const]) {
+        kept += await pruner.sweepSharedRows(fold, from, Math.min(to, floor));
+      }
+      garbage.sharedRows = kept;
     } catch (error) {
       garbage.sharedEnded += ended;
+      for (const [from, to] of released) garbage.released.add(from, to);
       throw error;
     }
     const now = this.#clock.steady();
@@ -311,6 +330,14 @@ export class Maintenance {
 /** Whether the partition has obsolete log entries for the next checkpoint to delete. */
 function hasGarbage({ fold, floor, trimmed }: PartitionLog<Fold>, { unpruned }: Progress): boolean {
   return trimmed > floor || unpruned.length > 0 || (fold instanceof GroupFold && !fold.garbage.isEmpty);
+}
+
+/** Whether the garbage justifies the size of the checkpoint that deletes it. */
+function isWorthCheckpoint({ fold, floor, trimmed }: PartitionLog<Fold>, progress: Progress): boolean {
+  const { largestPartBytes, unpruned } = progress;
+  if (largestPartBytes < largeCheckpoint.bytes || unpruned.length > 0 || !(fold instanceof GroupFold)) return true;
+  const entries = Math.max(0, trimmed - floor) + fold.garbage.count;
+  return entries * largeCheckpoint.bytesPerEntry >= largestPartBytes;
 }
 
 function ignoreAborted(error: unknown): void {

@@ -72,11 +72,11 @@ export class Pruner {
     }
   }
 
-  /** Deletes topic messages below offset `floor` that no topic or subscription needs, and returns how many remain. */
-  async sweepSharedRows(fold: GroupFold, floor: number): Promise<number> {
+  /** Deletes the topic messages in [from, to) that no topic or subscription needs, and returns how many remain. */
+  async sweepSharedRows(fold: GroupFold, from: number, to: number): Promise<number> {
     // A topic shares one stored copy with its subscriptions. There are no reference counts: the address decides.
     let left = 0;
-    for await (const { found } of this.#slices(0, floor)) {
+    for await (const { found } of this.#slices(from, to)) {
       const shared = found.filter(({ stream }) => stream !== 0 && !fold.groups.has(stream));
       const rows = await this.#unneeded(fold, shared);
       await this.#deleteRows(rows);

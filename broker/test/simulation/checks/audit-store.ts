@@ -75,6 +75,8 @@ export async function auditSharedRows(
     if (needless.length > sharedEnded) {
       ledger.report('leaked', `partition ${partition} keeps ${needless.length} shared rows, ${sharedEnded} noted`);
     }
+    const missed = needless.filter(({ offset }) => Number.isFinite(sharedEnded) && !garbage.released.has(offset));
+    if (missed.length > 0) ledger.report('leaked', `partition ${partition}: no sweep will read ${missed[0]!.offset}`);
     // Without topics there are no shared rows, so no sweep is due.
     const due = profile.topics && Math.max(profile.topics.sweepOffsets, sharedRows);
     if (due !== undefined && sharedEnded >= due)

@@ -9,7 +9,7 @@ export interface ReceiveOptions {
   readonly signal?: AbortSignal | undefined;
   /** Lease of each message in ms; default: that of the queue or subscription. */
   readonly leaseMs?: number | undefined;
-  /** How long one long-poll waits for a message, in ms; default 10 s. */
+  /** How long one long-poll waits for a message, in ms; default 10 s. The first three wait at most 1 s. */
   readonly waitMs?: number | undefined;
   /** The name shown in the list of consumers. Default: the user name. */
   readonly consumer?: string | undefined;
@@ -27,6 +27,12 @@ export interface FetcherOptions extends Omit<ReceiveOptions, 'signal'>, RetryBud
   readonly takesRaw?: boolean;
 }
 
+/**
+ * A consumer's first polls are short. They go over REST until the client has found the leader and opened its socket,
+ * and a poll over REST holds two connections of its own.
+ */
+const firstPolls = { count: 3, waitMs: 1_000 };
+
 /** Fetches messages from one queue or subscription, and retries during outages. */
 export class Fetcher {
   readonly #group: string;
@@ -34,6 +40,7 @@ export class Fetcher {
   readonly #options: FetcherOptions;
   readonly #retries: RetryBudget;
   #canStoreResults = false;
+  #answeredPolls = 0;
 
   constructor(group: string, messages: GroupMessages, options: FetcherOptions) {
     this.#group = group;
@@ -59,12 +66,14 @@ export class Fetcher {
         await this.#messages.requireResults(this.#group, { signal });
         this.#canStoreResults = true;
       }
-      const leftMs = Math.max(0, Math.round(until - performance.now()));
+      const longestMs = this.#answeredPolls < firstPolls.count ? firstPolls.waitMs : Number.POSITIVE_INFINITY;
+      const leftMs = Math.min(longestMs, Math.max(0, Math.round(until - performance.now())));
       const request = { max, waitMs: leftMs < waitMs ? leftMs : waitMs, leaseMs, consumer } as ReceiveRequest;
       const deliveries = await (this.#options.takesRaw
         ? GroupMessages.receiveRaw(this.#messages, this.#group, request, { signal })
         : this.#messages.receive(this.#group, request, { signal }));
       this.#retries.answered();
+      this.#answeredPolls += 1;
       return deliveries;
     } catch (error) {
       if (!signal.aborted) await this.#retries.pauseAfter(error, until);

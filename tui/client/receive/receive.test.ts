@@ -34,7 +34,7 @@ test('the loop yields messages one by one and ends with its signal', async () =>
     }
     assert.equal(seen, [1, 2, 3]);
     assert.equal(queue.leases('ack'), ['lease-1', 'lease-2', 'lease-3']);
-    assert.equal(queue.received[0], { max: 1, waitMs: 10_000, leaseMs: 30_000, consumer: 'me' });
+    assert.equal(queue.received[0], { max: 1, waitMs: 1_000, leaseMs: 30_000, consumer: 'me' });
   });
 });
 

@@ -29,4 +29,26 @@ test('a client that sends and works closes the spare connections of its first ca
     }
   }));
 
+test('an idle worker leaves its long poll over REST for the socket within its first seconds', () =>
+  withNodeAndClient(async (admin, node) => {
+    await admin.queues.create({ name: 'idle' });
+    await admin.queues.create({ name: 'jobs' });
+    const token = await node.tokenOf('ana');
+    await admin.close();
+    const sockets: Socket[] = [];
+    const note = (event: unknown) => sockets.push((event as { socket: Socket }).socket);
+    subscribe('net.client.socket', note);
+    try {
+      await using client = await connect({ nodes: node.url, token });
+      void client.queue('idle').work(() => {}, { waitMs: 60_000 });
+      await waitUntil('the poll is probed', () => sockets.length >= 2);
+      await waitUntil('only the socket is left', async () => {
+        await client.queue('jobs').send({ payload: 1 });
+        return sockets.filter(({ destroyed }) => !destroyed).length === 1;
+      });
+    } finally {
+      unsubscribe('net.client.socket', note);
+    }
+  }));
+
 test.run();

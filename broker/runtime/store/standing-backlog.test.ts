@@ -51,7 +51,8 @@ test("an ack in one subscription frees its message without reading another subsc
     async (rig) => {
       const { router } = rig;
       await router.topics.create(ann, 'news', { retentionMs: 1_000, partitions: 1 });
-      for (const name of ['read', 'forgotten']) await router.subscriptions.put(ann, name, { filter: `news/${name}` }, {});
+      for (const name of ['read', 'forgotten'])
+        await router.subscriptions.put(ann, name, { filter: `news/${name}` }, {});
       const to = (path: string) => ({ ...fields, dueAt: 0, queue: '', topic: { name: 'news', path } });
       await router.send(ann, [to('read')], {});
       for (let count = 0; count < 3; count++) await router.send(ann, Array(1_000).fill(to('forgotten')), {});

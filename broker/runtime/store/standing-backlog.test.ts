@@ -55,7 +55,7 @@ test("an ack in one subscription frees its message without reading another subsc
         await router.subscriptions.put(ann, name, { filter: `news/${name}` }, {});
       const to = (path: string) => ({ ...fields, dueAt: 0, queue: '', topic: { name: 'news', path } });
       await router.send(ann, [to('read')], {});
-      for (let count = 0; count < 3; count++) await router.send(ann, Array(1_000).fill(to('forgotten')), {});
+      for (let count = 0; count < 6; count++) await router.send(ann, Array(500).fill(to('forgotten')), {});
       await passSeconds(rig, 120);
       storage.listedRows = 0;
       const id = await ackOne(router.subscriptions, 'read');
@@ -75,8 +75,8 @@ test('single acks do not each rewrite many delayed messages, and their space is 
       const { partition } = await router.createQueue(ann, 'reminders', {});
       const dueAt = (at: number) => ({ ...fields, queue: 'reminders', dueAt: at });
       await router.send(ann, Array(6).fill(dueAt(0)), {});
-      const later = Array(1_000).fill(dueAt(clock.now() + 1e9));
-      for (let count = 0; count < 40; count++) await router.send(ann, later, {});
+      const later = Array(500).fill(dueAt(clock.now() + 1e9));
+      for (let count = 0; count < 80; count++) await router.send(ann, later, {});
       await passSeconds(rig, 20);
       assert.ok(rig.runtime.runner(partition)!.log.floor > 30_000);
       storage.savedBytes = 0;

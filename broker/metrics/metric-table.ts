@@ -95,7 +95,7 @@ export const nodeMetricTable = {
   },
   chasqui_fold_bytes: {
     type: 'gauge',
-    help: 'Memory for the records of returned, scheduled, dead and settled messages, and for deadlines and dedup ids.',
+    help: 'Memory for the records of returned, scheduled, dead and settled messages, and for deadlines, senders and dedup ids.',
   },
   chasqui_journal_write_seconds: {
     type: 'histogram',

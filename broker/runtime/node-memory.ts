@@ -9,10 +9,7 @@ import type { QueuePartition } from '../core/partition/queue-partition.ts';
 
 /** How often the indexes of retained messages are measured. */
 const measureMs = 250;
-/**
- * The budget `messages` applies while more than `full` of the heap is in use, to a user who has more than `share` of it.
- * A fixed size would not do: only new keys replace old ones, so a user who reached it could never send again.
- */
+/** The budget `messages` applies while more than `full` of the heap is in use, to a user who has more than `share` of it. */
 const pressure = { full: 0.6, share: 0.1 };
 /** The heap of a message that waits in an MQTT session, roughly. */
 const waitingBytes = 30;
@@ -23,7 +20,7 @@ interface Partition {
 }
 
 const waysOut = {
-  send: 'Idempotency keys, producers and the waiting messages of MQTT sessions count. Give the node a larger heap.',
+  send: 'Too many messages wait in MQTT sessions. Connect or remove their clients, or give the node a larger heap.',
   receive: 'Ack or release messages before you receive more.',
 };
 
@@ -85,9 +82,7 @@ export class NodeMemory {
     const sent = new Tally();
     const leased = new Tally();
     for (const { log, machine } of partitions) {
-      const { senders, inboxes } = log.fold;
-      senders.addBytesTo(sent);
-      for (const { session, waiting } of inboxes.bySession.values())
+      for (const { session, waiting } of log.fold.inboxes.bySession.values())
         sent.add(this.#catalog?.().clientById(session)?.user ?? '', waitingBytes * waiting.count);
       machine?.addLeaseBytesTo(leased);
     }

@@ -9,7 +9,7 @@ export interface FoldSize {
   deadlines: number;
   /** Producers, idempotency keys and dedup ids that are remembered to detect duplicates. */
   senders: number;
-  /** Bytes of the typed arrays that track offset ranges, expiry times, dedup ids, and requeued, scheduled and dead messages. */
+  /** Bytes of the typed arrays that track offset ranges, expiry times, senders, dedup ids and exceptions. */
   packedBytes: number;
 }
 
@@ -22,7 +22,9 @@ export const noFold: Readonly<FoldSize> = {
   packedBytes: 0,
 };
 
-type MeasuredFold = Record<'senders' | 'dedup', { readonly size: number }> & {
+type MeasuredFold = {
+  readonly senders: { readonly size: number; readonly packedBytes: number };
+  readonly dedup: { readonly size: number };
   readonly packedIds: { readonly size: number; readonly memoryBytes: number } | undefined;
   readonly groups: ReadonlyMap<number, { addSize(size: FoldSize): void }>;
 };
@@ -31,6 +33,6 @@ type MeasuredFold = Record<'senders' | 'dedup', { readonly size: number }> & {
 export function addFoldSize(size: FoldSize, { groups, senders, dedup, packedIds }: MeasuredFold): void {
   size.groups += groups.size;
   size.senders += senders.size + (packedIds ?? dedup).size;
-  size.packedBytes += packedIds?.memoryBytes ?? 0;
+  size.packedBytes += senders.packedBytes + (packedIds?.memoryBytes ?? 0);
   for (const group of groups.values()) group.addSize(size);
 }

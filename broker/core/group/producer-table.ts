@@ -1,28 +1,13 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IProducerState } from '../../../proto/log-messages.ts';
-import type { Tally } from '../memory/budget.ts';
-
-/** A range of one producer's consecutive sequence numbers, stored at consecutive log offsets. */
-interface Run {
-  firstSequence: number;
-  lastSequence: number;
-  firstOffset: number;
-}
-
-interface Producer {
-  readonly fingerprint: number;
-  /** The user who sent last. It is not stored, so it is empty after a restore. */
-  user: string;
-  /** The producer's recent ranges of sequence numbers with their offsets, oldest first. Never empty. */
-  readonly runs: Run[];
-  /** The producer may still repeat the sequence numbers from here on, so they are not forgotten. */
-  decidedBelow: number;
-}
+import { PackedProducers, type Producer, type Run } from './packed-producers.ts';
 
 /** The value of `decidedBelow` for a producer that sends none. */
 const allDecided = Number.POSITIVE_INFINITY;
 /** The most ranges that the open requests of one producer can have: one per message. */
 const openRunsMax = limits.openRequestsMax * limits.batchMessagesMax;
+/** The most producers that stay unpacked. Packing takes time, and a busy producer changes with each message. */
+const recentMaxDefault = 128;
 
 export type SequenceVerdict =
   | { readonly kind: 'new' | 'stale' | 'unknown' }
@@ -30,31 +15,46 @@ export type SequenceVerdict =
 
 /**
  * Maps each producer's recent sequence numbers to offsets, to detect retried publishes. Its size is limited, and the
- * oldest data is evicted first. It is part of the replicated state, so all replicas evict the same.
+ * oldest data is evicted first. It is part of the replicated state, so all replicas evict the same. Only the most
+ * recent producers take heap. The others are packed, which changes no answer and no checkpoint.
  */
 export class ProducerTable {
-  readonly #producers = new Map<string, Producer>(); // in the order of their last write
+  /** The producers that wrote last, in the order of their last write. */
+  readonly #recent = new Map<string, Producer>();
+  /** The other producers, in the same order. All of them are older than the recent ones. */
+  #packed = new PackedProducers();
   #newest: Producer | undefined;
   #newestId = '';
   readonly #max: number;
+  readonly #recentMax: number;
   /** The number of ranges of all producers. */
   #runs = 0;
 
-  constructor(max: number) {
+  constructor(max: number, recentMax = recentMaxDefault) {
     this.#max = max;
+    this.#recentMax = recentMax;
   }
 
   get size(): number {
-    return this.#producers.size;
+    return this.#recent.size + this.#packed.size;
+  }
+
+  /** The memory that the table takes outside the heap. */
+  get packedBytes(): number {
+    return this.#packed.memoryBytes;
+  }
+
+  #get(producer: string): Producer | undefined {
+    return this.#recent.get(producer) ?? this.#packed.get(producer);
   }
 
   fingerprint(producer: string): number | undefined {
-    return this.#producers.get(producer)?.fingerprint;
+    return this.#get(producer)?.fingerprint;
   }
 
   /** The number after the producer's last stored one, or 0 for an unknown producer. */
   nextSequence(producer: string): number {
-    return (this.#producers.get(producer)?.runs.at(-1)?.lastSequence ?? -1) + 1;
+    return (this.#get(producer)?.runs.at(-1)?.lastSequence ?? -1) + 1;
   }
 
   /**
@@ -62,7 +62,7 @@ export class ProducerTable {
    * does not start at 0.
    */
   judge(producer: string, sequence: number): SequenceVerdict {
-    const known = this.#producers.get(producer);
+    const known = this.#get(producer);
     if (known === undefined) return { kind: sequence === 0 ? 'new' : 'unknown' };
     if (sequence > known.runs.at(-1)!.lastSequence) return { kind: 'new' };
     const run = known.runs.findLast((one) => sequence >= one.firstSequence && sequence <= one.lastSequence);
@@ -70,15 +70,13 @@ export class ProducerTable {
   }
 
   /** Remembers the offset of a stored message that has a producer. */
-  record(offset: number, { producer: id, sequence, fingerprint, decidedBelow, publishedBy }: IMessage): void {
-    let known = id === this.#newestId ? this.#newest : this.#producers.get(id!);
-    known ??= { fingerprint: fingerprint ?? 0, user: '', runs: [], decidedBelow: allDecided };
+  record(offset: number, { producer: id, sequence, fingerprint, decidedBelow }: IMessage): void {
+    let known = id === this.#newestId ? this.#newest : (this.#recent.get(id!) ?? this.#packed.take(id!));
+    known ??= { fingerprint: fingerprint ?? 0, runs: [], decidedBelow: allDecided };
     if (known !== this.#newest) {
-      this.#producers.delete(id!); // Moves it to the end of the map.
-      this.#producers.set(id!, known);
+      this.#makeNewest(id!, known);
       this.#newest = known;
       this.#newestId = id!;
-      known.user = publishedBy ?? '';
     }
     if (decidedBelow) known.decidedBelow = decidedBelow - 1;
     const last = known.runs.at(-1);
@@ -88,26 +86,33 @@ export class ProducerTable {
     } else this.#addRun(known, { firstSequence: number, lastSequence: number, firstOffset: offset });
   }
 
+  /** Puts a producer at the end of the recent ones, and packs the oldest of them if there are too many. */
+  #makeNewest(id: string, producer: Producer): void {
+    this.#recent.delete(id);
+    this.#recent.set(id, producer);
+    if (this.#recent.size > this.#recentMax) this.#packed.add(...this.#takeOldestRecent());
+  }
+
+  #takeOldestRecent(): [string, Producer] {
+    const oldest = this.#recent.entries().next().value!;
+    this.#recent.delete(oldest[0]);
+    return oldest;
+  }
+
   #addRun({ runs, decidedBelow }: Producer, run: Run): void {
     runs.push(run);
     this.#runs += 1;
     const mayForget = () => runs[0]!.lastSequence < decidedBelow || runs.length > openRunsMax;
     for (; runs.length > limits.runsPerProducerMax && mayForget(); this.#runs -= 1) runs.shift();
     const runsMax = Math.max(this.#max * limits.runsPerProducerMax, openRunsMax);
-    while (this.#producers.size > this.#max || this.#runs > runsMax) {
-      const [id, oldest] = this.#producers.entries().next().value!;
-      this.#producers.delete(id);
+    while (this.size > this.#max || this.#runs > runsMax) {
+      const oldest = this.#packed.takeOldest() ?? this.#takeOldestRecent()[1];
       this.#runs -= oldest.runs.length;
     }
   }
 
-  /** Adds each user's share of this table's heap to a tally. It counts twice, because a leader has a second table. */
-  addBytesTo(tally: Pick<Tally, 'add'>): void {
-    for (const [id, { user, runs }] of this.#producers) tally.add(user, id.length + 2 * (200 + 50 * runs.length));
-  }
-
   encode(): IProducerState[] {
-    return [...this.#producers].map(([producer, { fingerprint, runs, decidedBelow }]) => ({
+    return [...this.#packed, ...this.#recent].map(([producer, { fingerprint, runs, decidedBelow }]) => ({
       producer,
       lastSequence: runs.at(-1)!.lastSequence,
       fingerprint,
@@ -117,7 +122,8 @@ export class ProducerTable {
   }
 
   restore(states: readonly IProducerState[]): void {
-    this.#producers.clear();
+    this.#recent.clear();
+    this.#packed = new PackedProducers();
     this.#newest = undefined;
     this.#newestId = '';
     this.#runs = 0;
@@ -128,7 +134,7 @@ export class ProducerTable {
         runs.push({ firstSequence: flat[i]!, lastSequence: flat[i + 1]!, firstOffset: flat[i + 2]! });
       }
       const decidedBelow = state.decidedBelow ? state.decidedBelow - 1 : allDecided;
-      this.#producers.set(state.producer ?? '', { fingerprint: state.fingerprint ?? 0, user: '', runs, decidedBelow });
+      this.#makeNewest(state.producer ?? '', { fingerprint: state.fingerprint ?? 0, runs, decidedBelow });
       this.#runs += runs.length;
     }
   }

@@ -1,6 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IProducerState } from '../../../proto/log-messages.ts';
-import type { Tally } from '../memory/budget.ts';
 import { MarkTable } from './mark-table.ts';
 import { isMoveKey } from './moved-letters.ts';
 import { ProducerTable } from './producer-table.ts';
@@ -34,8 +33,9 @@ export class SenderTables {
     return this.#moveKeys.fingerprint(id) === undefined ? this.oneShots : this.#moveKeys;
   }
 
-  addBytesTo(tally: Pick<Tally, 'add'>): void {
-    for (const table of [this.producers, this.oneShots, this.#moveKeys]) table.addBytesTo(tally);
+  /** The memory that the tables take outside the heap. */
+  get packedBytes(): number {
+    return this.producers.packedBytes + this.oneShots.packedBytes + this.#moveKeys.packedBytes;
   }
 
   encode(): SendersState {

@@ -114,11 +114,14 @@ async function fillInput(ana: User): Promise<void> {
 const keyedTopics = numbers(500).map((n) => `keyed${n}`);
 
 /** Sends with long idempotency keys. Each topic of a request takes a key of its own in its partition. */
-function fillKeys(ana: User): Promise<void> {
+async function sendKeys(ana: User, name: string, rounds: number): Promise<void> {
   const messages = keyedTopics.map((topic) => ({ topic, payload: 0 }));
   const send = (key: string) =>
     ana.call('POST', '/messages', { messages }, { 'idempotency-key': key.padEnd(128, 'k') });
-  return fill('messages', (round) => Promise.all(numbers(8).map((n) => send(`${round}-${n}`))));
+  for (const round of numbers(rounds)) {
+    const answers = await Promise.all(numbers(8).map((n) => send(`${name}-${round}-${n}`)));
+    for (const answer of answers) assert.match(answer.slice(0, 300), /^20[01]/);
+  }
 }
 
 /** Holds leases in several queues, because each has a limit of its own. */
@@ -147,6 +150,22 @@ test('on 256 MB of heap, leases end neither the node nor its restart, and their 
     await node.restart({ listen: [node.address, listen[1]!] });
     const infos = await Promise.all(numbers(10).map((n) => ana.call('GET', `/queues/leased${n}`)));
     assert.match(infos.join(), /"leased":\d{4}/);
+  }));
+
+test('on 256 MB of heap, the most idempotency keys of 32 partitions refuse no send, also after a restart', () =>
+  withNodeProcess({ listen, partitions: 32 }, async (node) => {
+    await node.kill('SIGTERM');
+    node.environment = { NODE_OPTIONS: '--max-old-space-size=256' };
+    await node.restart({ listen: [node.address, listen[1]!] });
+    const ana = new User(node, node.token);
+    for (const name of keyedTopics) await ana.call('POST', '/topics', { name });
+    await sendKeys(ana, 'before', 170);
+    await node.kill('SIGTERM');
+    await node.restart({ listen: [node.address, listen[1]!] });
+    await sendKeys(ana, 'after', 10);
+    const retry = { 'idempotency-key': 'before-169-0'.padEnd(128, 'k') };
+    const messages = keyedTopics.map((topic) => ({ topic, payload: 0 }));
+    assert.is((await ana.call('POST', '/messages', { messages }, retry)).match(/"duplicate":true/g)?.length, 500);
   }));
 
 test('on 512 MB of heap, one user fills every budget, and the node and a neighbour go on', () =>
@@ -186,7 +205,7 @@ test('on 512 MB of heap, one user fills every budget, and the node and a neighbo
       );
       await fill('connections', async () => (await ana.connect()).connack.properties?.reasonString);
       await fill('connections', () => ana.call('POST', '/queues/first/receive', { waitMs: 0 }));
-      await fillKeys(ana);
+      await sendKeys(ana, 'key', 10);
       const objects = (count: number) => `[${'{},'.repeat(count)}0]`;
       assert.match(await ana.call('POST', '/queues', objects(5_000_000)), /^413.*has memory for/);
       assert.match(await ana.call('POST', '/queues', objects(900_000)), /^400/);

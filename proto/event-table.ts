@@ -209,6 +209,7 @@ export function eventHelp(code: string): string | undefined {
   if (code === 'signing_key_replaced') return 'access.md#replace-the-signing-key';
   if (code === 'moved_letters_wait') return 'queues.md#moved-dead-letters-after-a-restore';
   if (code === 'topic_created') return 'topics.md#automatic-topics';
+  if (code === 'history_trimmed_early') return 'production.md#keep-finished-messages-longer';
   if (code === 'settings_changed' || code === 'option_ignored') return 'cluster.md#settings';
   if (['deleted', 'purged', 'message_deleted'].includes(code)) return 'cluster.md#who-deleted-or-purged';
   const section = Object.keys(helpSections).find((name) => helpSections[name]!.includes(code as EventCode));

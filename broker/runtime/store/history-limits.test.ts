@@ -1,8 +1,8 @@
-import { setImmediate } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
+import { settled } from '../test/runner-rig.ts';
 import { type RuntimeRig, TestClock, withRuntime } from '../test/with-runtime.ts';
 
 const root = { user: 'root', admin: true };
@@ -23,7 +23,7 @@ async function runJob({ router }: RuntimeRig, bytes = 2_000): Promise<string> {
 async function passMinutes({ clock }: RuntimeRig, minutes: number): Promise<void> {
   for (let step = 0; step < minutes * 2; step++) {
     clock.tick(30_000);
-    await setImmediate();
+    await settled();
   }
 }
 

@@ -1,7 +1,7 @@
-import { setImmediate } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
+import { settled } from '../test/runner-rig.ts';
 import { type RuntimeRig, withRuntime } from '../test/with-runtime.ts';
 
 const ann = { user: 'ann', admin: false };
@@ -28,7 +28,7 @@ class CountingStorage extends MemoryStorageAdapter {
 async function passSeconds({ clock }: RuntimeRig, seconds: number): Promise<void> {
   for (let passed = 0; passed < seconds; passed += 5) {
     clock.tick(5_000);
-    await setImmediate();
+    await settled();
   }
 }
 

@@ -66,15 +66,39 @@ export class PackedProducers {
     return this.#start < this.#end ? this.#remove(this.#start) : undefined;
   }
 
+  /** Packs many producers at once, oldest first. */
+  static of(producers: readonly (readonly [string, Producer])[]): PackedProducers {
+    const packed = new PackedProducers();
+    packed.#view = new DataView(new ArrayBuffer(producers.reduce((sum, [id, one]) => sum + bytesOf(id, one), 0)));
+    for (const [id, producer] of producers) packed.#append(id, producer);
+    packed.#buildIndex();
+    return packed;
+  }
+
+  copy(): PackedProducers {
+    const copy = new PackedProducers();
+    copy.#view = new DataView(this.#view.buffer.slice(0));
+    copy.#start = this.#start;
+    copy.#end = this.#end;
+    copy.#liveBytes = this.#liveBytes;
+    copy.#index.load(indexesBelow(this.size), this.#index.column(0), this.#index.column(1));
+    return copy;
+  }
+
   /** Adds a producer that is not here yet. */
-  add(id: string, { fingerprint, runs, decidedBelow }: Producer): void {
-    const charBytes = /[\u0100-\uffff]/.test(id) ? 2 : 1;
-    const bytes = fields.runs + runs.length * runBytes + id.length * charBytes;
+  add(id: string, producer: Producer): void {
+    const bytes = bytesOf(id, producer);
     if (this.#end + bytes > this.#view.byteLength) this.#rebuild(bytes);
+    const at = this.#append(id, producer);
+    this.#index.set([this.#hashAt(at), at]);
+  }
+
+  /** Writes a record after the last one, and returns its position. The buffer must have room. */
+  #append(id: string, { fingerprint, runs, decidedBelow }: Producer): number {
+    const charBytes = charBytesOf(id);
     const view = this.#view;
     const at = this.#end;
-    const hash = hashOf(id);
-    view.setFloat64(at + fields.hash, hash);
+    view.setFloat64(at + fields.hash, hashOf(id));
     view.setFloat64(at + fields.decidedBelow, decidedBelow);
     view.setUint32(at + fields.fingerprint, fingerprint);
     view.setUint16(at + fields.runCount, runs.length);
@@ -91,16 +115,14 @@ export class PackedProducers {
       if (charBytes === 1) view.setUint8(next + index, id.charCodeAt(index));
       else view.setUint16(next + 2 * index, id.charCodeAt(index));
     }
-    this.#index.set([hash, at]);
-    this.#end += bytes;
-    this.#liveBytes += bytes;
+    this.#end += this.#bytesAt(at);
+    this.#liveBytes += this.#bytesAt(at);
+    return at;
   }
 
   /** Yields the producers with their ids, oldest first. */
   *[Symbol.iterator](): Generator<[string, Producer]> {
-    for (let at = this.#start; at < this.#end; at += this.#bytesAt(at)) {
-      if (this.#hashAt(at) !== removed) yield [this.#idAt(at), this.#producerAt(at)];
-    }
+    for (const at of this.#positions()) yield [this.#idAt(at), this.#producerAt(at)];
   }
 
   #find(id: string): number | undefined {
@@ -124,23 +146,32 @@ export class PackedProducers {
   #rebuild(bytes: number): void {
     const source = new Uint8Array(this.#view.buffer);
     const target = new Uint8Array(Math.ceil((this.#liveBytes + bytes) * 1.5));
-    const hashes = new Float64Array(this.size);
-    const positions = new Float64Array(this.size);
-    let count = 0;
     let end = 0;
-    for (let at = this.#start; at < this.#end; at += this.#bytesAt(at)) {
-      if (this.#hashAt(at) === removed) continue;
+    for (const at of this.#positions()) {
       target.set(source.subarray(at, at + this.#bytesAt(at)), end);
-      hashes[count] = this.#hashAt(at);
-      positions[count++] = end;
       end += this.#bytesAt(at);
     }
-    const order = new Uint32Array(count).map((_, index) => index).sort((a, b) => hashes[a]! - hashes[b]! || a - b);
-    this.#index.clear();
-    this.#index.load(order, hashes, positions);
     this.#view = new DataView(target.buffer);
     this.#start = 0;
     this.#end = end;
+    this.#buildIndex();
+  }
+
+  #buildIndex(): void {
+    const positions = Float64Array.from(this.#positions());
+    const hashes = positions.map((at) => this.#hashAt(at));
+    const order = indexesBelow(positions.length).sort((a, b) => hashes[a]! - hashes[b]! || a - b);
+    this.#index.clear();
+    this.#index.load(order, hashes, positions);
+  }
+
+  /** The positions of the records that are not removed, oldest first. */
+  #positions(): number[] {
+    const positions: number[] = [];
+    for (let at = this.#start; at < this.#end; at += this.#bytesAt(at)) {
+      if (this.#hashAt(at) !== removed) positions.push(at);
+    }
+    return positions;
   }
 
   #hashAt(at: number): number {
@@ -179,6 +210,14 @@ export class PackedProducers {
     return { fingerprint, runs, decidedBelow: view.getFloat64(at + fields.decidedBelow) };
   }
 }
+
+const charBytesOf = (id: string): number => (/[\u0100-\uffff]/.test(id) ? 2 : 1);
+
+/** The size of a producer's record. */
+const bytesOf = (id: string, { runs }: Producer): number =>
+  fields.runs + runs.length * runBytes + id.length * charBytesOf(id);
+
+const indexesBelow = (count: number): Uint32Array => new Uint32Array(count).map((_, index) => index);
 
 /** A hash of 52 bits. */
 function hashOf(id: string): number {

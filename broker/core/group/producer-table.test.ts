@@ -4,7 +4,7 @@ import { limits } from '../../../proto/limits.ts';
 import { Random } from '../../test/simulation/random.ts';
 import { ProducerTable } from './producer-table.ts';
 
-test('packed producers are known and forgotten exactly like unpacked ones, also after a restore', () => {
+test('packed producers are known and forgotten exactly like unpacked ones, also after a restore or a copy', () => {
   for (const [max, idCount] of [
     [40, 30],
     [40, 90],
@@ -28,7 +28,12 @@ test('packed producers are known and forgotten exactly like unpacked ones, also 
       assert.equal(answersOf(packed), answersOf(plain));
       if (offset % 500 !== 499) continue;
       assert.equal(packed.encode(), plain.encode());
-      packed.restore(packed.encode());
+      const source = new ProducerTable(max, 3);
+      source.restore(packed.encode());
+      source.copyFrom(offset % 1_000 === 499 ? source : packed);
+      packed.copyFrom(source);
+      // A change of the source must not reach the copy.
+      for (const other of [id, producer]) source.record(0, { producer: other, sequence: 9_999 });
     }
   }
 });

@@ -122,20 +122,36 @@ export class ProducerTable {
   }
 
   restore(states: readonly IProducerState[]): void {
+    const producers = states.map((state): [string, Producer] => [state.producer ?? '', producerOf(state)]);
+    const recent = producers.splice(Math.max(0, producers.length - this.#recentMax));
+    const runs = states.reduce((sum, state) => sum + (state.runs?.length ?? 0) / 3, 0);
+    this.#load(PackedProducers.of(producers), recent, runs);
+  }
+
+  /** Replaces the contents with a copy of another table's. This is much faster than `encode` and `restore`. */
+  copyFrom(other: ProducerTable): void {
+    const recent = Array.from(other.#recent, ([id, one]): [string, Producer] => {
+      return [id, { ...one, runs: one.runs.map((run) => ({ ...run })) }];
+    });
+    this.#load(other.#packed.copy(), recent, other.#runs);
+  }
+
+  #load(packed: PackedProducers, recent: readonly [string, Producer][], runs: number): void {
+    this.#packed = packed;
     this.#recent.clear();
-    this.#packed = new PackedProducers();
+    for (const [id, producer] of recent) this.#recent.set(id, producer);
     this.#newest = undefined;
     this.#newestId = '';
-    this.#runs = 0;
-    for (const state of states) {
-      const flat = state.runs ?? [];
-      const runs: Run[] = [];
-      for (let i = 0; i < flat.length; i += 3) {
-        runs.push({ firstSequence: flat[i]!, lastSequence: flat[i + 1]!, firstOffset: flat[i + 2]! });
-      }
-      const decidedBelow = state.decidedBelow ? state.decidedBelow - 1 : allDecided;
-      this.#makeNewest(state.producer ?? '', { fingerprint: state.fingerprint ?? 0, runs, decidedBelow });
-      this.#runs += runs.length;
-    }
+    this.#runs = runs;
   }
+}
+
+function producerOf(state: IProducerState): Producer {
+  const flat = state.runs ?? [];
+  const runs: Run[] = [];
+  for (let i = 0; i < flat.length; i += 3) {
+    runs.push({ firstSequence: flat[i]!, lastSequence: flat[i + 1]!, firstOffset: flat[i + 2]! });
+  }
+  const decidedBelow = state.decidedBelow ? state.decidedBelow - 1 : allDecided;
+  return { fingerprint: state.fingerprint ?? 0, runs, decidedBelow };
 }

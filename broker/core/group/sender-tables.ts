@@ -47,6 +47,14 @@ export class SenderTables {
     };
   }
 
+  /** Replaces the contents with a copy of other tables. */
+  copyFrom(other: SenderTables): void {
+    this.producers.copyFrom(other.producers);
+    this.oneShots.copyFrom(other.oneShots);
+    this.#moveKeys.copyFrom(other.#moveKeys);
+    this.marks.restore(other.marks.encode());
+  }
+
   restore({ producers, oneShots, moveKeys, marks }: SendersState): void {
     this.producers.restore(producers);
     this.oneShots.restore(oneShots);

@@ -90,7 +90,7 @@ export class Publishing extends PartitionPart {
   /** Rebuilds duplicate detection from committed state and uncommitted entries, at the start and after a rollback. */
   override restore(): void {
     const { fold, log } = this.leader;
-    this.#senders.restore(fold.senders.encode());
+    this.#senders.copyFrom(fold.senders);
     this.#dedup.restore([]);
     this.#unique.forgetAll();
     this.order.rolledBack();

@@ -7,9 +7,10 @@ import { patienceMs } from './rig/wait-until.ts';
 import { shareZooKeeper, zookeeperPackages } from './rig/with-zookeeper.ts';
 import { saveDurations, slowestFirst } from './runner/durations.ts';
 import { groupNeighbours } from './runner/group-neighbours.ts';
+import { importsFile } from './runner/imports-package.ts';
 import { listTestFiles, type TestFile } from './runner/list-test-files.ts';
 import { isPlainRun, parseArguments, type Request, selectFiles } from './runner/parse-arguments.ts';
-import { runPool } from './runner/run-pool.ts';
+import { type Job, runPool } from './runner/run-pool.ts';
 import { type FileResult, runTestFiles } from './runner/run-test-file.ts';
 import {
   describeFailures,
@@ -31,6 +32,12 @@ const quickVariables = { NODE_ENV: 'production' };
 const runsCluster = ({ source, isLong }: TestFile) =>
   isLong && /\bzookeeperPackages\b/.test(readFileSync(source, 'utf8'));
 
+function networkOf({ program, isLong }: TestFile): Job['network'] {
+  if (!isLong) return undefined;
+  if (importsFile(program, 'dist/broker/test/rig/network-namespaces.js')) return 'changes';
+  return importsFile(program, 'dist/broker/test/rig/with-browser.js') ? 'steady' : undefined;
+}
+
 async function runFiles(files: readonly TestFile[], compileCache: string, signal: AbortSignal): Promise<NamedResult[]> {
   const results: NamedResult[] = [];
   const run = async (group: readonly TestFile[]): Promise<void> => {
@@ -48,7 +55,11 @@ async function runFiles(files: readonly TestFile[], compileCache: string, signal
     return run(group.slice(ran.length));
   };
   const groups = slowestFirst(groupNeighbours(files));
-  const jobs = groups.map((group) => ({ isCluster: runsCluster(group[0]!), run: () => run(group) }));
+  const jobs = groups.map((group) => ({
+    isCluster: runsCluster(group[0]!),
+    network: networkOf(group[0]!),
+    run: () => run(group),
+  }));
   // Two files for each core, because most files spend half their time waiting for a disk or a process.
   const cores = Math.min(availableParallelism(), 4);
   const runAll = () => runPool(jobs, { jobs: 2 * cores, clusters: cores });

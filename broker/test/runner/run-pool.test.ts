@@ -2,12 +2,15 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type PoolSize, runPool } from './run-pool.ts';
 
+const networks = { n: 'changes', w: 'steady', x: 'steady' } as const;
+
 /** Runs one job for each letter; capitals are clusters. Returns the jobs that ran at each start. */
 async function runningAtEachStart(names: string, size: PoolSize): Promise<string[]> {
   const running = new Set<string>();
   const seen: string[] = [];
   const jobs = [...names].map((name) => ({
     isCluster: name < 'a',
+    network: networks[name as keyof typeof networks],
     async run() {
       running.add(name);
       seen.push([...running].join(''));
@@ -25,6 +28,11 @@ test('a fixed number of jobs runs at once, in their order', async () => {
 
 test('a cluster waits for its turn, and later jobs pass it', async () => {
   assert.equal(await runningAtEachStart('ABCd', { jobs: 3, clusters: 1 }), ['A', 'Ad', 'dB', 'C']);
+});
+
+test('a job that changes the network waits for those that need it steady, and the other way round', async () => {
+  assert.equal(await runningAtEachStart('wnxa', { jobs: 3, clusters: 1 }), ['w', 'wx', 'wxa', 'an']);
+  assert.equal(await runningAtEachStart('nwa', { jobs: 3, clusters: 1 }), ['n', 'na', 'aw']);
 });
 
 test.run();

@@ -1,6 +1,11 @@
 export interface Job {
   /** Whether the job runs a real cluster. Its nodes have real timeouts, so only a few clusters share the machine. */
   readonly isCluster: boolean;
+  /**
+   * Whether the job adds network interfaces to the machine, or needs them to stay as they are. The two kinds never run
+   * together, because Chromium fails all its open requests when an interface comes or goes.
+   */
+  readonly network?: 'changes' | 'steady' | undefined;
   run(): Promise<void>;
 }
 
@@ -10,19 +15,24 @@ export interface PoolSize {
   readonly clusters: number;
 }
 
-/** Starts the jobs in order. A cluster that must wait for its turn lets later jobs pass. */
+/** Starts the jobs in order. A job that must wait for its turn lets later jobs pass. */
 export async function runPool(jobs: readonly Job[], size: PoolSize): Promise<void> {
   const waiting = [...jobs];
-  let clusters = 0;
-  // A lane ends when only clusters wait. The lanes that run clusters then take those.
+  const running = new Set<Job>();
+  const mayStart = ({ isCluster, network }: Job): boolean => {
+    const others = [...running];
+    if (isCluster && others.filter((other) => other.isCluster).length >= size.clusters) return false;
+    return network === undefined || others.every((other) => (other.network ?? network) === network);
+  };
+  // A lane ends when no waiting job may start. The lanes whose jobs hold those back then take them.
   const runLane = async () => {
     for (;;) {
-      const index = waiting.findIndex(({ isCluster }) => !isCluster || clusters < size.clusters);
+      const index = waiting.findIndex(mayStart);
       if (index < 0) return;
       const job = waiting.splice(index, 1)[0]!;
-      clusters += Number(job.isCluster);
+      running.add(job);
       await job.run();
-      clusters -= Number(job.isCluster);
+      running.delete(job);
     }
   };
   await Promise.all(Array.from({ length: size.jobs }, runLane));

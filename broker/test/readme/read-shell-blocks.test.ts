@@ -50,4 +50,13 @@ test('what could not be tested is refused, with its line', () => {
   assert.throws(() => readShellBlocks('```sh\n$ true\n'), /^line 1: the block is not closed/);
 });
 
+test('a program that names its file is saved, and the document must run it', () => {
+  const program = block('js', '// worker.mjs', 'work();');
+  assert.equal(
+    readShellBlocks(`${program}\n${block('sh', '$ node worker.mjs &')}`).map(({ command }) => command),
+    ["cat > worker.mjs <<'END'\n// worker.mjs\nwork();\nEND", 'node worker.mjs &'],
+  );
+  assert.throws(() => readShellBlocks(program), /no command runs worker\.mjs/);
+});
+
 test.run();

@@ -21,7 +21,9 @@ const otherNamesOfShell = ['bash', 'shell', 'console', 'shell-session', 'zsh', '
 /**
  * Extracts the commands of a Markdown document's `sh` blocks, and a command that runs each `ts` block and each `js` block
  * that uses the SDK. A command starts with `$ ` and continues after a trailing `\`. Other lines are its expected output.
- * Throws on untestable blocks: another shell name, words after `sh`, or output before the first command.
+ * A program whose first line is a comment with a file name is only saved, and the document must run it.
+ * Throws on untestable blocks: another shell name, words after `sh`, output before the first command, or a saved program
+ * that no command runs.
  */
 export function readShellBlocks(markdown: string): ShellCommand[] {
   return readFences(markdown).flatMap((fence) => {
@@ -32,6 +34,8 @@ export function readShellBlocks(markdown: string): ShellCommand[] {
         `line ${fence.line}: a block for the shell is marked \`sh\` and nothing else, so that it is tested`,
       );
     }
+    const file = /^\/\/ ([\w-]+\.(?:mjs|ts))$/.exec(fence.body[0] ?? '')?.[1];
+    if (file !== undefined) return [savedProgramOf(fence, file, markdown)];
     if (language === 'ts') return [programOf(fence, 'program.ts', 'node')];
     const usesSdk = language === 'js' && fence.body.some((line) => line.endsWith("from 'chasqui-client';"));
     if (usesSdk) return [programOf(fence, 'program.mjs', '"$SYSTEM_NODE"')];
@@ -55,9 +59,17 @@ function readFences(markdown: string): Fence[] {
   return fences;
 }
 
-function programOf({ section, line, body }: Fence, file: string, node: string): ShellCommand {
-  const command = [`cat > ${file} <<'END'`, ...body, 'END', `${node} ${file}`].join('\n');
-  return { section, line, command, expected: [] };
+function saving({ body }: Fence, file: string): string {
+  return [`cat > ${file} <<'END'`, ...body, 'END'].join('\n');
+}
+
+function savedProgramOf(fence: Fence, file: string, markdown: string): ShellCommand {
+  if (!markdown.includes(`\n$ node ${file}`)) throw new Error(`line ${fence.line}: no command runs ${file}`);
+  return { section: fence.section, line: fence.line, command: saving(fence, file), expected: [] };
+}
+
+function programOf(fence: Fence, file: string, node: string): ShellCommand {
+  return { section: fence.section, line: fence.line, command: `${saving(fence, file)}\n${node} ${file}`, expected: [] };
 }
 
 function readCommands({ section, line, body }: Fence): ShellCommand[] {

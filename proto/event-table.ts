@@ -206,7 +206,7 @@ const helpSections: Readonly<Record<string, readonly EventCode[]>> = {
 
 /** Returns the link, relative to docs/, to the advice for an event. */
 export function eventHelp(code: string): string | undefined {
-  if (code === 'signing_key_replaced') return 'access.md#replace-the-signing-key';
+  if (code === 'signing_key_replaced') return 'secrets.md#replace-the-signing-key';
   if (code === 'moved_letters_wait') return 'queues.md#moved-dead-letters-after-a-restore';
   if (code === 'topic_created') return 'topics.md#automatic-topics';
   if (code === 'history_trimmed_early') return 'production.md#keep-finished-messages-longer';

@@ -9,7 +9,7 @@ import { hasFreePeriod } from './typed-rate.ts';
 /**
  * The highest feature level that this release understands. A level is a set of entry kinds and fields in the log. Nothing of
  * a level is written before the cluster is at that level: an older node would stop at a new kind, or drop a new field.
- * Raise this number when a release adds a kind or a field, and describe the level in `docs/install.md#feature-levels`.
+ * Raise this number when a release adds a kind or a field, and describe the level in `docs/upgrading.md#feature-levels`.
  */
 export const supportedFeatureLevel = 7;
 

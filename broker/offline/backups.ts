@@ -26,7 +26,7 @@ const restoreEdit = {
 };
 
 const inDatabase = (advice: string) =>
-  invalid(`The store is in a database server: ${advice}. See docs/production.md#back-up-and-restore.`);
+  invalid(`The store is in a database server: ${advice}. See docs/databases.md#back-up-and-restore.`);
 
 /**
  * Backs up a store, which may be in use, to an SQLite file and returns its size in bytes. Rejects with `invalid` if the

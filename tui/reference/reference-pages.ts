@@ -32,6 +32,6 @@ export const referencePages: Readonly<Record<string, () => string | Promise<stri
   'access.md': () => withSection('access.md', rightsSection()),
   'codes.md': () => [codesOpening, errorsSection(), eventsSection(), metricsSection()].join('\n'),
   'commands.md': async () => [await commandsPage(), optionsSection(), settingsSection()].join('\n'),
-  'screen.md': () => withSection('screen.md', keysSection()),
+  'keys.md': () => withSection('keys.md', keysSection()),
   'sdk.md': sdkPage,
 };

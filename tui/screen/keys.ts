@@ -2,7 +2,7 @@ import { keyLabel } from './terminal/input.ts';
 
 /**
  * The table of keys. An action names a meaning from this table and never a key, so a key means the same in every view.
- * The help and docs/screen.md#keys list the keys in this order.
+ * The help and docs/keys.md list the keys in this order.
  */
 export const keyTable = {
   open: { keys: ['enter'], meaning: 'Open the selected row, or confirm' },

@@ -45,7 +45,7 @@ export class Tally {
   }
 }
 
-/** The memory that a node gives to one kind of thing. docs/production.md#memory-budgets lists the budgets. */
+/** The memory that a node gives to one kind of thing. docs/memory.md lists the budgets. */
 export class Budget extends Tally {
   readonly name: string;
   readonly bytesMax: number;

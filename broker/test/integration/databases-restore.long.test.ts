@@ -30,7 +30,7 @@ function withSteps(section: string, server: string, home: string, body: (steps: 
   installProgram(join(home, 'bin'), process.cwd());
   const path = [join(home, 'bin'), dirname(process.execPath), join(mysqlClientFolder, 'bin'), process.env.PATH];
   const env = { PATH: path.join(':'), HOME: home, PGHOST: hostname, PGPORT: port, PGUSER: username };
-  const sections = readFileSync('docs/production.md', 'utf8').split(/^#+ /m);
+  const sections = readFileSync('docs/databases.md', 'utf8').split(/^#+ /m);
   const commands = readShellBlocks(sections.find((text) => text.startsWith(`Steps for ${section}`))!);
   const here = (text: string) => text.replace(/\w+:\/\/chasqui:secret@localhost\//, server);
   return withShell({ folder: home, env }, (shell) =>

@@ -69,9 +69,7 @@ for (const [name, withServer] of Object.entries(servers)) {
 }
 
 test('a node starts on either database as its page says', async () => {
-  const commands = commandsOf('docs/production.md').filter(({ command }) =>
-    command.startsWith('chasqui serve --store'),
-  );
+  const commands = commandsOf('docs/databases.md').filter(({ command }) => command.startsWith('chasqui serve --store'));
   const readme = readFileSync('README.md', 'utf8');
   for (const { command } of commands) assert.ok(readme.includes(command.replace(/ &$/, '')), 'the README has it, too');
   assert.is(commands.length, Object.keys(servers).length);

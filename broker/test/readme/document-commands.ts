@@ -15,9 +15,6 @@ const address = `$(node -p 'require(process.env.HOME + "/.local/share/chasqui/no
 /** Without a terminal, commands print JSON. Then only their exit codes count, and the output of background jobs. */
 const terminal = missingPackage('bsdutils') === undefined;
 
-/** The samples that need a database server have tests of their own. */
-const needsNoDatabase = ({ section }: ShellCommand) => !section.endsWith('A store in a database');
-
 /** The state in which the README leaves its reader: a running node with the queue `orders`. */
 export const afterReadme: readonly ShellCommand[] = [
   { command: 'chasqui up &', expected: ['…', 'stop …', '…'] },
@@ -48,7 +45,7 @@ export function runPages(pages: readonly string[], before: readonly ShellCommand
     for (const page of pages) {
       await withTemporaryFolder((HOME) =>
         withShell({ folder, env: { ...shared, HOME }, terminal }, (shell) =>
-          runCommands(shell, [...before, ...commandsOf(page).filter(needsNoDatabase).map(here)], undefined, {
+          runCommands(shell, [...before, ...commandsOf(page).map(here)], undefined, {
             deadlineMs: patienceMs,
           }),
         ),

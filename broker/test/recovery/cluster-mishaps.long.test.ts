@@ -201,7 +201,7 @@ async function cloneNode(operator: Operator): Promise<void> {
 }
 
 async function replaceSecret(operator: Operator): Promise<void> {
-  const steps = readFileSync('docs/access.md', 'utf8').match(/^ {4}chasqui cluster replace-secret .*$/m)![0];
+  const steps = readFileSync('docs/secrets.md', 'utf8').match(/^ {4}chasqui cluster replace-secret .*$/m)![0];
   const args = steps.replaceAll('/etc/chasqui', join(operator.folder, 'etc')).trim().split(' ').slice(1);
   writeFileSync(join(operator.folder, 'new.secret'), 'a new secret\n');
   assert.match((await operator.chasqui(...args)).errors, 'these nodes still run: n');

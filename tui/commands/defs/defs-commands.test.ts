@@ -182,7 +182,7 @@ test('a file is read the same with a byte order mark, other line ends, UTF-16, a
 });
 
 test('the file that the manual shows can be applied', async () => {
-  const [, stdin] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/production.md', 'utf8'))!;
+  const [, stdin] = /```yaml\n(.*?)```/s.exec(readFileSync('docs/definitions.md', 'utf8'))!;
   await asAdmin(async ({ run }) => assert.match((await run('defs apply -', { stdin: stdin! })).err, /^\d created/));
 });
 

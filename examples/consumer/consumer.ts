@@ -5,7 +5,7 @@
  *
  * Environment: CHASQUI_URL and CHASQUI_TOKEN; without them the current context (`chasqui login`).
  */
-import { connect } from 'chasqui/client';
+import { ChasquiError, connect } from 'chasqui-client';
 
 const [queue = 'orders', count = 'Infinity'] = process.argv.slice(2);
 
@@ -13,7 +13,13 @@ const stop = new AbortController();
 process.once('SIGINT', () => stop.abort());
 process.once('SIGTERM', () => stop.abort());
 
-await using chasqui = await connect();
+// An error of Chasqui says what is missing, so it needs no stack.
+process.on('uncaughtException', (error) => {
+  console.error(error instanceof ChasquiError ? `${error.code}: ${error.message}` : error);
+  process.exit(1);
+});
+
+const chasqui = await connect();
 
 let received = 0;
 // Leaving the loop releases prefetched messages, so other consumers get them at once.
@@ -24,3 +30,4 @@ for await (const message of chasqui.queue(queue).receive({ signal: stop.signal }
   if (++received >= Number(count)) break;
 }
 console.log(`${received} received`);
+await chasqui.close();

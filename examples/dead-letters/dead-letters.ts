@@ -6,11 +6,17 @@
  *
  * Environment: CHASQUI_URL and CHASQUI_TOKEN of the owner of the queue; without them the current context (`chasqui login`).
  */
-import { type BrowsedMessage, connect } from 'chasqui/client';
+import { type BrowsedMessage, ChasquiError, connect } from 'chasqui-client';
 
 const [name = 'orders'] = process.argv.slice(2);
 
-await using chasqui = await connect();
+// An error of Chasqui says what is missing, so it needs no stack.
+process.on('uncaughtException', (error) => {
+  console.error(error instanceof ChasquiError ? `${error.code}: ${error.message}` : error);
+  process.exit(1);
+});
+
+const chasqui = await connect();
 const queue = chasqui.queue(name);
 
 const letters: BrowsedMessage[] = [];
@@ -23,6 +29,7 @@ do {
 
 for (const letter of letters) console.log(`${letter.id}: ${await repair(letter)}`);
 console.log(`${letters.length} dead letters seen`);
+await chasqui.close();
 
 async function repair({ id, key, payload, reason, error }: BrowsedMessage): Promise<string> {
   const { amount, ...rest } = payload as { amount: unknown };

@@ -9,8 +9,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 
 const [queue = 'orders'] = process.argv.slice(2);
-const url = `${process.env.CHASQUI_URL}/v1/queues/${encodeURIComponent(queue)}`;
-const authorization = `Bearer ${process.env.CHASQUI_TOKEN}`;
+const { CHASQUI_URL: broker, CHASQUI_TOKEN: token } = process.env;
+if (!broker) fail('Set CHASQUI_URL to the address of a node, such as http://127.0.0.1:7470.');
+if (!token) fail('Set CHASQUI_TOKEN to a token from `chasqui token create events --consume --raw`.');
+const url = `${broker}/v1/queues/${encodeURIComponent(queue)}`;
+const authorization = `Bearer ${token}`;
 
 const stop = new AbortController();
 process.once('SIGINT', () => stop.abort());
@@ -35,6 +38,8 @@ let lastEventId = '';
 async function follow(): Promise<void> {
   const headers = { authorization, ...(lastEventId === '' ? {} : { 'last-event-id': lastEventId }) };
   const answer = await fetch(`${url}/events`, { headers, signal: stop.signal });
+  // A retry cannot mend a wrong token, a missing right or a missing queue.
+  if ([401, 403, 404].includes(answer.status)) fail(await answer.text());
   if (!answer.ok) throw new Error(await answer.text());
   let text = '';
   for await (const chunk of answer.body!.pipeThrough(new TextDecoderStream())) {
@@ -59,8 +64,13 @@ while (!stop.signal.aborted) {
   try {
     await follow();
   } catch (error) {
-    if (!stop.signal.aborted) console.log(`it comes again in a second: ${(error as Error).message}`);
+    if (!stop.signal.aborted) console.log(`reconnecting in a second: ${(error as Error).message}`);
   }
   await pause(1_000, undefined, { signal: stop.signal }).catch(() => {});
 }
 console.log('stopped');
+
+function fail(message: string): never {
+  console.error(message);
+  process.exit(1);
+}

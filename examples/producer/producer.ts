@@ -6,11 +6,17 @@
  *
  * Environment: CHASQUI_URL and CHASQUI_TOKEN; without them the current context (`chasqui login`).
  */
-import { ChasquiError, connect } from 'chasqui/client';
+import { ChasquiError, connect } from 'chasqui-client';
 
 const [queue = 'orders', count = '10'] = process.argv.slice(2);
 
-await using chasqui = await connect();
+// An error of Chasqui says what is missing, so it needs no stack.
+process.on('uncaughtException', (error) => {
+  console.error(error instanceof ChasquiError ? `${error.code}: ${error.message}` : error);
+  process.exit(1);
+});
+
+const chasqui = await connect();
 
 try {
   await chasqui.queues.create({ name: queue, maxAttempts: 3 });
@@ -25,3 +31,4 @@ await Promise.all(
     console.log(`order ${order.order} is message ${id}, copies: ${copies}`);
   }),
 );
+await chasqui.close();

@@ -9,7 +9,7 @@
  * (`chasqui login`).
  */
 import { createServer } from 'node:http';
-import { connect, Reject } from 'chasqui-client';
+import { ChasquiError, connect, Reject } from 'chasqui-client';
 
 interface Order {
   readonly id: number;
@@ -18,6 +18,10 @@ interface Order {
 }
 
 const { SERVICES_URL: services, WAREHOUSE_SECRET: webhookSecret = '', HEALTH_PORT: healthPort } = process.env;
+if (!services || !webhookSecret) {
+  console.error('Set SERVICES_URL to the address of your services, and WAREHOUSE_SECRET to a secret like whsec_….');
+  process.exit(1);
+}
 
 async function call(service: string, body: object, signal: AbortSignal): Promise<void> {
   const { ok, status } = await fetch(`${services}/${service}`, { method: 'POST', body: JSON.stringify(body), signal });
@@ -25,7 +29,13 @@ async function call(service: string, body: object, signal: AbortSignal): Promise
   if (!ok) throw new Error(`${service} answered ${status}`);
 }
 
-await using chasqui = await connect();
+// An error of Chasqui says what is missing, so it needs no stack.
+process.on('uncaughtException', (error) => {
+  console.error(error instanceof ChasquiError ? `${error.code}: ${error.message}` : error);
+  process.exit(1);
+});
+
+const chasqui = await connect();
 
 await chasqui.definitions.apply({
   queues: [
@@ -94,3 +104,4 @@ const health = createServer((_, response) => {
 if (healthPort) health.listen(Number(healthPort), '127.0.0.1').unref();
 
 await Promise.all(workers);
+await chasqui.close();

@@ -6,7 +6,7 @@
  *
  * Environment: CHASQUI_URL and CHASQUI_TOKEN; without them the current context (`chasqui login`).
  */
-import { connect } from 'chasqui/client';
+import { ChasquiError, connect } from 'chasqui-client';
 
 const [name = 'eu-orders', filter = 'orders/eu/#'] = process.argv.slice(2);
 
@@ -14,7 +14,13 @@ const stop = new AbortController();
 process.once('SIGINT', () => stop.abort());
 process.once('SIGTERM', () => stop.abort());
 
-await using chasqui = await connect();
+// An error of Chasqui says what is missing, so it needs no stack.
+process.on('uncaughtException', (error) => {
+  console.error(error instanceof ChasquiError ? `${error.code}: ${error.message}` : error);
+  process.exit(1);
+});
+
+const chasqui = await connect();
 
 const subscription = chasqui.subscription(name);
 await subscription.put({ filter, start: 'earliest' });
@@ -24,3 +30,4 @@ for await (const message of subscription.receive({ signal: stop.signal })) {
   await message.ack();
 }
 console.log('stopped');
+await chasqui.close();

@@ -6,7 +6,7 @@
  *
  * Environment: CHASQUI_URL and CHASQUI_TOKEN; without them the current context (`chasqui login`).
  */
-import { connect, Reject } from 'chasqui/client';
+import { ChasquiError, connect, Reject } from 'chasqui-client';
 
 interface Order {
   readonly order: number;
@@ -20,7 +20,13 @@ const stop = new AbortController();
 process.once('SIGINT', () => stop.abort());
 process.once('SIGTERM', () => stop.abort());
 
-await using chasqui = await connect();
+// An error of Chasqui says what is missing, so it needs no stack.
+process.on('uncaughtException', (error) => {
+  console.error(error instanceof ChasquiError ? `${error.code}: ${error.message}` : error);
+  process.exit(1);
+});
+
+const chasqui = await connect();
 
 await chasqui.queue(queue).work(
   async (message) => {
@@ -36,6 +42,7 @@ await chasqui.queue(queue).work(
     onError: (error, message) => console.log(`attempt ${message.attempt}: ${(error as Error).message}`),
   },
 );
+await chasqui.close();
 console.log('stopped');
 
 /** A bank that fails as often as FAILURES says. */

@@ -19,7 +19,7 @@ function blocksOf(page: string, language: string): string[] {
   return [...text.matchAll(new RegExp(`\`\`\`${language}\n([\\s\\S]*?)\`\`\``, 'g'))].map(([, block]) => block!);
 }
 
-const pages = blocksOf('programs.md', 'html');
+const pages = blocksOf('browser.md', 'html');
 const addressInManual = 'http://127.0.0.1:7470';
 const sdkFolder = '/node_modules/chasqui-client/esm/';
 

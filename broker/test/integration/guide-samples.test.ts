@@ -13,7 +13,7 @@ test('the sample for Cloudflare Workers sends the body of a request to the queue
     const token = await tokenOf('ana');
     await using client = await connect({ nodes: url, token });
     await client.queues.create({ name: 'orders' });
-    const sample = /```js\n(.*?)```/s.exec(sectionOf('programs.md', 'Edge runtimes'))![1]!;
+    const sample = /```js\n(.*?)```/s.exec(sectionOf('browser.md', 'Edge runtimes'))![1]!;
     const program = sample.replace('chasqui-client/browser', import.meta.resolve('chasqui/browser'));
     const { default: worker } = await import(`data:text/javascript,${encodeURIComponent(program)}`);
 

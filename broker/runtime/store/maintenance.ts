@@ -46,6 +46,8 @@ const largeCheckpoint = { bytes: 256 * 1024, bytesPerEntry: 16 * 1024, waitMs: 3
 const sweepMs = 30_000;
 /** After a scan for deletable topic messages, the next periodic one waits at least this many times its duration. */
 const sweepShare = 20;
+/** The longest pause between two periodic scans. A scan during which the node was frozen seems to have taken long. */
+const sweepMsMax = 3_600_000;
 /** After a restore or a recovery, the history is kept this long at most for moved letters that wait to be sent again. */
 const movesKeptMs = 3_600_000;
 /** The time limit for the last checkpoints, because a stopping node refuses all clients meanwhile. */
@@ -221,7 +223,7 @@ export class Maintenance {
     // checkpoint instead.
     if (!(fold instanceof GroupFold) || this.#finishBy !== undefined) return false;
     const { sharedEnded } = fold.garbage;
-    return sharedEnded > 0 && Number.isFinite(sharedEnded) && this.#clock.steady() >= sweepAt;
+    return sharedEnded > 0 && Number.isFinite(sharedEnded) && (this.isLowOnSpace || this.#clock.steady() >= sweepAt);
   }
 
   /** Asks the leader to drop log history beyond the size or age limit, once per offset. It takes effect at commit. */
@@ -323,7 +325,7 @@ export class Maintenance {
       throw error;
     }
     const now = this.#clock.steady();
-    progress.sweepAt = now + Math.max(sweepMs, (now - since) * sweepShare);
+    progress.sweepAt = now + Math.min(Math.max(sweepMs, (now - since) * sweepShare), sweepMsMax);
   }
 }
 

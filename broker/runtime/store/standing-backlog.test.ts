@@ -12,10 +12,12 @@ const maintenance = { history: { bytes: 1_000, ms: 1_000 } };
 class CountingStorage extends MemoryStorageAdapter {
   listedRows = 0;
   savedBytes = 0;
+  onList = () => {};
 
   override async readStreams(...asked: Parameters<MemoryStorageAdapter['readStreams']>) {
     const rows = await super.readStreams(...asked);
     this.listedRows += rows.length;
+    this.onList();
     return rows;
   }
 
@@ -62,6 +64,32 @@ test("an ack in one subscription frees its message without reading another subsc
       await passSeconds(rig, 120);
       assert.not(await isStored(rig, id));
       assert.ok(storage.listedRows < 100, `${storage.listedRows} rows were read`);
+    },
+    { storage, maintenance },
+  );
+});
+
+test('a node that was frozen for a day during a scan frees acked messages again within an hour', () => {
+  const storage = new CountingStorage();
+  return withRuntime(
+    async (rig) => {
+      const { router, clock } = rig;
+      await router.topics.create(ann, 'news', { retentionMs: 1_000, partitions: 1 });
+      await router.subscriptions.put(ann, 'read', { filter: 'news/#' }, {});
+      const message = { ...fields, dueAt: 0, queue: '', topic: { name: 'news', path: 'today' } };
+      await router.send(ann, Array(500).fill(message), {});
+      await passSeconds(rig, 120);
+      const first = await ackOne(router.subscriptions, 'read');
+      await passSeconds(rig, 120);
+      assert.not(await isStored(rig, first));
+      storage.onList = () => clock.tick(24 * 3_600_000);
+      await ackOne(router.subscriptions, 'read');
+      await passSeconds(rig, 120);
+      storage.onList = () => {};
+      const id = await ackOne(router.subscriptions, 'read');
+      clock.tick(3_600_000);
+      await passSeconds(rig, 120);
+      assert.not(await isStored(rig, id));
     },
     { storage, maintenance },
   );

@@ -23,10 +23,10 @@ interface SystemPackage {
 const powerTests = /power.*\.long\.test\.ts$/;
 const zookeeperTests =
   /zookeeper|cluster|failover|upgrade|overview|replace-key|rolling|forwarded|forgotten|refused-starts|seams|incidents/;
-const mariadbTests = /(?:mariadb|database|cluster-faults|incidents)[^/]*\.test\.ts$/;
-const mysqlTests = /(?:dialects\/mysql|integration\/databases|incidents)[^/]*\.test\.ts$/;
+const mariadbTests = /(?:mariadb|database|cluster-faults|incidents|on-screen)[^/]*\.test\.ts$/;
+const mysqlTests = /(?:dialects\/mysql|integration\/databases|incidents|on-screen)[^/]*\.test\.ts$/;
 const browserTests = /(?:in-browser|mqtt\/snippets)[^/]*\.test\.ts$/;
-const postgresTests = /(?:postgres|pgbouncer|database|cluster-faults|incidents)[^/]*\.test\.ts$/;
+const postgresTests = /(?:postgres|pgbouncer|database|cluster-faults|incidents|on-screen)[^/]*\.test\.ts$/;
 
 export const mysqlFolder = '/opt/chasqui-test/mysql';
 export const mysqlClientFolder = '/opt/chasqui-test/mysql-client';

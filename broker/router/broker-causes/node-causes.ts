@@ -20,7 +20,7 @@ const advice: Record<Kind, string> = {
   node_down: 'Start the node. If it runs, repair the network of its machine.',
   node_cut_off: cutOffWords('').advice,
   node_stopped: 'Start the node, or drain it if it will not return.',
-  disk_full: 'Enlarge the disk, or consume or purge a backlog.',
+  disk_full: 'Enlarge the disk, or consume or purge a backlog. The events name the largest one.',
   link_broken: 'Repair the route between the two nodes, and check that no firewall closes the peer port.',
   coordinator: 'Start the ZooKeeper servers that are down, and check the network to them.',
 };

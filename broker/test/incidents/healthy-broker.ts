@@ -1,4 +1,6 @@
 // The opposite of an incident: a broker under load, about which nothing may complain.
+import { statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import * as assert from 'uvu/assert';
 import { connect, type ReceivedMessage } from '../../../tui/client/client.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
@@ -8,8 +10,13 @@ import { type } from './on-call.ts';
 import type { Scene } from './scene.ts';
 
 /** The events and alerts that tell the truth about a test machine that is overloaded, or short of disk space. */
-const aboutTheMachine = ['node_paused', 'ChasquiDiskIsSlow', 'ChasquiDiskFillsUp'];
+const aboutTheMachine = ['node_paused', 'ChasquiDiskIsSlow', ...(isShortOfSpace() ? ['ChasquiDiskFillsUp'] : [])];
 const sendersPerQueue = 16;
+
+function isShortOfSpace(): boolean {
+  const { bavail, bsize } = statfsSync(tmpdir());
+  return bavail * bsize < 2e9;
+}
 
 /** Senders that each wait until their job is done. So the load is as high as the machine allows, and no higher. */
 class Load {

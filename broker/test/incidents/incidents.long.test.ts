@@ -1,22 +1,20 @@
 // The table of incidents. Each row stages a real incident with a known cause, and asks `chasqui why` about it.
 // `INCIDENT=link npm test -- incidents` runs the rows whose names contain that text.
-import { join } from 'node:path';
 import type { NodeSettings } from '../../main.ts';
 import { FaultCluster, missingRoot } from '../faults/cluster/fault-cluster.ts';
-import { withSmallDisk } from '../rig/small-disk.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
-import { mariadbPackages, mysqlPackages, withMariadb, withMysql } from '../rig/with-mysql.ts';
 import { withNodeProcess } from '../rig/with-node-process.ts';
-import { postgresPackages, withPostgres } from '../rig/with-postgres.ts';
 import { prometheusPackages } from '../rig/with-prometheus.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { failingJobs } from './failing-jobs.ts';
+import { fullDisks, onSmallDisk } from './full-disks.ts';
 import { checkHealthyBroker } from './healthy-broker.ts';
 import { checkIncident } from './incident.ts';
 import { lostNodes } from './lost-nodes.ts';
 import { type Scene, withScene } from './scene.ts';
-import { fullDisk, smallDiskBytes, waitingMessages } from './waiting-messages.ts';
+import { stores } from './stores.ts';
+import { waitingMessages } from './waiting-messages.ts';
 
 const isChosen = (name: string) => name.includes(process.env.INCIDENT ?? '');
 
@@ -47,13 +45,11 @@ for (const incident of [...failingJobs, ...waitingMessages]) {
   );
 }
 
-row(titleOf(fullDisk), missing.root, () =>
-  withSmallDisk(`${smallDiskBytes}`, (disk) =>
-    onOneNode({ data: disk, store: `sqlite:${join(disk, 'chasqui.db')}` }, async (scene) =>
-      checkIncident(scene, await fullDisk.stage(scene, disk)),
-    ),
-  ),
-);
+for (const incident of fullDisks) {
+  row(titleOf(incident), missing.root, () =>
+    onSmallDisk(async (scene, node) => checkIncident(scene, await incident.stage(scene, node))),
+  );
+}
 
 const shape = { nodes: 3, more: 0, hasNetwork: true, hasSmallDisk: false, partitions: 3, databases: false };
 
@@ -73,23 +69,9 @@ for (const incident of lostNodes) {
   });
 }
 
-interface DatabaseServer {
-  createDatabase(): Promise<string>;
-  url(database: string): string;
-}
-
-const onDatabase = async (server: DatabaseServer) =>
-  onOneNode({ store: server.url(await server.createDatabase()) }, checkHealthyBroker);
-
-const stores = [
-  { name: 'memory', packages: [], run: () => onOneNode({ store: 'memory:' }, checkHealthyBroker) },
-  { name: 'SQLite', packages: [], run: () => onOneNode({}, checkHealthyBroker) },
-  { name: 'PostgreSQL', packages: postgresPackages, run: () => withPostgres(onDatabase) },
-  { name: 'MariaDB', packages: mariadbPackages, run: () => withMariadb(onDatabase) },
-  { name: 'MySQL', packages: mysqlPackages, run: () => withMysql(onDatabase) },
-];
-
-for (const { name, packages, run } of stores) {
+for (const { name, packages, provide } of stores) {
   const title = `a healthy broker on ${name} has no problem, no warning event and no firing alert under load`;
-  row(title, missingPackage(...prometheusPackages, ...packages), run);
+  row(title, missingPackage(...prometheusPackages, ...packages), () =>
+    provide((settings) => onOneNode(settings, checkHealthyBroker)),
+  );
 }

@@ -1,22 +1,22 @@
 // The table of incidents on a screen of 80×24. Home names each cause, and at most three keys start the broker's repair.
 // `INCIDENT=link npm test -- incidents/on-screen` runs the rows whose names contain that text.
-import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { connect } from '../../../tui/client/client.ts';
 import { detailsOf, keyEvents, TestScreen } from '../../../tui/screen/test/with-screen.ts';
 import type { NodeSettings } from '../../main.ts';
 import { FaultCluster, missingRoot } from '../faults/cluster/fault-cluster.ts';
-import { withSmallDisk } from '../rig/small-disk.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { withNodeProcess } from '../rig/with-node-process.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 import { failingJobs } from './failing-jobs.ts';
+import { fullDisks, onSmallDisk } from './full-disks.ts';
 import { expectWhy, type Incident } from './incident.ts';
 import { lostNodes } from './lost-nodes.ts';
 import { type Scene, withScene } from './scene.ts';
-import { fullDisk, smallDiskBytes, waitingMessages } from './waiting-messages.ts';
+import { stores } from './stores.ts';
+import { waitingMessages } from './waiting-messages.ts';
 
 interface OnScreen {
   /** The words of the selected cause's details in the first frame. */
@@ -53,6 +53,7 @@ const expected: Readonly<Record<string, OnScreen>> = {
   "a webhook's target down": { names: /is down.*HTTP 503/, keys: '<enter>', answer: /▸ ✖ +shipments/ },
   'a full quota': { names: /quota of bob is full.*topic camera/, keys: '<enter>', answer: /▸ .*bob/ },
   'a full disk': { names: /The disk of node1 is full.*Enlarge the disk/, ...nodesShown },
+  'a full disk after a restart': { names: /The disk of node1 is full.*purge a backlog/, ...nodesShown },
   'a dead node': { names: /n3 does not answer.*Start the node.*Your data is safe/, ...nodesShown },
   'a cut-off node': { names: /n3 is cut off.*Repair the network/, ...nodesShown },
   'one broken link': { names: /link between n1 and n3 is broken.*Repair the route/, ...nodesShown },
@@ -74,11 +75,15 @@ async function check<Given extends readonly unknown[]>(incident: Incident<Given>
   if (finishes !== undefined) await scene.allDone(finishes);
 }
 
-function row({ name }: { name: string }, reasonToSkip: string | undefined, body: () => Promise<void>): void {
-  if (!name.includes(process.env.INCIDENT ?? '')) return;
+function testIfChosen(title: string, reasonToSkip: string | undefined, body: () => Promise<void>): void {
+  if (!title.includes(process.env.INCIDENT ?? '')) return;
   const test = testUnless(reasonToSkip);
-  test(`${name}: home names the cause, and its keys help`, body);
+  test(title, body);
   test.run();
+}
+
+function row({ name }: { name: string }, reasonToSkip: string | undefined, body: () => Promise<void>): void {
+  testIfChosen(`${name}: home names the cause, and its keys help`, reasonToSkip, body);
 }
 
 function onOneNode(settings: Partial<NodeSettings>, body: (scene: Scene) => Promise<void>): Promise<void> {
@@ -92,11 +97,8 @@ for (const incident of [...failingJobs, ...waitingMessages])
 
 const lacksRoot = await missingRoot();
 
-row(fullDisk, lacksRoot, () =>
-  withSmallDisk(`${smallDiskBytes}`, (disk) =>
-    onOneNode({ data: disk, store: `sqlite:${join(disk, 'chasqui.db')}` }, (scene) => check(fullDisk, scene, disk)),
-  ),
-);
+for (const incident of fullDisks)
+  row(incident, lacksRoot, () => onSmallDisk((scene, node) => check(incident, scene, node)));
 
 const shape = { nodes: 3, more: 0, hasNetwork: true, hasSmallDisk: false, partitions: 3, databases: false };
 
@@ -112,4 +114,17 @@ for (const incident of lostNodes) {
       await cluster.close(false);
     }
   });
+}
+
+async function checkCalmHome(scene: Scene): Promise<void> {
+  await using client = await connect({ nodes: scene.place.nodes[0]!, token: scene.place.onCallToken });
+  await using ui = new TestScreen(client);
+  await ui.resize(80, 24);
+  await ui.until(/✔ Nothing needs attention.*newsletter/s);
+}
+
+for (const { name, packages, provide } of stores) {
+  testIfChosen(`a healthy broker on ${name}: nothing on home needs attention`, missingPackage(...packages), () =>
+    provide((settings) => onOneNode(settings, checkCalmHome)),
+  );
 }

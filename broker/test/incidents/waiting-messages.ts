@@ -1,14 +1,11 @@
 // The incidents in which messages wait, or are refused.
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { connect, type ReceivedMessage } from '../../../tui/client/client.ts';
-import { resizeDisk } from '../rig/small-disk.ts';
 import { registerUser } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { expectParagraphs, type Incident } from './incident.ts';
@@ -159,23 +156,3 @@ const fullQuota: Incident = {
 };
 
 export const waitingMessages: readonly Incident[] = [hungWorker, noWorkers, blockedKey, targetDown, fullQuota];
-
-/** The size of the disk that `fullDisk` fills. */
-export const smallDiskBytes = limits.freeBytesReserve + 32 * mebibyte;
-
-export const fullDisk: Incident<[disk: string]> = {
-  name: 'a full disk',
-  async stage(_scene, disk) {
-    writeFileSync(join(disk, 'another-program.log'), Buffer.alloc(48 * mebibyte));
-    return {
-      causes: [/^The disk of node1 is full: 1 queue .*\n +queue newsletter: Full disk/],
-      hitsBystander: true,
-      async repair(why) {
-        (await why.follow('cluster status')).says(/full/i);
-        why.says(/Enlarge the disk/);
-        resizeDisk(disk, `${2 * smallDiskBytes}`);
-        await waitUntil('the disk has room', async () => !(await type('why')).text.includes('disk'));
-      },
-    };
-  },
-};

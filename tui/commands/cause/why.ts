@@ -76,8 +76,10 @@ function advised(cause: BrokerCause, context: CommandContext): Advised {
 function waysOut({ id, kind, facts, retrying, dead, affected: [worst] }: BrokerCause): string[][] {
   if (kind === 'quota_full') return [['user', 'info', String(facts.user)]];
   if (kind === 'paused') return [['cause', 'resume', id]];
-  const isOfCluster = worst === undefined || 'node' in facts || kind === 'disk_full';
-  if (isOfCluster) return [['cluster', 'status']];
+  const status = ['cluster', 'status'];
+  // An event names the largest part of a full disk.
+  if (kind === 'disk_full') return [status, ['cluster', 'events']];
+  if (worst === undefined || 'node' in facts) return [status];
   const more = [nounOf(worst), 'why', worst.name];
   if (kind === 'blocked_key') return [more, [nounOf(worst), 'retry', worst.name]];
   const repairs = kind === 'error' ? [retrying && 'retry', dead && 'redrive'].filter((verb) => verb) : [];

@@ -59,11 +59,11 @@ export class NodeProcess {
     const program = fileURLToPath(new URL('node-program.js', import.meta.url));
     const args = [program, JSON.stringify({ ...this.#settings, ...changes }), `${this.#commitDelayMs}`];
     const child = spawn(process.execPath, args, {
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       env: { ...process.env, ...this.environment },
     });
     this.#child = child;
-    for (const stream of [child.stdout, child.stderr]) {
+    for (const stream of [child.stdout!, child.stderr!]) {
       stream.setEncoding('utf8').on('data', (text: string) => {
         this.#output += text;
       });
@@ -74,6 +74,13 @@ export class NodeProcess {
     });
     if (address === 'ended') throw new Error(`the node ended at its start:\n${this.#output}`);
     this.#settings = { ...this.#settings, listen: [address] };
+  }
+
+  /** Sends a message to a module that `environment` has loaded into the process, and returns its answer. */
+  async ask(request: object): Promise<unknown> {
+    this.#child!.send(request);
+    const [answer] = await once(this.#child!, 'message', { signal: AbortSignal.timeout(patienceMs) });
+    return answer;
   }
 
   /** Sends a signal and waits until the process has ended. */

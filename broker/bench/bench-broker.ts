@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import type { Cluster } from '../../proto/http/cluster.ts';
@@ -18,10 +18,12 @@ const program = join(import.meta.dirname, `bench-node${extname(import.meta.filen
 /** The process of one node. */
 export class BenchProcess {
   #settings: NodeSettings;
+  readonly #execArgv: string[];
   #child!: ChildProcess;
 
-  constructor(settings: NodeSettings) {
+  constructor(settings: NodeSettings, heapMegabytes?: number) {
     this.#settings = settings;
+    this.#execArgv = heapMegabytes === undefined ? [] : [`--max-old-space-size=${heapMegabytes}`];
   }
 
   get pid(): number {
@@ -38,7 +40,10 @@ export class BenchProcess {
 
   /** Resolves when the node serves. A second start uses the same address and data. */
   async start(): Promise<void> {
-    this.#child = fork(program, [JSON.stringify(this.#settings)], { execArgv: [], stdio: ['ignore', 2, 2, 'ipc'] });
+    this.#child = fork(program, [JSON.stringify(this.#settings)], {
+      execArgv: this.#execArgv,
+      stdio: ['ignore', 2, 2, 'ipc'],
+    });
     const [url] = await Promise.race([once(this.#child, 'message'), once(this.#child, 'exit')]);
     if (typeof url !== 'string') throw new Error(`the node ended with code ${url}`);
     this.#settings = { ...this.#settings, listen: this.#settings.listen.with(0, url) };
@@ -94,13 +99,18 @@ export type BenchBroker = Awaited<ReturnType<typeof startBroker>>;
 export const queue = 'orders';
 
 /** Starts one process for each of `nodes`, and a client. Disposing of the result ends them and removes their data. */
-export async function startBroker({ profileFolder }: Scale, nodes: readonly Partial<NodeSettings>[] = [{}]) {
+export async function startBroker(
+  { profileFolder, heapMegabytes }: Scale,
+  nodes: readonly Partial<NodeSettings>[] = [{}],
+) {
   await using stack = new AsyncDisposableStack();
   const folder = mkdtempSync(join(tmpdir(), 'chasqui-'));
   const remove = () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   stack.use(atExit(remove)); // A backlog is too large to leave behind after Ctrl-C.
   stack.defer(remove);
-  const processes = nodes.map((changes) => new BenchProcess(nodeSettings(join(folder, changes.node ?? ''), changes)));
+  const processes = nodes.map(
+    (changes) => new BenchProcess(nodeSettings(join(folder, changes.node ?? ''), changes), heapMegabytes),
+  );
   for (const node of processes) stack.defer(() => node.end('SIGKILL'));
   await Promise.all(processes.map((node) => node.start()));
   const session = await openSession(processes.map(({ url }) => url));
@@ -109,6 +119,11 @@ export async function startBroker({ profileFolder }: Scale, nodes: readonly Part
   await createQueues(session.client, [queue]);
   const { url } = processes[0]!;
   return Object.assign(stack.move(), session, { url, processes, folder, profileFolder, durability });
+}
+
+/** The MQTT address of a single node, whose second address it must be. */
+export function mqttUrlOf({ folder }: BenchBroker): string {
+  return JSON.parse(readFileSync(join(folder, 'node.json'), 'utf8')).addresses[1];
 }
 
 /** Waits until every partition has a leader and all its replicas. */

@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert';
 import { testUnless } from '../test/rig/test-unless.ts';
 import { causes } from './causes.bench.ts';
 import { failures } from './failures.bench.ts';
+import { atTheLimits } from './limits.bench.ts';
 import { receive, send } from './node.bench.ts';
 import type { Scale } from './question.ts';
 import { reportAnswer } from './report.ts';
@@ -43,6 +44,14 @@ test('the benchmark failures times a comparison that finds the planted value', a
 
 test('the benchmark causes times a chasqui why that names every affected queue', async () => {
   for (const { what, value } of (await causes.answer(tinyScale)).findings) assert.ok(value > 0, `${what}: ${value}`);
+});
+
+test('the benchmark limits reports the CPU time and the memory of each heavy request', async () => {
+  const { table, remarks } = await atTheLimits.answer(tinyScale);
+  const lines = table!.slice(1);
+  assert.not.match(remarks!.join(), 'got no message');
+  assert.ok(lines.length > 12);
+  for (const [what, ...cells] of lines) assert.match(cells.join(' '), /^[\d.]+ s \d+ ms [1-9]\d+ MB$/, what);
 });
 
 test.run();

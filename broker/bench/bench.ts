@@ -1,6 +1,6 @@
 // The program behind `npm run bench`.
 
-import { statfsSync } from 'node:fs';
+import { existsSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
 import { causes } from './causes.bench.ts';
@@ -10,12 +10,14 @@ import { edge } from './edge.bench.ts';
 import { failures } from './failures.bench.ts';
 import { guards } from './guards.bench.ts';
 import { idle } from './idle.bench.ts';
+import { atTheLimits, clusterAtTheLimits } from './limits.bench.ts';
 import { fleet, mqtt } from './mqtt.bench.ts';
 import { neighbour } from './neighbour.bench.ts';
 import { receive, send, stores } from './node.bench.ts';
 import { clusterPeers, peers } from './peers.bench.ts';
 import type { Answer, Question, Scale } from './question.ts';
 import { reportAnswer, reportConditions } from './report.ts';
+import { starterIn } from './rivals/chasqui.ts';
 import { screen } from './screen.bench.ts';
 
 const questions: readonly Question[] = [send, receive];
@@ -33,18 +35,21 @@ const longQuestions: readonly Question[] = [
   idle,
   causes,
   failures,
+  atTheLimits,
 ];
 /** The benches for `--cluster`. */
-const clusterQuestions: readonly Question[] = [copies, forward, failover, partitions, clusterPeers];
+const clusterQuestions: readonly Question[] = [copies, forward, failover, partitions, clusterPeers, clusterAtTheLimits];
 
 const usage = [
-  'usage: npm run bench -- [--cluster] [question …] [--seconds N] [--only PATTERN] [--profile FOLDER]',
+  'usage: npm run bench -- [--cluster] [question …] [--seconds N] [--rounds N] [--only PATTERN] [--against FOLDER] [--profile FOLDER]',
   ...[...questions, ...longQuestions].map(lineOf),
   'Without a question it runs send and receive.',
   'With --cluster, which needs ZooKeeper and Java from Debian:',
   ...clusterQuestions.map(lineOf),
   '  --seconds N       duration of each measurement (default 4)',
-  '  --only PATTERN    the rows of peers or failover whose title matches, such as "one send, (Chasqui|Redis)"',
+  '  --rounds N        rounds of peers (default 5)',
+  '  --only PATTERN    the rows of peers, failover or limits whose title matches, such as "one send, (Chasqui|Redis)"',
+  '  --against FOLDER  a built checkout of another commit, as one more side of peers',
   '  --profile FOLDER  CPU profiles of nodes and client',
 ].join('\n');
 
@@ -74,6 +79,8 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
       options: {
         cluster: { type: 'boolean' },
         seconds: { type: 'string' },
+        rounds: { type: 'string' },
+        against: { type: 'string', multiple: true },
         only: { type: 'string' },
         profile: { type: 'string' },
       },
@@ -82,8 +89,17 @@ function readArguments(): { asked: readonly Question[]; scale: Scale } {
     const known = values.cluster ? clusterQuestions : [...questions, ...longQuestions];
     const asked = positionals.length === 0 ? usual : known.filter(({ name }) => positionals.includes(name));
     const only = values.only === undefined ? undefined : new RegExp(values.only);
-    const scale = { ...fullScale, only, seconds: Number(values.seconds ?? 4), profileFolder: values.profile };
-    if (asked.length >= positionals.length && scale.seconds > 0) return { asked, scale };
+    const unbuilt = values.against?.find((folder) => !existsSync(starterIn(folder)));
+    if (unbuilt !== undefined) throw new Error(`${unbuilt} is not a built checkout. Run npm run build in it.`);
+    const scale = {
+      ...fullScale,
+      only,
+      seconds: Number(values.seconds ?? 4),
+      peerRounds: Number(values.rounds ?? fullScale.peerRounds),
+      against: values.against,
+      profileFolder: values.profile,
+    };
+    if (asked.length >= positionals.length && scale.seconds > 0 && scale.peerRounds >= 1) return { asked, scale };
   } catch (error) {
     console.error((error as Error).message);
   }

@@ -58,11 +58,11 @@ export async function measure(nodes: Measured, work: string, body: () => Promise
 
 async function row({ processes }: Measured, work: string, body: () => Promise<Done>): Promise<Row> {
   const pids = processes.map(({ pid }) => pid);
-  const before = { nodes: readThreadTimes(pids), client: readThreadTimes([process.pid]) };
+  const before = { nodes: readServerTimes(pids), client: readThreadTimes([process.pid]) };
   const since = performance.now();
   const { messages, latency } = await body();
   const seconds = (performance.now() - since) / 1000;
-  const after = { nodes: readThreadTimes(pids), client: readThreadTimes([process.pid]) };
+  const after = { nodes: readServerTimes(pids), client: readThreadTimes([process.pid]) };
   const micros = (thread: keyof ThreadTimes) => (after.nodes[thread] - before.nodes[thread]) / messages;
   return {
     work,
@@ -100,6 +100,23 @@ export function readThreadTimes(pids: readonly number[]): ThreadTimes {
     }
   }
   return times;
+}
+
+/** Reads the CPU time of servers. Their child processes count as `others`: PostgreSQL has one for each connection. */
+function readServerTimes(pids: readonly number[]): ThreadTimes {
+  const times = readThreadTimes(pids);
+  return { ...times, others: pids.reduce((sum, pid) => sum + readChildrenMicros(pid), times.others) };
+}
+
+function readChildrenMicros(pid: number): number {
+  const children = readQuietly(`/proc/${pid}/task/${pid}/children`).match(/\d+/g) ?? [];
+  const running = children.map((child) => Number.parseFloat(readQuietly(`/proc/${child}/schedstat`)) / 1000);
+  // The fields 16 and 17 of `stat` have the time of the children that have ended, in ticks of 10 ms.
+  const fields = readQuietly(`/proc/${pid}/stat`)
+    .replace(/^.*\) /, '')
+    .split(' ');
+  const ended = fields.slice(13, 15).map((ticks) => Number(ticks) * 10_000);
+  return [...running, ...ended].reduce((sum, micros) => sum + micros, 0);
 }
 
 export function sumTimes({ main, writer, others }: ThreadTimes): number {

@@ -1,11 +1,9 @@
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { join } from 'node:path';
 import { connectAsync } from 'mqtt';
 import codec, { type IConnectPacket, type Packet } from 'mqtt-packet';
 import { waitUntil } from '../test/rig/wait-until.ts';
-import { type BenchBroker, startBroker } from './bench-broker.ts';
+import { type BenchBroker, mqttUrlOf, startBroker } from './bench-broker.ts';
 import { type Done, measure } from './measure.ts';
 import type { Finding, Question, Row, Scale } from './question.ts';
 import { findProgram, RivalServers } from './rivals/rival.ts';
@@ -95,9 +93,7 @@ async function fanOut(port: number, seconds: number): Promise<Done> {
 
 const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
 
-function mqttPortOf({ folder }: BenchBroker): number {
-  return Number(new URL(JSON.parse(readFileSync(join(folder, 'node.json'), 'utf8')).addresses[1]).port);
-}
+const mqttPortOf = (broker: BenchBroker): number => Number(new URL(mqttUrlOf(broker)).port);
 
 /** Restarts the node, lets all devices connect and subscribe at once, and logs in by REST meanwhile. */
 async function reconnectDevices(

@@ -1,18 +1,19 @@
-import { type Chasqui, connect } from '../../tui/client/client.ts';
-import { type BenchBroker, queue, startBroker, startCluster, withBenchZooKeeper } from './bench-broker.ts';
+import { type BenchBroker, startBroker, startCluster, withBenchZooKeeper } from './bench-broker.ts';
 import { type Measured, median } from './measure.ts';
 import type { Answer, Finding, Question, Row, Scale } from './question.ts';
+import { bullMq, bullMqOnPostgres } from './rivals/bull-mq.ts';
+import { chasquiCalls, otherCheckout } from './rivals/chasqui.ts';
 import { type Calls, findProgram, type Rival, type Send, startRival } from './rivals/rival.ts';
-import { bullMq, mosquitto, nats, rabbitMq, redis } from './rivals/rivals.ts';
+import { mosquitto, nats, rabbitMq, redis } from './rivals/rivals.ts';
 import { firstSends, producerCount, type Side, type Work, works } from './rivals/works.ts';
-import { drain } from './traffic.ts';
 
 export const peers: Question = {
   name: 'peers',
   asks: 'The same work on Chasqui, BullMQ, RabbitMQ, Redis, NATS and Mosquitto, in turns',
   async answer(scale) {
     await using node = await startBroker(scale);
-    return await compare(node, [bullMq, rabbitMq(1), redis, nats, mosquitto], scale);
+    const checkouts = (scale.against ?? []).map((folder) => otherCheckout(folder, scale));
+    return await compare(node, [...checkouts, bullMq, bullMqOnPostgres, rabbitMq(1), redis, nats, mosquitto], scale);
   },
 };
 
@@ -26,26 +27,6 @@ export const clusterPeers: Question = {
       return { ...answer, findings: findings.map(({ atLeast: _, ...finding }) => finding) };
     }),
 };
-
-function callsOf(broker: BenchBroker, stack: AsyncDisposableStack): Calls {
-  const { client, processes, token } = broker;
-  const sendWith = (own: Chasqui): Send => {
-    const orders = own.queue(queue);
-    return (payload) => orders.send({ payload });
-  };
-  const open = async () => stack.use(await connect({ nodes: processes.map(({ url }) => url), token }));
-  return {
-    send: sendWith(client),
-    openProducer: async () => sendWith(await open()),
-    drain: (count) => drain(client, queue, count),
-    purge: () => client.queues.purge(queue),
-    async work({ handle, ...options }) {
-      const stop = new AbortController();
-      const working = client.queue(queue).work(handle, { ...options, signal: stop.signal });
-      return () => Promise.all([working, stop.abort()]);
-    },
-  };
-}
 
 /** Measures Chasqui and the installed rivals in turns. Rows and ratios are the medians of the rounds. */
 async function compare(chasqui: BenchBroker, rivals: readonly Rival[], scale: Scale): Promise<Answer> {
@@ -66,7 +47,7 @@ async function compare(chasqui: BenchBroker, rivals: readonly Rival[], scale: Sc
     while (calls.openProducer && side.producers.length < producerCount) side.producers.push(await calls.openProducer());
     sides.set(name, side);
   };
-  await add('Chasqui', callsOf(chasqui, stack), chasqui);
+  await add('Chasqui', chasquiCalls(chasqui, stack), chasqui);
   const remarks: string[] = [];
   for (const rival of rivals.filter(({ name }) => works.some(({ title }) => isChosen(`${title}, ${name}`)))) {
     if (findProgram(rival.program) === undefined) {
@@ -80,7 +61,9 @@ async function compare(chasqui: BenchBroker, rivals: readonly Rival[], scale: Sc
   }
   for (let round = 0; round <= scale.peerRounds; round++) {
     scale.note(round === 0 ? 'warming up' : `round ${round} of ${scale.peerRounds}`);
-    for (const work of works) for (const [name, side] of sides) await run(work, name, side, round > 0);
+    // Every other round is reversed, because a broker that still tidies up slows down the next one.
+    const order = round % 2 === 0 ? [...sides].reverse() : [...sides];
+    for (const work of works) for (const [name, side] of order) await run(work, name, side, round > 0);
   }
   const rows = [...rounds].flatMap(([work, bySide]) =>
     [...bySide.values()].map((own) => median(own, (row) => speedOf(row, work))),

@@ -6,7 +6,7 @@ export interface Scale {
   readonly rounds: number;
   /** The number of rounds in `peers`. The median counts. */
   readonly peerRounds: number;
-  /** The number of queues that `send` spreads messages over, and of devices in `mqtt`. */
+  /** The number of queues that `send` spreads messages over, and of devices in `mqtt`. It also sizes `limits`. */
   readonly queues: number;
   /** The number of partitions of the large cluster in `partitions`. */
   readonly partitions: number;
@@ -14,8 +14,12 @@ export interface Scale {
   readonly backlog: number;
   /** The number of messages sent before measuring, so that client and node run compiled code. */
   readonly warmUp: number;
-  /** Chooses the rows of `peers` and `failover` by their titles. */
+  /** Chooses the rows of `peers` and `failover` by their titles, and the cases of `limits` by their names. */
   readonly only?: RegExp | undefined;
+  /** The folders of other built checkouts that `peers` measures too. */
+  readonly against?: readonly string[] | undefined;
+  /** The limit of each node's heap. Default: Node's own. */
+  readonly heapMegabytes?: number;
   /** The folder for CPU profiles of nodes and client. */
   readonly profileFolder?: string | undefined;
   /** Reports progress. */

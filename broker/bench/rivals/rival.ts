@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { atExit } from '../bench-broker.ts';
 import type { Measured } from '../measure.ts';
@@ -48,7 +48,7 @@ export interface Rival {
 const folders = ['/usr/lib/rabbitmq/bin', ...(process.env.PATH ?? '').split(delimiter), '/usr/sbin'];
 
 export function findProgram(name: string): string | undefined {
-  return folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
+  return folders.map((folder) => resolve(folder, name)).find((path) => existsSync(path));
 }
 
 /** The server processes of one rival and their temporary folder. Disposing of it kills them and removes the folder. */
@@ -66,7 +66,7 @@ export class RivalServers extends AsyncDisposableStack implements Measured {
   async run(name: string, args: readonly string[], readyText: string, env: NodeJS.ProcessEnv = {}): Promise<void> {
     const child = spawn(findProgram(name)!, args, { env: { ...process.env, ...env }, cwd: this.folder });
     this.#cleanUpWith(() => child.kill('SIGKILL'));
-    this.processes.push({ pid: child.pid!, name, ask: async () => '' });
+    this.count(name, child.pid!);
     let output = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (text) => {
@@ -75,6 +75,11 @@ export class RivalServers extends AsyncDisposableStack implements Measured {
     }
     await waitUntil(`${name} is ready`, () => output.includes(readyText) || child.exitCode !== null);
     if (child.exitCode !== null) throw new Error(`${name} ended at its start:\n${output}`);
+  }
+
+  /** Adds a process to those whose CPU time is measured. */
+  count(name: string, pid: number): void {
+    this.processes.push({ pid, name, ask: async () => '' });
   }
 
   #cleanUpWith(cleanUp: () => void): void {

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { AckPolicy, jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect as connectNats } from '@nats-io/transport-node';
 import { connect as connectAmqp } from 'amqplib';
-import { Queue, Worker } from 'bullmq';
 import { connectAsync as connectMqtt } from 'mqtt';
 import { createClient as createRedis } from 'redis';
 import { freePorts } from '../../test/rig/free-ports.ts';
@@ -12,12 +11,12 @@ import { queue } from '../bench-broker.ts';
 import { consumers, max } from '../traffic.ts';
 import type { Rival, RivalServers, Send, WorkerPlan } from './rival.ts';
 
-const host = '127.0.0.1';
+export const host = '127.0.0.1';
 /** The number of unacked messages that a rival may push to its consumer: as many as Chasqui's consumers hold. */
 const prefetch = max * consumers * 2;
 
 /** Starts a Redis that syncs each write before it answers. Returns its port. */
-async function startRedis(servers: RivalServers): Promise<number> {
+export async function startRedis(servers: RivalServers): Promise<number> {
   const [port] = (await freePorts(1)) as [number];
   const settings = { bind: host, port, appendonly: 'yes', appendfsync: 'always', save: '' };
   const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, String(value)]);
@@ -71,37 +70,6 @@ export const redis: Rival = {
       openProducer: async () => sendWith(await open()),
       drain: () => Promise.all(readers.map(consume)),
       purge: () => first.xTrim(queue, 'MAXLEN', 0),
-      work,
-    };
-  },
-};
-
-export const bullMq: Rival = {
-  name: 'BullMQ',
-  confirms: 'on disk (Redis, appendfsync always)',
-  program: 'redis-server',
-  package: 'redis-server',
-  async start(servers) {
-    const connection = { host, port: await startRedis(servers) };
-    const open = async () => {
-      const jobs = servers.adopt(new Queue(queue, { connection }), (one) => one.close());
-      await jobs.waitUntilReady();
-      return jobs;
-    };
-    const sendWith =
-      (jobs: Queue): Send =>
-      (payload) =>
-        jobs.add('job', payload, { removeOnComplete: true });
-    const first = await open();
-    const work = async ({ concurrency, handle }: WorkerPlan) => {
-      const worker = new Worker(queue, async () => handle(), { connection, concurrency });
-      await worker.waitUntilReady();
-      return () => worker.close();
-    };
-    return {
-      send: sendWith(first),
-      openProducer: async () => sendWith(await open()),
-      purge: () => first.drain(),
       work,
     };
   },

@@ -83,7 +83,7 @@ export const works: readonly Work[] = [
   {
     title: `${producerCount} clients, one send each`,
     needs: 'openProducer',
-    aims: { BullMQ: 1, RabbitMQ: 1 },
+    aims: { BullMQ: 1, 'BullMQ on PostgreSQL': 1, RabbitMQ: 1 },
     run: (side, title, seconds) =>
       timeSends(side, title, () =>
         keepSending((_index, lane) => side.producers[lane]!(textPayload), { inFlight: producerCount, seconds }),
@@ -92,7 +92,7 @@ export const works: readonly Work[] = [
   {
     title: 'one job at a time',
     needs: 'work',
-    aims: { BullMQ: 1.5 },
+    aims: { BullMQ: 1.5, 'BullMQ on PostgreSQL': 1.5 },
     run: jobs({ concurrency: 1, prefetch: 0 }, 2_000),
   },
   { title: '50 jobs at a time', needs: 'work', aims: {}, run: jobs({ concurrency: 50, prefetch: 0 }, 15_000) },

@@ -29,6 +29,10 @@ export class DatabaseProcess {
     return this.#output;
   }
 
+  get pid(): number {
+    return this.#child!.pid!;
+  }
+
   get runs(): boolean {
     return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
   }

@@ -25,7 +25,7 @@ export class PostgresRig {
     const settings = ['-c', 'shared_buffers=64MB', '-c', 'max_connections=30'];
     // SIGINT ends sessions instead of waiting for them.
     this.process = new DatabaseProcess(
-      [program('postgres'), ...place, ...settings, ...more],
+      [postgresProgram('postgres'), ...place, ...settings, ...more],
       () => this.ask('postgres', 'select 1'),
       'SIGINT',
     );
@@ -135,7 +135,7 @@ export async function withPostgres<T>(
 
 function initialize(data: string, passwordFile: string): void {
   const args = ['-D', data, '-U', user, '-A', 'scram-sha-256', '-E', 'UTF8', '--no-locale', '--no-sync'];
-  const { status, stderr } = spawnSync(program('initdb'), [...args, `--pwfile=${passwordFile}`], {
+  const { status, stderr } = spawnSync(postgresProgram('initdb'), [...args, `--pwfile=${passwordFile}`], {
     encoding: 'utf8',
     cwd: '/',
     ...serverUser,
@@ -143,8 +143,8 @@ function initialize(data: string, passwordFile: string): void {
   if (status !== 0) throw new Error(`initdb failed:\n${stderr}`);
 }
 
-/** Debian keeps each version in a folder of its own, and none on the PATH. */
-function program(name: string): string {
+/** Returns the path of one of PostgreSQL's programs. Debian keeps each version in a folder of its own, and none on the PATH. */
+export function postgresProgram(name: string): string {
   const versions = existsSync('/usr/lib/postgresql') ? readdirSync('/usr/lib/postgresql') : [];
   const newest = versions.map(Number).sort((a, b) => b - a)[0];
   return newest === undefined ? name : `/usr/lib/postgresql/${newest}/bin/${name}`;

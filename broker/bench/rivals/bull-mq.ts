@@ -1,6 +1,7 @@
 // BullMQ, on each of its two stores.
 import { createPostgresBackend, Queue, Worker } from 'bullmq';
 import { SharedServer } from '../../test/rig/shared-server.ts';
+import { waitUntil } from '../../test/rig/wait-until.ts';
 import { type PostgresRig, postgresProgram, withPostgres } from '../../test/rig/with-postgres.ts';
 import { queue } from '../bench-broker.ts';
 import type { Calls, Rival, RivalServers, Send, WorkerPlan } from './rival.ts';
@@ -55,10 +56,15 @@ export const bullMq: Rival = {
 
 /** Starts a PostgreSQL with its default memory and syncs. Returns the URL of an empty database. */
 async function startPostgres(servers: RivalServers): Promise<string> {
+  const sessions = "select pid from pg_stat_activity where datname <> 'postgres'";
   const settings = ['-c', 'shared_buffers=128MB', '-c', 'max_connections=200'];
   const shared = new SharedServer<PostgresRig>((body) => withPostgres(body, settings));
   const server = await shared.get();
-  servers.defer(() => shared.end());
+  servers.defer(async () => {
+    // A closed pool's connections end a moment later. BullMQ would print an error for each that the server ends.
+    await waitUntil('the connections have ended', async () => (await server.ask('postgres', sessions)).length === 0);
+    await shared.end();
+  });
   servers.count('postgres', server.process.pid);
   return server.url(await server.createDatabase());
 }
@@ -71,10 +77,11 @@ export const bullMqOnPostgres: Rival = {
   async start(servers) {
     // The pools keep their connections while the other brokers have their turns.
     const connection = { connectionString: await startPostgres(servers), migrate: true, idleTimeoutMillis: 0 };
-    return callsOf(servers, {
+    const calls = await callsOf(servers, {
       createQueue: () => new Queue(queue, { connection }, createPostgresBackend),
       createWorker: (handle, concurrency) =>
         new Worker(queue, handle, { connection, concurrency }, createPostgresBackend),
     });
+    return { ...calls, backlogShare: 0.25 };
   },
 };

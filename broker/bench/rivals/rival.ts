@@ -20,6 +20,8 @@ export interface WorkerPlan {
 /** The calls of a broker's client, on one queue. */
 export interface Calls {
   readonly send: Send;
+  /** The part of the usual backlog that a slow broker's worker gets, so that its turn does not take minutes. */
+  readonly backlogShare?: number;
   /** Opens another producer, with a connection of its own. */
   readonly openProducer?: () => Promise<Send>;
   /** Receives and acks `count` messages in large batches. */

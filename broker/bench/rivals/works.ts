@@ -41,7 +41,7 @@ const fill = (side: Side, messages: number) => keepSending(() => side.send(textP
 const jobs =
   (plan: Omit<WorkerPlan, 'handle'>, perSecond: number): Work['run'] =>
   async (side, title, seconds) => {
-    const { messages } = await fill(side, Math.ceil(perSecond * seconds));
+    const { messages } = await fill(side, Math.ceil(perSecond * seconds * (side.backlogShare ?? 1)));
     return measure(side, title, async () => {
       const done = Promise.withResolvers<void>();
       let left = messages;

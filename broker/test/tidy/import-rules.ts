@@ -228,6 +228,7 @@ export const rooms: readonly Room[] = [
     at: ['broker/bench/'],
     ours: ['broker/', 'storage-adapters/', 'migrations/', 'proto/', 'tui/client/'],
     packages: [
+      '(computed)',
       'undici',
       'mqtt',
       'mqtt-packet',

@@ -1,7 +1,8 @@
 import { type BenchBroker, inSync, queue, startBroker, startCluster, withBenchZooKeeper } from './bench-broker.ts';
 import { cases, largest } from './limits/cases.ts';
-import { type Cost, Trial, times } from './limits/trial.ts';
+import { type Cost, Trial } from './limits/trial.ts';
 import type { Answer, Question } from './question.ts';
+import { keepSending } from './traffic.ts';
 
 const heapMegabytes = 256;
 const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0'];
@@ -58,7 +59,8 @@ export const clusterAtTheLimits: Question = {
       using trial = new Trial(cluster, scale);
       const { leader, follower } = await rolesIn(cluster);
       const count = trial.count(25);
-      const sendAll = () => Promise.all(times(count, () => cluster.client.queue(queue).send({ payload: largest })));
+      const send = () => cluster.client.queue(queue).send({ payload: largest });
+      const sendAll = () => keepSending(send, { inFlight: 5, messages: count });
       const roles = new Map([
         [`${count} sends of 4 MiB, on the leader`, leader],
         [`${count} sends of 4 MiB, on a follower`, follower],

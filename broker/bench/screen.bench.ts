@@ -66,7 +66,7 @@ async function openScreen({ token, url, folder }: BenchBroker) {
     return performance.now() - since;
   };
   await press('', /pid \d+/);
-  return { pid: Number(/pid (\d+)/.exec(shown())![1]), press, [Symbol.dispose]: () => void child.kill() };
+  return { pid: Number(/pid (\d+)/.exec(shown())![1]), press, shown, [Symbol.dispose]: () => void child.kill() };
 }
 
 type Screen = Awaited<ReturnType<typeof openScreen>>;
@@ -78,14 +78,14 @@ const queuesText = /▸[^\n]*q-000077[\s\S]*╭ q-000077/;
 const steps: readonly (readonly [name: string, keys: string, expected?: RegExp])[] = [
   ['j', 'j', / 2 of /],
   ['PgDn', '\x1b[6~', / \d\d of /],
-  ['G', 'G', / ([\d,]+) of \1 /],
+  ['G', 'G', / ([\d,]{3,}) of \1 /],
   ['g', 'g', /▸[^\n]*q-000077/],
   ['s', 's', /Sort by/],
   ['Enter on another order', 'j\r', /▸[^\n]*orders/],
   ['', 's', /Sort by/],
   ['Enter on another order', 'k\r', /▸[^\n]*q-000077/],
   ['', '/', /is:dead/],
-  ['a letter of a filter', 'o', / 1 of 1 /],
+  ['a letter of a filter', 'o', /▸[^\n]*orders/],
   ['Esc from a filter', escapeKey, / of [\d,]{3,}/],
   ['', 'g', /▸[^\n]*q-000077/],
   ['the colon key', ':', /Go to/],
@@ -105,6 +105,8 @@ async function keyFindings(screen: Screen, pids: readonly number[], rounds: numb
   for (let round = 0; round < rounds; round++) {
     for (const [name, keys, expected] of steps) {
       await pause(100);
+      if (name !== '' && expected?.test(screen.shown()))
+        throw new Error(`The result of "${name}" shows before its key.`);
       const before = readThreadTimes(pids).main;
       const ms = await screen.press(keys, expected);
       if (name !== '') samples.push({ name, ms, cpuMs: (readThreadTimes(pids).main - before) / 1000 });

@@ -76,17 +76,25 @@ export async function runScreen(options: RunScreenOptions): Promise<'quit' | 'ke
   }
 }
 
-/**
- * Shows the latest frame after a moment, because Ink takes long for each one. The result of a key waits only until its
- * requests have left. A frame waits longer if an answer is about to replace it, or if no key has caused it.
- */
+/** The time that a frame waits for a newer one. */
+const frameWaitMs = {
+  /** The result of a key waits only until its requests have left. */
+  key: 2,
+  /** A node nearby answers within this time, so that "Loading" does not flash. */
+  keyThatLoads: 20,
+  /** The answers of several polls share one frame. */
+  newData: 35,
+};
+
+/** Shows the latest frame after a moment, because Ink takes long for each one. */
 function soon(show: (frame: Frame) => void): (frame: Frame) => void {
   let shownMoment = '';
   let dueAt = Infinity;
   let timer: NodeJS.Timeout | undefined;
   return (frame) => {
     const now = performance.now();
-    dueAt = Math.min(dueAt, now + (frame.isLoading || frame.moment === shownMoment ? 35 : 2));
+    const reason = frame.moment === shownMoment ? 'newData' : frame.isLoading ? 'keyThatLoads' : 'key';
+    dueAt = Math.min(dueAt, now + frameWaitMs[reason]);
     const flush = (): void => {
       shownMoment = frame.moment;
       dueAt = Infinity;

@@ -65,6 +65,18 @@ async function play(terminal: TmuxTerminal, chasqui: Chasqui): Promise<string[]>
   await selectCause('amount is not valid');
   await terminal.until(/currency JPY/, patienceMs);
   await film(3.5, 'Home lists causes, and says what the failed messages share');
+  await terminal.type('D');
+  await terminal.until(/Dead letters of demo\.orders.*JPY/s);
+  await film(2, 'D opens the dead letters of that cause');
+  await terminal.type('E');
+  await terminal.until(/Edit and resend/);
+  await terminal.press('Up', 'End', 'Left', 'BSpace', 'BSpace', 'BSpace');
+  await terminal.type('USD');
+  await film(1.5, 'E corrects a message and sends it again');
+  await terminal.press('Enter');
+  await terminal.until(/Resent as/);
+  await film(1.5, 'E corrects a message and sends it again');
+  await show('home');
   await terminal.type('F');
   await terminal.until(/✖ mailer-3/, patienceMs);
   await film(3, 'F shows how messages flow, and marks a sick worker');

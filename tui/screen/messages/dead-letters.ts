@@ -9,8 +9,8 @@ import { MessageList, messageColumns } from './message-list.ts';
 import { loadedMax, MessageLoader } from './message-loader.ts';
 import { deleteMatchesAction, idsOf, redriveMany, repairActions, selectionOf } from './repair-actions.ts';
 
-export function openDeadLetters(screen: Screen, noun: GroupName['noun'], name: string): void {
-  screen.open(new DeadLetters(screen, { noun, name }));
+export function openDeadLetters(screen: Screen, noun: GroupName['noun'], name: string, search = ''): void {
+  screen.open(new DeadLetters(screen, { noun, name }, search));
 }
 
 /** The dead letters of a queue or subscription: their causes, and below them the letters of the chosen cause. */
@@ -25,7 +25,7 @@ class DeadLetters implements Page {
   /** The number of dead letters on the node. */
   #count = 0;
 
-  constructor(screen: Screen, group: GroupName) {
+  constructor(screen: Screen, group: GroupName, firstSearch: string) {
     this.#screen = screen;
     this.#group = group;
     this.#loader = new MessageLoader(screen);
@@ -44,6 +44,7 @@ class DeadLetters implements Page {
         return repairActions(screen, group, letters, { onDone, alternatives }).toSpliced(2, 0, this.#redriveAll());
       },
     });
+    this.#list.search = firstSearch;
   }
 
   layout(area: Area): Placed[] {

@@ -98,7 +98,7 @@ function errorRepairs(screen: Screen, cause: BrokerCause): Action[] {
   const redrive = { key: 'redriveAll', label: `redrive ${about}${thousandsText(dead)}`, refusal: noDead } as const;
   const redriveOne = redriveMany({ noun, name }, `${about}${counted(dead, 'dead letter')} with this error`, { search });
   const withDead = groupNameOf(affected.find((group) => group.dead) ?? affected[0]!);
-  const showDead = () => openDeadLetters(screen, withDead.noun, withDead.name);
+  const showDead = () => openDeadLetters(screen, withDead.noun, withDead.name, search);
   const isPaused = affected.some(({ paused }) => paused);
   return [
     repair(

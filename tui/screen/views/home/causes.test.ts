@@ -86,8 +86,23 @@ test('D opens the dead letters of a subscription whose cause is selected, whiche
   await withScreen({ given }, async (ui) => {
     assert.match(detailsOf(ui), 'D dead letters');
     assert.match(await ui.press('D'), 'Dead letters of billing');
-    await ui.press('<escape><tab>');
+    await ui.press('<escape><escape><tab>');
     assert.not.match(detailsOf(ui), 'D dead letters');
+  });
+});
+
+test('D shows only the dead letters of the selected cause, until Esc clears the filter', async () => {
+  const given = async (client: Chasqui) => {
+    await client.queues.create({ name: 'orders' });
+    for (const error of ['no card', 'no card', 'no stock']) {
+      await client.queue('orders').send({ payload: 1 });
+      for (const message of await client.queue('orders').receiveBatch({ max: 1 })) await message.reject(error);
+    }
+  };
+  await withScreen({ given }, async (ui) => {
+    assert.match(await ui.press('D'), /2 +rejected: no card/);
+    assert.not.match(ui.text, 'no stock');
+    assert.match(await ui.press('<escape>'), /1 +rejected: no stock/);
   });
 });
 

@@ -128,4 +128,21 @@ test('a new cause does not take a used cursor, and a key for a solved cause hits
     assert.match(await ui.press('0y'), 'Copied calm.');
   }));
 
+test('a while after the last cause was repaired, the chart is back without a key', () =>
+  withScreen({ given: (client) => client.queues.create({ name: 'orders' }) }, async (ui, client) => {
+    await ui.resize(80, 24);
+    await client.queue('orders').send({ payload: 1 });
+    await ui.until(/▸ ! No consumers +orders/);
+    await ui.press('g');
+    await client.queues.purge('orders');
+    await ui.until(/Needs attention.*Nothing needs attention\./s);
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + 11_000;
+    try {
+      await ui.until(/╭ ✔ Nothing needs attention.*▸ +orders/s);
+    } finally {
+      Reflect.deleteProperty(performance, 'now');
+    }
+  }));
+
 test.run();

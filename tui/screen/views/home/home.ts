@@ -36,6 +36,8 @@ const wideMin = 110;
 const mapHeightMin = 32;
 /** The rows that the details of a cause need, with their border. */
 const detailRowsMin = 8;
+/** The time after the last key or cause for which the empty list of causes keeps the focus. */
+const emptyListMs = 10_000;
 
 const splitWide = (area: Area) => splitColumns(area, Math.min(Math.round(0.46 * area.width), 84));
 
@@ -68,9 +70,11 @@ class Home implements Page {
   #isNarrowed = false;
   /** Whether the user has chosen a pane, or acted in one. Until then, the causes have the focus if there are any. */
   #isHeld = false;
+  /** The time of the last key, or of the last frame with causes. */
+  #busyAt = 0;
   /** The time at which the focus went to another pane by itself. */
   #jumpedAt = -Infinity;
-  /** Whether the causes have the focus. Their pane stays after the last one, or the next key would hit a queue. */
+  /** Whether the causes have the focus. Their pane outlasts the last one, or the next key would hit a queue. */
   #isOnCauses = true;
   /** Whether the last frame had causes. Undefined while they were loading. */
   #hadCauses: boolean | undefined;
@@ -146,6 +150,7 @@ class Home implements Page {
     const list = noun === 'queue' ? this.#queues : this.#topics;
     list.select(name);
     this.#isHeld = true;
+    this.#isOnCauses = false;
     this.#screen.focus(list);
   }
 
@@ -157,8 +162,14 @@ class Home implements Page {
   }
 
   preferredPane(): Pane | undefined {
-    if (this.#isHeld || this.#screen.page !== this) return undefined;
+    if (this.#screen.page !== this) return undefined;
     const hasCauses = this.#hasCauses;
+    if (hasCauses) this.#busyAt = performance.now();
+    if (this.#isOnCauses && performance.now() - this.#busyAt > emptyListMs) {
+      this.#isHeld = false;
+      this.#hadCauses = true;
+    }
+    if (this.#isHeld) return undefined;
     if (this.#hadCauses !== undefined && hasCauses !== this.#hadCauses) this.#jumpedAt = performance.now();
     this.#hadCauses = readCauses(this.#screen).value && hasCauses;
     this.#isOnCauses = hasCauses;
@@ -168,6 +179,7 @@ class Home implements Page {
   holdFocus(): boolean {
     const wasSeen = performance.now() - this.#jumpedAt > reactionMs;
     this.#isHeld = true;
+    this.#busyAt = performance.now();
     this.#jumpedAt = -Infinity;
     return wasSeen;
   }

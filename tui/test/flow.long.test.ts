@@ -37,7 +37,7 @@ test('the user follows a red edge of the map to its error, retries, and sees the
       const edges = new Set<string>();
       const isMoving = async (): Promise<boolean> => {
         await payments.send(orders(1));
-        const [edge] = /[─●]*●[─●]*▶ (?!no workers)/.exec(await terminal.screen()) ?? [];
+        const [edge] = /[─●]*●[─●]*▶ (?!none)/.exec(await terminal.screen()) ?? [];
         return edge !== undefined && edges.add(edge).size > 3;
       };
       await waitUntil('the dots move', isMoving, { everyMs: 100 });

@@ -129,9 +129,9 @@ export function receiverLabel(group: ListedGroup, { names, sick }: Workers, widt
     const { sign, token } = severityLooks[sick.isFailure ? 'failure' : 'warning'];
     return span(`${sign} ${truncateName(sick.name, width - 2)}`, token);
   }
-  if (names.length > 0) return span(namesText(names, 'worker', width));
-  if (consumers > 0) return span(fitting([counted(consumers, 'worker'), 'workers'], width));
-  return flows(rates.outPerSecond) ? span('workers') : span(knownText(group, 'no workers'), 'muted');
+  if (names.length > 0) return span(namesText(names, 'consumer', width));
+  if (consumers > 0) return span(fitting([counted(consumers, 'consumer'), 'consumers'], width));
+  return flows(rates.outPerSecond) ? span('consumers') : span(knownText(group, 'none'), 'muted');
 }
 
 export const hasDeadBranch = ({ counts, options }: ListedGroup): boolean => counts.dead > 0 || !!options.deadTo;

@@ -165,7 +165,7 @@ test('the map names MQTT devices and subscribers, and other senders by their use
       message: { payload: 1 },
     });
     await ui.press('<ctrl-r>');
-    await ui.until(/\n. tick [^\n]*no workers.*\n. senders [^\n]*no subscriptions/s);
+    await ui.until(/\n. tick [^\n]*▶ none.*\n. senders [^\n]*no subscriptions/s);
     await client.subscriptions.put('audit', { filter: '#' });
     await ui.press('<ctrl-r>');
     assert.not.match(await ui.until(/all topics.*audit/), 'no subscriptions');
@@ -239,7 +239,7 @@ test('the map draws ? for the figures of a queue without a leader', () =>
       return { ...page, queues: page.queues.map((queue) => ({ ...queue, why })) };
     };
     assert.match(await ui.press('<ctrl-r>'), /· +\? .*▶ \?/);
-    assert.not.match(ui.text.slice(ui.text.indexOf('╭ Flow'), ui.text.indexOf('╭ Queue ')), /0\/s|no workers/);
+    assert.not.match(ui.text.slice(ui.text.indexOf('╭ Flow'), ui.text.indexOf('╭ Queue ')), /0\/s|▶ none/);
   }));
 
 test.run();

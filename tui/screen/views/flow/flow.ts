@@ -178,7 +178,7 @@ function emptyLines({ value, error }: Reading<MapContent>, width: number): Line[
   if (error !== undefined) return paragraph(errorText(error), width, 'danger');
   if (value === undefined) return paragraph('Loading …', width, 'muted');
   return [
-    [span(' senders ╌╌▶ queues and topics ╌╌▶ workers', 'muted')],
+    [span(' senders ╌╌▶ queues and topics ╌╌▶ consumers', 'muted')],
     ...paragraph('The map shows how messages flow, and where they are stuck.', width),
     [span(' T', 'key'), span('  start demo traffic')],
   ];

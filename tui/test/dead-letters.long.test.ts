@@ -14,7 +14,7 @@ test('a dead letter is found from home and repaired, others are redriven at a ra
     await terminal.type('0');
     await terminal.until(/▸ ✖ card declined +orders.*✖ no stock +orders/s);
     await terminal.type('D');
-    await terminal.until(/Dead letters of orders.*6 +all causes/s);
+    await terminal.until(/Dead letters of orders.*6 +all matches/s);
     await terminal.press('Escape');
     await terminal.until(/Dead letters of orders.*6 +rejected: card declined.*2 +rejected: no stock/s);
     await terminal.type('l\rE');

@@ -31,7 +31,7 @@ class DeadLetters implements Page {
     this.#loader = new MessageLoader(screen);
     const { age, attempts, cause } = messageColumns(screen);
     this.#list = new MessageList(screen, {
-      title: () => [span(this.#cause ?? 'All causes', 'title')],
+      title: () => [span(this.#cause ?? (this.#list.search === '' ? 'All causes' : 'Matches'), 'title')],
       noun: 'dead letter',
       canMark: true,
       loader: this.#loader,
@@ -138,9 +138,10 @@ class DeadLetters implements Page {
     const chosen = causes.findIndex(([cause]) => cause === this.#cause);
     const top = Math.max(0, chosen - height + 1);
     const { hasMore } = this.#loader;
+    const all = this.#list.search === '' ? 'all causes' : 'all matches';
     const lines = causes.slice(top, top + height).map(([cause, { length }]) => {
       const isChosen = cause === this.#cause;
-      const text = `${isChosen ? '▸' : ' '} ${thousandsText(length).padStart(5)}${hasMore ? '+' : ' '} ${cause ?? 'all causes'}`;
+      const text = `${isChosen ? '▸' : ' '} ${thousandsText(length).padStart(5)}${hasMore ? '+' : ' '} ${cause ?? all}`;
       return clickable([span(text, isChosen ? 'title' : undefined)], () => this.#choose(cause));
     });
     const notes = [

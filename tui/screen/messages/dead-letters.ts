@@ -9,14 +9,16 @@ import { MessageList, messageColumns } from './message-list.ts';
 import { loadedMax, MessageLoader } from './message-loader.ts';
 import { deleteMatchesAction, idsOf, redriveMany, repairActions, selectionOf } from './repair-actions.ts';
 
-export function openDeadLetters(screen: Screen, noun: GroupName['noun'], name: string, search = ''): void {
-  screen.open(new DeadLetters(screen, { noun, name }, search));
+/** Opens the dead letters of a queue or subscription. `scope` is a search that limits the page to some of them. */
+export function openDeadLetters(screen: Screen, noun: GroupName['noun'], name: string, scope = ''): void {
+  screen.open(new DeadLetters(screen, { noun, name }, scope));
 }
 
 /** The dead letters of a queue or subscription: their causes, and below them the letters of the chosen cause. */
 class DeadLetters implements Page {
   readonly #screen: Screen;
   readonly #group: GroupName;
+  readonly #scope: string;
   readonly #loader: MessageLoader;
   readonly #list: MessageList;
   /** The loaded letters by cause, the most frequent cause first. The key `undefined` has all letters. */
@@ -25,26 +27,26 @@ class DeadLetters implements Page {
   /** The number of dead letters on the node. */
   #count = 0;
 
-  constructor(screen: Screen, group: GroupName, firstSearch: string) {
+  constructor(screen: Screen, group: GroupName, scope: string) {
     this.#screen = screen;
     this.#group = group;
+    this.#scope = scope;
     this.#loader = new MessageLoader(screen);
     const { age, attempts, cause } = messageColumns(screen);
     this.#list = new MessageList(screen, {
-      title: () => [span(this.#cause ?? (this.#list.search === '' ? 'All causes' : 'Matches'), 'title')],
+      title: () => [span(this.#cause ?? (this.#search === '' ? 'All causes' : 'Matches'), 'title')],
       noun: 'dead letter',
       canMark: true,
       loader: this.#loader,
-      rows: ({ search }) => this.#read(search),
+      rows: () => this.#read(),
       total: () => this.#listedCount,
       columns: () => [age, attempts, ...(this.#cause === undefined && this.#byCause.size > 2 ? [cause] : [])],
-      empty: () => [`${group.name} has no dead letters.`, 'Esc  go back'],
+      empty: () => [`${group.name} has no dead letters${scope && ' with this cause'}.`, 'Esc  go back'],
       actions: (letters, onDone) => {
         const alternatives = letters.length < this.#listedCount ? [this.#deleteAll()] : [];
         return repairActions(screen, group, letters, { onDone, alternatives }).toSpliced(2, 0, this.#redriveAll());
       },
     });
-    this.#list.search = firstSearch;
   }
 
   layout(area: Area): Placed[] {
@@ -71,7 +73,12 @@ class DeadLetters implements Page {
       if (cause === undefined || causeOf(letter) === cause) yield letter;
   }
 
-  #read(search: string) {
+  /** The page's scope together with the user's search. */
+  get #search(): string {
+    return `${this.#scope} ${this.#list.search}`.trim();
+  }
+
+  #read() {
     const client = groupClient(this.#screen, this.#group);
     const key = `dead letters ${this.#group.noun} ${this.#group.name}`;
     const { value: counts, error } = this.#screen.read(key, async (call) => (await client.info(call)).counts);
@@ -79,7 +86,7 @@ class DeadLetters implements Page {
     this.#count = counts.dead;
     const reading = this.#loader.read({
       key,
-      search,
+      search: this.#search,
       wanted: loadedMax,
       total: counts.dead,
       // Letters can also change while their number stays the same.
@@ -102,7 +109,7 @@ class DeadLetters implements Page {
 
   /** Whether the list stands for all dead letters, loaded or not. */
   get #isWhole(): boolean {
-    return this.#cause === undefined && this.#list.search === '';
+    return this.#cause === undefined && this.#search === '';
   }
 
   get #listedCount(): number {
@@ -110,7 +117,8 @@ class DeadLetters implements Page {
   }
 
   #redriveAll(): Action {
-    const { rows, search } = this.#list;
+    const { rows } = this.#list;
+    const search = this.#search;
     const count = counted(this.#listedCount, this.#isWhole ? 'dead letter' : 'listed dead letter');
     const rest = search === '' ? `${thousandsText(this.#count - this.#byCause.get(undefined)!.length)} more` : 'More';
     const note = `${rest} are not loaded and stay. To reach them, choose "all causes" and search for the cause with /.`;
@@ -138,7 +146,7 @@ class DeadLetters implements Page {
     const chosen = causes.findIndex(([cause]) => cause === this.#cause);
     const top = Math.max(0, chosen - height + 1);
     const { hasMore } = this.#loader;
-    const all = this.#list.search === '' ? 'all causes' : 'all matches';
+    const all = this.#search === '' ? 'all causes' : 'all matches';
     const lines = causes.slice(top, top + height).map(([cause, { length }]) => {
       const isChosen = cause === this.#cause;
       const text = `${isChosen ? '▸' : ' '} ${thousandsText(length).padStart(5)}${hasMore ? '+' : ' '} ${cause ?? all}`;

@@ -86,12 +86,12 @@ test('D opens the dead letters of a subscription whose cause is selected, whiche
   await withScreen({ given }, async (ui) => {
     assert.match(detailsOf(ui), 'D dead letters');
     assert.match(await ui.press('D'), 'Dead letters of billing');
-    await ui.press('<escape><escape><tab>');
+    await ui.press('<escape><tab>');
     assert.not.match(detailsOf(ui), 'D dead letters');
   });
 });
 
-test('D shows only the dead letters of the selected cause, until Esc clears the filter', async () => {
+test('D shows only the dead letters of the selected cause, and M redrives only those', async () => {
   const given = async (client: Chasqui) => {
     await client.queues.create({ name: 'orders' });
     for (const error of ['no card', 'no card', 'no stock']) {
@@ -99,10 +99,12 @@ test('D shows only the dead letters of the selected cause, until Esc clears the 
       for (const message of await client.queue('orders').receiveBatch({ max: 1 })) await message.reject(error);
     }
   };
-  await withScreen({ given }, async (ui) => {
+  await withScreen({ given }, async (ui, client) => {
     assert.match(await ui.press('D'), /2 +rejected: no card/);
     assert.not.match(ui.text, 'no stock');
-    assert.match(await ui.press('<escape>'), /1 +rejected: no stock/);
+    await ui.press('M<enter>');
+    await ui.until(/orders has no dead letters with this cause/);
+    assert.is((await client.queues.info('orders')).counts.dead, 1);
   });
 });
 

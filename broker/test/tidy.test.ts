@@ -114,12 +114,14 @@ test('what a file loads is followed through our own files', () => {
 });
 
 test('run-time code uses nothing that is only there for development', () => {
-  const { dependencies, devDependencies } = JSON.parse(readFileSync('package.json', 'utf8')) as Record<
-    'dependencies' | 'devDependencies',
-    Record<string, string>
-  >;
+  const read = (file: string): Record<'dependencies' | 'devDependencies', Record<string, string>> =>
+    JSON.parse(readFileSync(file, 'utf8'));
+  const root = read('package.json');
+  const nestjs = read('examples/nestjs/package.json');
+  const packageFor = (path: string) => (path.startsWith('examples/nestjs/') ? nestjs : root);
   const findings: string[] = [];
   for (const { path, text } of sources) {
+    const { dependencies, devDependencies } = packageFor(path);
     for (const { specifier, kind } of readImports(text)) {
       const name = packageOf(specifier);
       if (name === undefined || name === 'chasqui' || name === 'chasqui-client') continue;

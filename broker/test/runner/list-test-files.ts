@@ -13,7 +13,7 @@ export const sourceFolders = ['tui', 'broker', 'storage-adapters', 'proto', 'mig
 /** Lists test files by their sources, because `dist/` may still contain deleted tests. */
 export function listTestFiles(root: string): TestFile[] {
   const patterns = sourceFolders.map((folder) => `${folder}/**/*.test.{ts,tsx}`);
-  return globSync(patterns, { cwd: root })
+  return globSync(patterns, { cwd: root, exclude: ['**/node_modules'] })
     .map((path) => path.replaceAll('\\', '/'))
     .sort((a, b) => (a < b ? -1 : 1))
     .map((source) => ({

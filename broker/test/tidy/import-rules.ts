@@ -312,5 +312,6 @@ export const rooms: readonly Room[] = [
     packages: [],
     node: true,
   },
+  { at: ['examples/nestjs/'], ours: [], packages: ['@nestjs/common', '@nestjs/core', 'chasqui-client'], node: true },
   { at: ['examples/'], ours: [], packages: ['chasqui', 'chasqui-client'], node: true },
 ];

@@ -6,7 +6,7 @@ import type { Source } from './check-imports.ts';
 export function readSources(root: string): Source[] {
   return globSync(
     sourceFolders.map((folder) => `${folder}/**/*.{ts,tsx}`),
-    { cwd: root },
+    { cwd: root, exclude: ['**/node_modules'] },
   )
     .map((path) => path.replaceAll('\\', '/'))
     .filter((path) => !path.includes('/generated/'))

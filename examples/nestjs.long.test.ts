@@ -1,0 +1,82 @@
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cp, symlink } from 'node:fs/promises';
+import { request } from 'node:http';
+import { basename, join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { promisify } from 'node:util';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withTemporaryFolder } from '../broker/test/rig/temporary-folder.ts';
+import { slowly, waitUntil } from '../broker/test/rig/wait-until.ts';
+import { withNode } from '../tui/client/test/with-node.ts';
+
+const root = join(import.meta.dirname, '../..');
+const headers = { 'content-type': 'application/json' };
+
+/** Installs and builds a copy of the example, with the SDK of this clone. */
+async function build(cwd: string): Promise<void> {
+  const filter = (path: string) => !['node_modules', 'dist'].includes(basename(path));
+  await cp(join(root, 'examples/nestjs'), cwd, { recursive: true, filter });
+  const npm = (...args: string[]) =>
+    promisify(execFile)('npm', args, { cwd }).catch(({ stdout, stderr }) => assert.unreachable(stdout + stderr));
+  await npm('install', '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund');
+  await symlink(join(root, 'node_modules/chasqui-client'), join(cwd, 'node_modules/chasqui-client'));
+  await npm('run', 'build');
+}
+
+async function start(cwd: string, env: NodeJS.ProcessEnv) {
+  const child = spawn(process.execPath, ['dist/main.js'], { cwd, env });
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += text));
+  const says = (pattern: RegExp) =>
+    waitUntil(`the application says ${pattern}`, () => pattern.exec(output)?.[0], {
+      ...slowly,
+      seen: () => output,
+    });
+  const ended = once(child, 'close');
+  const kill = () => void child.kill('SIGKILL');
+  const url = await says(/http:\/\/127\.0\.0\.1:\d+/).catch((error) => {
+    kill();
+    throw error;
+  });
+  const call = async (method: string, id: string, body?: object): Promise<Record<string, unknown>> => {
+    const answer = await fetch(`${url}/jobs/${id}`, { method, headers, body: body ? JSON.stringify(body) : null });
+    return Object(await answer.json());
+  };
+  return { url, child, ended, says, call, [Symbol.dispose]: kill };
+}
+
+test('the NestJS application reports on its jobs, and loses none when it is stopped during a request', () =>
+  withTemporaryFolder(async (folder) => {
+    await build(folder);
+    await withNode(async (node) => {
+      const env = { ...process.env, PORT: '0', CHASQUI_URL: node.url, CHASQUI_TOKEN: await node.tokenOf('ada') };
+      using old = await start(folder, env);
+      assert.is((await old.call('GET', 'unknown')).statusCode, 404);
+      assert.equal(await old.call('PUT', 'running', { pages: 30 }), { alreadyStarted: false });
+      await waitUntil('the job runs', async () => (await old.call('GET', 'running')).state !== 'ready');
+
+      // The request has begun before the signal, and its body arrives after the worker has stopped.
+      const options = { method: 'PUT', headers: { ...headers, expect: '100-continue' }, agent: false };
+      const late = request(`${old.url}/jobs/late`, options);
+      await once(late, 'continue');
+      old.child.kill('SIGTERM');
+      await old.says(/The worker has stopped/);
+      const [answer] = await once(late.end('{"pages":1}'), 'response');
+      assert.equal([answer.statusCode, await json(answer)], [202, { alreadyStarted: false }]);
+      await old.ended;
+
+      using next = await start(folder, env);
+      assert.equal(await next.call('GET', 'running'), { state: 'acked', result: 'running.pdf' });
+      await waitUntil('the late job is done', async () => (await next.call('GET', 'late')).result === 'late.pdf');
+
+      await next.call('PUT', 'endless', { pages: 1_000_000 });
+      assert.equal(await next.call('PUT', 'endless', { pages: 1 }), { alreadyStarted: true });
+      await waitUntil('the job shows its progress', async () => (await next.call('GET', 'endless')).progress);
+      assert.equal(await next.call('DELETE', 'endless'), { cancelled: true });
+      assert.equal(await next.call('GET', 'endless'), { state: 'dropped' });
+    });
+  }));
+
+test.run();

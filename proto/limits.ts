@@ -58,6 +58,8 @@ export const limits = {
   leaseMsDefault: 30_000,
   leaseMsMin: 1_000,
   leaseMsMax: 12 * 3600_000,
+  /** How long a lease outlasts its revoked token, if its user has another token that could extend it. */
+  tokenHandOverMs: 60_000,
   delayMsMax: 366 * 24 * 3600_000,
   ttlMsMax: 366 * 24 * 3600_000,
   dedupIdLengthMax: 128,
@@ -129,6 +131,10 @@ export const limits = {
   earlyRequestMs: 1_000,
   earlyRequestsMax: 1_000,
   dedupIdsMax: 50_000,
+  /** The most jobs of a partition whose `maxDelayMs` its leader remembers. */
+  longestWaitsMax: 50_000,
+  /** The polled jobs that a partition's leader remembers beyond the history, and the size of their messages. */
+  polledJobs: { max: 1_000, bytesMax: 512 * 1024 },
   /** A partition packs its dedup ids once it has `from`. Then `max` replaces `dedupIdsMax`: 48 MiB at most. */
   packedDedupIds: { from: 1_000, max: 2 ** 20 },
   /** Bytes appended and not yet durable, per node; beyond it sends are refused with Retry-After. */

@@ -409,6 +409,15 @@ export const queueMessageOptions = {
     details:
       'If that message is leased, this one runs after it. The queue must have been created with the option dedup until set to end',
   },
+  maxDelayMs: {
+    type: 'duration',
+    min: 1,
+    max: limits.delayMsMax,
+    level: 7,
+    summary: 'With replace: the longest wait of the job',
+    details:
+      'The time counts from the first of the sends that replace each other. Then the job is due, and the next send begins a new wait',
+  },
 } as const satisfies OptionTable;
 
 /** Options that only the messages of topics have. */

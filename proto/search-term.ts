@@ -72,6 +72,7 @@ const encodeName = (name: string): string =>
 export type SearchField =
   | 'name'
   | 'key'
+  | 'dedup'
   | 'address'
   | 'sender'
   | 'consumer'

@@ -35,6 +35,8 @@ export interface Message extends DeliveryOptions {
   readonly dedupId?: string | undefined;
   /** For a queue with `dedupUntil: 'end'`: replaces the waiting message with this `dedupId`. */
   readonly replace?: boolean | undefined;
+  /** With `replace`: the longest time for which replacements may put the job off. */
+  readonly maxDelayMs?: number | undefined;
   /** For a topic: keeps the message as the latest of its address. An empty payload clears the address. */
   readonly retain?: boolean | undefined;
 }
@@ -98,6 +100,7 @@ export class Session {
       ttlMs,
       dedupId,
       replace,
+      maxDelayMs: message?.maxDelayMs,
       retain,
       ...deliveryOptionsOf(message ?? {}),
     } as api.MessageToSend;

@@ -105,12 +105,13 @@ const limitOf = (input: InputOf<'receive' | 'settle'>) => ({ ignoresMaxAttempts:
 function toPublish({ messages, producer }: InputOf<'publish'>): IPublish {
   const encoded = encodeEach(messages, ({ message }, writer) => Message.encode(message, writer));
   return {
-    messages: messages.map(({ sequence, ttlMs, replace, ownFrom, passesQuota, keepsKeyOrder }, index) => ({
+    messages: messages.map(({ sequence, ttlMs, replace, ownFrom, maxDelayMs, passesQuota, keepsKeyOrder }, index) => ({
       message: encoded[index]!,
       sequence,
       ...(ttlMs !== undefined && { ttlMs }),
       ...(replace && { replace }),
       ...(ownFrom && { ownFrom }),
+      ...(maxDelayMs && { maxDelayMs }),
       ...(passesQuota && { passesQuota }),
       ...(keepsKeyOrder && { keepsKeyOrder }),
     })),
@@ -193,12 +194,13 @@ function fromPublish({ messages, producer }: IPublish): InputOf<'publish'> {
   return {
     type: 'publish',
     messages: (messages ?? []).map(
-      ({ message, sequence, ttlMs, replace, ownFrom, passesQuota, keepsKeyOrder }): PublishMessage => ({
+      ({ message, sequence, ttlMs, replace, ownFrom, maxDelayMs, passesQuota, keepsKeyOrder }): PublishMessage => ({
         message: Message.decode(message ?? new Uint8Array()),
         sequence: numberOf(sequence),
         ...(ttlMs !== null && ttlMs !== undefined && { ttlMs: numberOf(ttlMs) }),
         ...((replace === 'own' || replace === 'any') && { replace }),
         ...(numberOf(ownFrom) > 0 && { ownFrom: numberOf(ownFrom) }),
+        ...(numberOf(maxDelayMs) > 0 && { maxDelayMs: numberOf(maxDelayMs) }),
         ...(passesQuota && { passesQuota }),
         ...(keepsKeyOrder && { keepsKeyOrder }),
       }),
@@ -432,9 +434,9 @@ function toValue({ plain, published, received, settled }: ICallAnswer): PeerAnsw
   throw new Malformed('Unknown kind of answer.');
 }
 
-function fromPublished({ offset, duplicate, mark, refused }: IPublishOutcome): PublishOutcome {
+function fromPublished({ offset, duplicate, repeated, mark, refused }: IPublishOutcome): PublishOutcome {
   if (refused) return fromRefused(refused);
-  const accepted = { offset: numberOf(offset), duplicate: duplicate ?? false };
+  const accepted = { offset: numberOf(offset), duplicate: duplicate ?? false, ...(repeated && { repeated }) };
   return mark ? { ...accepted, mark: numberOf(mark) } : accepted;
 }
 

@@ -191,6 +191,7 @@ export class MessageBatch {
     this.#report(index, 'queue', destinationFault(message));
     if (deliveryOptionsOf(message) !== undefined) this.#checkDeliveryOptions(index, message);
     if (message.replace !== undefined) this.#report(index, 'replace', replaceFault(message));
+    if (message.maxDelayMs !== undefined) this.#report(index, 'maxDelayMs', maxDelayFault(message));
     if (message.retain !== undefined) this.#report(index, 'retain', retainFault(message));
     if (this.issues.length === before && !isParsed) this.#report(index, 'payload', payloadFault(payload, contentType));
     if (this.issues.length === before) this.#keep(message);
@@ -323,6 +324,10 @@ function replaceFault({ replace, topic, dedupId }: Message): Fault {
   if (typeof replace !== 'boolean') return 'is not true or false';
   if (replace && topic !== undefined) return 'goes with a queue';
   return replace && dedupId === undefined ? 'needs a dedupId' : undefined;
+}
+
+function maxDelayFault({ replace, maxDelayMs }: Message): Fault {
+  return replace ? integerFault(maxDelayMs!, 1, limits.delayMsMax) : 'needs replace and a dedupId';
 }
 
 function retainFault({ retain, topic, key, dueAt }: Message): Fault {

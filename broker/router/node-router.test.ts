@@ -300,7 +300,7 @@ test('with an Idempotency-Key every message keeps its place, also one whose queu
     await rig.router.createQueue(ann, late!, {});
     const [again, same] = await rig.router.send(ann, batch, { idempotencyKey: 'k' });
     assert.equal('error' in again! && again.error.code, 'sequence_stale');
-    assert.equal(same, { ...first[1]!, duplicate: true });
+    assert.equal(same, { ...first[1]!, duplicate: true, repeated: true });
   }));
 
 test('with an Idempotency-Key, creating or deleting a topic between tries does not renumber other messages', () =>
@@ -315,15 +315,19 @@ test('with an Idempotency-Key, creating or deleting a topic between tries does n
     assert.equal('error' in first[0]! && first[0].error.code, 'topic_not_found');
     await topics.create(ann, 'late', all);
     const second = await sendAgain();
-    assert.equal(second[1], { ...first[1]!, duplicate: true });
-    assert.equal(second[3], { ...first[3]!, duplicate: true });
+    assert.equal(second[1], { ...first[1]!, duplicate: true, repeated: true });
+    assert.equal(second[3], { ...first[3]!, duplicate: true, repeated: true });
     assert.ok('id' in second[0]! && 'id' in second[2]!, 'what was refused is taken now');
     await topics.delete(ann, 'there');
     const third = await sendAgain();
     assert.equal('error' in third[1]! && third[1].error.code, 'topic_not_found');
-    assert.equal(third[2], { ...second[2]!, duplicate: true });
+    assert.equal(third[2], { ...second[2]!, duplicate: true, repeated: true });
     await topics.create(ann, 'there', all);
-    assert.equal((await sendAgain())[1], { ...first[1]!, duplicate: true }, 'it is not sent to the new topic, too');
+    assert.equal(
+      (await sendAgain())[1],
+      { ...first[1]!, duplicate: true, repeated: true },
+      'it is not sent to the new topic, too',
+    );
   }));
 
 async function microtasks(count: number): Promise<void> {

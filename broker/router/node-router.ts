@@ -160,7 +160,10 @@ export class NodeRouter implements Router {
       await featureLevel.ensure(openRequestsFeatureLevel);
     }
     if (checked.some(deliveryOptionsOf)) await featureLevel.ensure(deliveryOptions.priority.level);
-    if (checked.some(({ replace }) => replace)) await featureLevel.ensure(queueMessageOptions.replace.level);
+    if (checked.some(({ replace }) => replace)) {
+      const hasMaxDelay = checked.some(({ maxDelayMs }) => maxDelayMs);
+      await featureLevel.ensure(queueMessageOptions[hasMaxDelay ? 'maxDelayMs' : 'replace'].level);
+    }
     for (const { topic } of checked) {
       if (topic && this.#automatic.awaits(actor, topic)) await this.#automatic.ensure(actor, topic.name, 'send');
     }

@@ -95,7 +95,13 @@ export const Receipt = component('Receipt', {
   partition: Counter,
   offset: Counter,
   copies: Counter,
-  duplicate: optionalBoolean(),
+  duplicate: optionalBoolean({
+    description: 'true: nothing was stored, and `id` is the earlier message with the same dedup id or of the same send',
+  }),
+  repeated: optionalBoolean({
+    description:
+      'With `duplicate`: the earlier message is this one. A request with the same Idempotency-Key, or the same producerId and sequence, stored it',
+  }),
 });
 export type Receipt = Static<typeof Receipt>;
 export const Refused = component('Refused', { error: Type.Ref('ItemError') });
@@ -326,7 +332,7 @@ export const MessageStatus = component('MessageStatus', {
     description: 'Unlike `id`, it never repeats after a restore or in another broker. Absent below feature level 6',
   }),
   dedupId: optionalString({
-    description: 'Only in a queue with `dedupUntil: end`. Empty if the message has none. Absent before release 0.4.0',
+    description: 'In a queue with `dedupUntil: end`, it is empty if the message has none. Absent before release 0.4.0',
   }),
   groups: Type.Array(
     exact({

@@ -161,6 +161,7 @@ export const MessageFields = {
   publishedBy: Type.String(),
   contentType: Type.String(),
   key: optionalString(),
+  dedupId: optionalString({ description: 'The dedup id that the message was sent with. Absent before release 0.4.0' }),
   address: optionalString({ description: 'The topic and path, for messages of topics' }),
   retain: optionalBoolean({ description: 'true: it was published as the retained message of its address' }),
   client: optionalString({ description: 'The client id of an MQTT publisher' }),

@@ -103,6 +103,7 @@ export class Chasqui implements AsyncDisposable {
       messages: this.messages,
       closing: this.#closing.signal,
       leaving: new Set(),
+      extendMsMax: calls.extendMsMax,
       isUnreachable: () => transport.isUnreachable,
     };
     this.#queueParts = {

@@ -128,7 +128,7 @@ test('a batch under an Idempotency-Key is taken once', () =>
     await client.queues.create({ name: 'jobs' });
     const send = () => client.messages.send([{ queue: 'jobs', payload: 1 }], { idempotencyKey: 'order-42' });
     const [first] = await send();
-    assert.equal(await send(), [{ ...first, duplicate: true }]);
+    assert.equal(await send(), [{ ...first, duplicate: true, repeated: true }]);
     assert.is((await client.queues.info('jobs')).counts.accepted, 1);
   }));
 

@@ -124,6 +124,14 @@ export function maySettle(catalog: CatalogFold, { group, user, token }: LeaseHol
   return actor !== undefined && (record.owner === shareOwner || passesTable(catalog, actor, 'settle', record));
 }
 
+/** Whether a holder's token is revoked, and the user has another token that may settle the holder's leases. */
+export function hasOtherToken(catalog: CatalogFold, holder: LeaseHolder): boolean {
+  if (holder.token === undefined || catalog.sessions.get(holder.token) !== undefined) return false;
+  return catalog.sessions
+    .of(holder.user)
+    .some(({ id, token }) => token && maySettle(catalog, { ...holder, token: id }));
+}
+
 /** The current rights of a user, or of one of their tokens. Undefined if the user is disabled or the token is deleted. */
 export function storedActor(catalog: CatalogFold, user: string, token?: string, client?: string): Actor | undefined {
   const account = catalog.user(user);

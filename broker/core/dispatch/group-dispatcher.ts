@@ -8,6 +8,7 @@ import { isSeekStalled } from '../group/group-seek.ts';
 import type { MatchRun } from '../group/known-matches.ts';
 import { type Audience, Audiences } from './audiences.ts';
 import { BacklogReader, scanLimit } from './backlog-reader.ts';
+import { HeadCheck } from './head-check.ts';
 import type { EndingMessage, Grant, Lease, Waiter } from './lease.ts';
 import { leaseNonce } from './lease-nonce.ts';
 import { LeaseTable } from './lease-table.ts';
@@ -48,19 +49,6 @@ interface Taken {
   readonly message: IMessage;
   readonly publishedAt: number;
 }
-
-/** A running check for expired messages at the head of a group. Requeued messages come first. */
-interface HeadCheck {
-  at: 'returned' | 'order';
-  /**
-   * The expiry check's own reader of the backlog. Delivery has another, as it need not begin with the oldest message.
-   */
-  backlog: BacklogReader;
-  deadline: number;
-}
-
-/** How many of a group's oldest messages are read at a time to check them for expiry. */
-const headCheckRows = 100;
 
 /** A running read of the store: a scan for message offsets, or the messages picked for delivery or an expiry check. */
 type Reading =
@@ -172,7 +160,7 @@ export class GroupDispatcher {
 
   /** Expires overdue messages at the head of the group, even if no consumer waits. */
   checkHead(host: DispatchHost): void {
-    this.#headCheck ??= { at: 'returned', backlog: this.#wholeBacklog(), deadline: Number.POSITIVE_INFINITY };
+    this.#headCheck ??= new HeadCheck(this.group, this.#wholeBacklog());
     this.pump(host);
   }
 
@@ -256,22 +244,10 @@ export class GroupDispatcher {
   #continueHeadCheck(host: DispatchHost): void {
     const check = this.#headCheck;
     if (check === undefined || this.#reading !== undefined || this.held || this.group.seek !== undefined) return;
-    const picked: Candidate[] = [];
-    if (check.at === 'returned') check.backlog.pickReturned(picked, headCheckRows);
-    if (picked.length === 0) check.at = 'order';
-    const rest = check.at === 'order' ? check.backlog.pickInOrder(picked, headCheckRows) : undefined;
+    const { picked, rest } = check.pick((offset) => this.isTaken(offset));
     if (picked.length > 0) this.#read('check', picked, false, host);
     else if (rest === 'stored') this.#scan(check.backlog, host);
     else this.#endHeadCheck(check, host);
-  }
-
-  /** Advances an expiry check: records when the oldest unexpired (`fresh`) message expires. The others expire later. */
-  #noteHeadDeadline(check: HeadCheck, fresh: readonly Taken[], host: DispatchHost): void {
-    const [first] = fresh;
-    if (first === undefined) return;
-    check.deadline = Math.min(check.deadline, this.group.deadlineOf(first.candidate.offset, first.publishedAt));
-    if (check.at === 'order') this.#endHeadCheck(check, host);
-    else check.at = 'order';
   }
 
   #endHeadCheck(check: HeadCheck, host: DispatchHost): void {
@@ -295,10 +271,11 @@ export class GroupDispatcher {
     if (reading.type === 'delivery') this.#deliver(reading.picked, rows, host, now);
     else {
       const check = this.#headCheck!;
-      const free = reading.picked.filter(({ offset }) => this.#isFree(offset));
+      const free = reading.picked.filter(({ offset }) => this.#isFree(offset) || this.#isFreeAndScheduled(offset));
       const { taken, unread } = this.#match(free, rows, host);
-      for (const candidate of unread) check.backlog.putBack(candidate);
-      this.#noteHeadDeadline(check, this.#endOverdue(taken, host, now), host);
+      check.putBack(unread);
+      const [fresh] = this.#endOverdue(taken, host, now);
+      if (fresh && check.endsAt(fresh.candidate.offset, fresh.publishedAt)) this.#endHeadCheck(check, host);
     }
     // Deliveries and expiry checks take turns, so that neither starves the other.
     if (reading.type === 'delivery') this.#continueHeadCheck(host);
@@ -401,7 +378,8 @@ export class GroupDispatcher {
     const overdue = taken.filter(isOver);
     if (overdue.length === 0) return taken;
     const messages = overdue.map(({ candidate: { offset, from }, message }) => {
-      return { offset, from, size: messageSize(message), isReturned: this.group.returned.has(offset) };
+      const isReturned = this.group.returned.has(offset) || this.group.scheduled.has(offset);
+      return { offset, from, size: messageSize(message), isReturned };
     });
     host.expire(this, messages);
     return taken.filter((one) => !isOver(one));
@@ -420,6 +398,10 @@ export class GroupDispatcher {
   #isFree(offset: number): boolean {
     if (this.isTaken(offset) || !this.#seekAllows(offset)) return false;
     return this.group.isWaitingInOrder(offset) || this.group.returned.has(offset);
+  }
+
+  #isFreeAndScheduled(offset: number): boolean {
+    return this.group.seek === undefined && this.group.scheduled.has(offset) && !this.isTaken(offset);
   }
 
   /** Whether a message that was picked for delivery may still be delivered. */

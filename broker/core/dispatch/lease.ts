@@ -15,6 +15,8 @@ export interface LeaseHolder {
 
 /** A consumer's temporary hold on a delivered message. It lives in the leader's memory; only its outcome is logged. */
 export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
+  /** The holder's token. It is forgotten when another token takes the lease over. */
+  token?: string | undefined;
   readonly consumer: string;
   /** `host:pid` of the worker. It is never logged. */
   readonly process?: string | undefined;
@@ -22,6 +24,8 @@ export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   readonly grantedAt?: number;
   readonly publishedAt?: number;
   deadline: number;
+  /** Whether the holder's token was revoked, and the lease waits for an extension with another token. */
+  awaitsToken?: boolean;
   /** The visibility timeout that an SQS worker set last. */
   hiddenMs?: number;
   /** The progress that the consumer reported last, as JSON. It is never logged. */

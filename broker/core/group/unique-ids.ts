@@ -89,10 +89,11 @@ export class UniqueIds {
     return first === offset ? undefined : first;
   }
 
-  /** Whether a later message holds the id of the message at this offset. */
-  hasSuccessor(offset: number): boolean {
+  /** The offset of the later message that holds the id of the message at this offset, if there is one. */
+  successorOf(offset: number): number | undefined {
     const row = this.#rows.get([offset]);
-    return row !== undefined && this.#rowsOf(idIn(row)).at(-1)![0] !== offset;
+    const last = row && this.#rowsOf(idIn(row)).at(-1)![0];
+    return last === offset ? undefined : last;
   }
 
   add({ offset, from, size }: Omit<UniqueIdHolder, 'sender'>, { dedupId, publishedBy }: IMessage): void {

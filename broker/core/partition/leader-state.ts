@@ -150,9 +150,11 @@ export class LeaderState implements DispatchHost {
   /** Drops an unleased message whose unique id has a later holder, so that a stale job does not delay its replacement. */
   dropIfReplaced(dispatcher: GroupDispatcher, offset: number): void {
     const { group } = dispatcher;
-    if (!group.uniqueIds?.hasSuccessor(offset) || dispatcher.isTaken(offset)) return;
+    const successor = group.uniqueIds?.successorOf(offset);
+    // An uncommitted entry may be ending the successor. Then no job would be left.
+    if (successor === undefined || dispatcher.isTaken(successor) || dispatcher.isTaken(offset)) return;
     if (dispatcher.held || this.isHandingOver || this.removing.has(group.id)) return;
-    const messages = [{ ...group.uniqueIds.get(offset)!, isReturned: !group.isWaitingInOrder(offset) }];
+    const messages = [{ ...group.uniqueIds!.get(offset)!, isReturned: !group.isWaitingInOrder(offset) }];
     this.endUnleased(dispatcher, messages, settledEntry(group.id, Outcome.DROPPED_CANCELLED, messages, ''));
   }
 

@@ -34,6 +34,10 @@ export interface PublishMessage {
   readonly replace?: 'own' | 'any';
   /** The first offset that `replace: 'own'` may match. Earlier messages are older than the user's account. */
   readonly ownFrom?: number;
+  /** With `replace`: the longest time for which a series of replacements may put the job off. */
+  readonly maxDelayMs?: number;
+  /** Set by the leader: the date at which the `maxDelayMs` of this message's series ends. */
+  readonly dueBy?: number;
   /** The message is stored even at a full quota. Leaders of release 0.2.0 ignore this. */
   readonly passesQuota?: boolean;
   /** The message is not due before an earlier, delayed one with its key. */
@@ -68,7 +72,15 @@ export interface Refused {
   readonly detail?: string;
 }
 
-export type PublishOutcome = { readonly offset: number; readonly duplicate: boolean; readonly mark?: number } | Refused;
+export interface Accepted {
+  readonly offset: number;
+  readonly duplicate: boolean;
+  /** The duplicate is this very message, which an earlier try of the request stored. */
+  readonly repeated?: true;
+  readonly mark?: number;
+}
+
+export type PublishOutcome = Accepted | Refused;
 export type SettleOutcome =
   | { readonly outcome: 'acked' | 'dead' | 'released' }
   /** The message was requeued. `delayMs` is the pause before redelivery that the node chose. */
@@ -165,7 +177,7 @@ interface Notices {
   /** Several publish requests in one step, so that they share a batch of the log. Each gets its own reply. */
   publishAll: { requests: readonly (Requests['publish'] & { readonly type: 'publish'; readonly id: number })[] };
   /** Ends the leases of a holder who lost the right to settle them. No attempt is counted. */
-  endLeases: LeaseHolder;
+  endLeases: LeaseHolder & { hasOtherToken?: boolean };
   /** The requested message offsets of a group, read from its stored index. */
   scanned: { group: number; run: MatchRun | undefined; reader: Reader };
   /** The log entries that were requested by offset, read from the store. */

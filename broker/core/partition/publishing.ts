@@ -12,7 +12,15 @@ import type { InboxOperations } from './inbox-operations.ts';
 import type { LeaderState } from './leader-state.ts';
 import { refuseOverQuota } from './over-quota.ts';
 import { limitRefusal, type Overflow } from './overflow.ts';
-import type { InputOf, OverQuota, Producer, PublishMessage, PublishOutcome, Refused } from './partition-input.ts';
+import type {
+  Accepted,
+  InputOf,
+  OverQuota,
+  Producer,
+  PublishMessage,
+  PublishOutcome,
+  Refused,
+} from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
 import { RequestOrder } from './request-order.ts';
 import { UniqueSends } from './unique-sends.ts';
@@ -214,7 +222,9 @@ export class Publishing extends PartitionPart {
     this.#mark ||= this.leader.drawMark();
     return messages.map((item): PublishOutcome => {
       const verdict = judge?.(item.sequence) ?? isNew;
-      if ('kind' in verdict && verdict.kind === 'duplicate') return this.#accepted(verdict.offset, true);
+      if ('kind' in verdict && verdict.kind === 'duplicate') {
+        return { ...this.#accepted(verdict.offset, true), repeated: true };
+      }
       // The dedup id is checked before a stale sequence is refused: the first try may have been answered as a duplicate.
       const duplicate = item.message.dedupId && !item.replace && this.#asDuplicate(item.message, unconfirmed);
       if (duplicate) return duplicate;
@@ -255,7 +265,7 @@ export class Publishing extends PartitionPart {
     return other ?? this.#accepted(this.#append(item, producer, isFirst), false);
   }
 
-  #accepted(offset: number, duplicate: boolean): PublishOutcome {
+  #accepted(offset: number, duplicate: boolean): Accepted {
     const mark = this.#senders.marks.at(offset);
     return mark === 0 ? { offset, duplicate } : { offset, duplicate, mark };
   }
@@ -303,7 +313,7 @@ export class Publishing extends PartitionPart {
       stored.decidedBelow = isFirst && producer.decidedBelow !== undefined ? producer.decidedBelow + 1 : null;
     }
     const offset = this.leader.append({ timestamp: now, message: stored }, message.stream ?? 0);
-    this.#remember(stored, offset, now);
+    this.#remember(stored, offset, now, item.dueBy);
     if (message.replaces) this.#unique.withhold(message, offset);
     if (message.packetId) this.#inboxes.appended(offset, message);
     if (stored.dueAt && stored.key) this.#rememberDelay(`${stored.stream}/${stored.key}`, offset, stored.dueAt);
@@ -323,10 +333,10 @@ export class Publishing extends PartitionPart {
   }
 
   /** Records the sequence number and the dedup id of an appended message. */
-  #remember(message: IMessage, offset: number, at: number): void {
+  #remember(message: IMessage, offset: number, at: number, dueBy?: number): void {
     this.#senders.record(offset, message);
     const queue = this.#unique.queueOf(message);
-    if (queue) this.#unique.remember(queue, message, offset);
+    if (queue) this.#unique.remember(queue, message, offset, dueBy);
     else if (message.dedupId) this.leader.fold.recordDedupId(this.#dedup, offset, message, at);
   }
 

@@ -1,5 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { limits } from '../../../proto/limits.ts';
 import { Garbage } from '../group/garbage.ts';
 import { decodeGroupState, encodeGroupState } from '../group/group-state.ts';
 import { recoveryEpochAbove } from '../recovery/cluster-history.ts';
@@ -247,6 +248,24 @@ test('a token does not fit a recreated group', () => {
   leader.ask({ type: 'applyDefinitions', changes: [remove, { type: 'define', definition }], upTo: 9 });
   assert.equal(saidBy(leader.ask({ type: 'settle', group: 9, items, by: 'u' })), ['stale_lease']);
   assert.equal(saidBy(leader.ask({ type: 'settle', group: 1, items, by: 'u' })), ['refused']);
+});
+
+test("a revoked token's lease lasts a minute for another token, and then returns without a failed attempt", () => {
+  const leader = new OneQueueLeader({ leaseMs: 600_000, maxAttempts: 1 });
+  leader.send({}, {});
+  const holder = { group: 1, user: 'u', token: 'old' };
+  leader.ask({ type: 'receive', ...holder, max: 2, waitMs: 0, leaseMs: undefined, consumer: 'c', outlivesNode: true });
+  const [kept, left] = leader.leased;
+  leader.tell({ type: 'endLeases', ...holder, hasOtherToken: true });
+  leader.pass(limits.tokenHandOverMs - 1_000);
+  assert.equal(leader.receive(9), []);
+  leader.settle([kept!], { kind: 'extend', leaseMs: 600_000 });
+  leader.tell({ type: 'endLeases', ...holder, hasOtherToken: true });
+  leader.pass(2 * limits.tokenHandOverMs);
+  assert.equal(
+    leader.receive(9).map(({ lease }) => [lease.offset, lease.attempt]),
+    [[left!.lease.offset, 1]],
+  );
 });
 
 test.run();

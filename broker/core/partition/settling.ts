@@ -122,7 +122,7 @@ function release(leader: LeaderState, lease: Lease, dispatcher: GroupDispatcher)
 }
 
 /** Releases the leases of a holder who lost the right to settle them, and ends that holder's long polls. */
-export function endLeases(leader: LeaderState, { group, user, token }: InputOf<'endLeases'>): void {
+export function endLeases(leader: LeaderState, { group, user, token, hasOtherToken }: InputOf<'endLeases'>): void {
   const dispatcher = leader.dispatchers.get(group);
   // During a hand-over, the next leader checks these leases.
   if (dispatcher === undefined || leader.isHandingOver) return;
@@ -134,10 +134,19 @@ export function endLeases(leader: LeaderState, { group, user, token }: InputOf<'
   }
   for (const lease of [...dispatcher.leases.values()]) {
     const isHeld = lease.user === user && lease.token === token && lease.settling === undefined;
-    if (isHeld) release(leader, lease, dispatcher);
+    if (isHeld && hasOtherToken && lease.outlivesNode) awaitOtherToken(leader, lease);
+    else if (isHeld) release(leader, lease, dispatcher);
   }
   dispatcher.pump(leader);
   leader.dropIfIdle(dispatcher);
+}
+
+/** Gives a worker some time to go on with its next token. If it does not, the lease ends as a release. */
+function awaitOtherToken(leader: LeaderState, lease: Lease): void {
+  leader.leaseDeadlines.remove(lease, lease.deadline);
+  lease.awaitsToken = true;
+  lease.deadline = Math.min(lease.deadline, leader.now + limits.tokenHandOverMs);
+  leader.leaseDeadlines.add(lease, lease.deadline);
 }
 
 /** Ends a lease for the group's owner, as a failed attempt. Nothing remembers the lease for a late ack. */
@@ -185,6 +194,7 @@ function extend(leader: LeaderState, lease: Lease, { leaseMs, progress }: Action
   if (progress) lease.progress = progress;
   leader.leaseDeadlines.remove(lease, lease.deadline);
   if (leaseMs > 0) lease.deadline = leader.now + leaseMs;
+  if (leaseMs > 0 && lease.awaitsToken) Object.assign(lease, { awaitsToken: false, token: undefined });
   if (isSqsConsumer(lease.consumer)) lease.hiddenMs = leaseMs;
   leader.leaseDeadlines.add(lease, lease.deadline);
   return { outcome: 'extended', leaseUntil: lease.deadline };
@@ -199,7 +209,7 @@ function appendEndings(
   by: string,
 ): number {
   const dead = failed.filter((item) => isDead(item, group));
-  const back = failed.filter((item) => !isDead(item, group)).map((item) => dueByExpiry(item, group));
+  const back = failed.filter((item) => !isDead(item, group));
   let last = -1;
   const end = (entry: IEntry, leases: readonly Lease[]) => {
     last = leader.append(entry);
@@ -223,13 +233,6 @@ function appendEndings(
   return last;
 }
 
-/** Ends a retry's pause with the group's time to live, because only ready messages are checked for that. */
-function dueByExpiry(failed: FailedLease, group: DeliveryGroup): FailedLease {
-  const { offset, publishedAt } = failed.lease;
-  if (group.definition.ttlMs === 0 || publishedAt === undefined) return failed;
-  return { ...failed, dueAt: Math.min(failed.dueAt, group.deadlineOf(offset, publishedAt)) };
-}
-
 /** Ends the leases that ran out. Each counts as a failed attempt. */
 export class LeaseExpiry extends PartitionPart {
   override readonly isBackground = true;
@@ -251,23 +254,32 @@ export class LeaseExpiry extends PartitionPart {
     if (leaseDeadlines.next > now || leader.sliceBudget <= 0) return;
     const byGroup = Map.groupBy(leaseDeadlines.takeDue(now, leader.sliceBudget), (lease) => lease.group);
     for (const [id, leases] of byGroup) {
-      const group = leader.liveGroup(id);
       const dispatcher = leader.dispatchers.get(id);
-      if (group === undefined || dispatcher === undefined) continue;
-      const failed: FailedLease[] = [];
-      for (const lease of leases) {
-        if (lease.settling !== undefined || dispatcher.leases.get(lease.offset) !== lease) continue;
-        lease.settling = { action: 'expire', entryOffset: leader.log.logEnd };
-        // The lease is remembered for a late ack, outside the memory budget.
-        lease.progress &&= undefined;
-        leader.lastEnds.add(lease, 'lost', { lease, at: leader.log.logEnd });
-        const error = expiryErrorOf(lease.consumer);
-        failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error });
-      }
-      const last = appendEndings(leader, group, new Acks(), failed, '');
-      if (last >= 0) leader.spendBudget(failed.length, last);
+      if (leader.liveGroup(id) === undefined || dispatcher === undefined) continue;
+      const running = leases.filter((one) => one.settling === undefined && dispatcher.leases.get(one.offset) === one);
+      expire(leader, dispatcher, running);
     }
   }
+}
+
+function expire(leader: LeaderState, dispatcher: GroupDispatcher, leases: readonly Lease[]): void {
+  const { group } = dispatcher;
+  const failed: FailedLease[] = [];
+  for (const lease of leases) {
+    if (lease.awaitsToken && !leader.isHandingOver) {
+      release(leader, lease, dispatcher);
+      continue;
+    }
+    lease.settling = { action: 'expire', entryOffset: leader.log.logEnd };
+    // The lease is remembered for a late ack, outside the memory budget.
+    lease.progress &&= undefined;
+    leader.lastEnds.add(lease, 'lost', { lease, at: leader.log.logEnd });
+    const error = expiryErrorOf(lease.consumer);
+    failed.push({ lease, dueAt: retryTime(leader, lease, group), reason: 'lease_expired', error });
+  }
+  const last = appendEndings(leader, group, new Acks(), failed, '');
+  if (last >= 0) leader.spendBudget(failed.length, last);
+  if (failed.length < leases.length) dispatcher.pump(leader);
 }
 
 function outcomeOf(action: SettleAction, lease: Lease, group: DeliveryGroup): SettleOutcome {

@@ -18,6 +18,7 @@ function told(value: ReplyValue | undefined): (number | string)[] {
   assert.is(value?.type, 'published');
   return (value?.type === 'published' ? value.outcomes : []).map((outcome) => {
     if ('refused' in outcome) return outcome.refused;
+    if (outcome.repeated) return `retry of ${outcome.offset}`;
     return outcome.duplicate ? `duplicate of ${outcome.offset}` : outcome.offset;
   });
 }
@@ -112,6 +113,18 @@ test('a replacement that arrives while the failure is uncommitted does not wait 
   assert.equal([leader.group.live, leader.receive(9).map(({ lease }) => lease.attempt)], [1, [1]]);
 });
 
+test('a job that returns while its replacement expires is kept', () => {
+  const leader = uniqueQueue({ leaseMs: 60_000 });
+  const first = told(leader.send(plain));
+  const grants = leader.receive(1);
+  leader.send({ ...replacing, ttlMs: 100 });
+  leader.slowDown();
+  leader.tick(2_000);
+  leader.settle(grants, { kind: 'release' });
+  leader.store();
+  assert.equal([leader.group.expired, offsetsOf(leader.receive(9))], [1, first]);
+});
+
 test("a job that waits for a retry expires with its queue's time to live, and frees its id", () => {
   const leader = uniqueQueue({ ttlMs: 3_000, retryDelayMs: 12_000 });
   const [first] = told(leader.send(plain));
@@ -123,6 +136,30 @@ test("a job that waits for a retry expires with its queue's time to live, and fr
   assert.is(leader.group.expired, 1);
   assert.type(told(leader.send(plain))[0], 'number');
 });
+
+const retries: Record<string, (leader: OneQueueLeader) => void> = {
+  'a lease of an earlier leader'(leader) {
+    leader.define({ dedupUntil: 'end', ttlMs: 3_000 });
+    const grants = leader.receive(1);
+    leader.failOver();
+    leader.settle(grants, { ...nack, delayMs: 60_000 });
+  },
+  'a time to live that was set later'(leader) {
+    leader.settle(leader.receive(1), { ...nack, delayMs: 60_000 });
+    leader.define({ dedupUntil: 'end', ttlMs: 3_000 });
+  },
+};
+for (const [what, fail] of Object.entries(retries)) {
+  test(`a retry expires on time also with ${what}`, () => {
+    const leader = uniqueQueue();
+    leader.send(plain);
+    fail(leader);
+    leader.pass(2_000);
+    assert.equal([leader.group.retrying.count, leader.group.expired], [1, 0]);
+    leader.pass(1_100);
+    assert.equal([leader.group.expired, leader.group.uniqueIds?.count], [1, 0]);
+  });
+}
 
 test("a replacement of another user's message needs the right, and a queue with a window refuses any", () => {
   const leader = uniqueQueue();
@@ -144,7 +181,7 @@ test('a retried replacement leaves a later send alone, whether its first try was
   const first = send(0);
   const later = send(2);
   leader.failOver();
-  assert.equal([send(0), send(1)], [`duplicate of ${first}`, 'sequence_stale']);
+  assert.equal([send(0), send(1)], [`retry of ${first}`, 'sequence_stale']);
   assert.equal(offsetsOf(leader.receive(9)), [later]);
 });
 
@@ -211,6 +248,7 @@ const steps: ((leader: OneQueueLeader, n: number) => unknown)[] = [
   (leader, n) => leader.send(replace(n), replace(n >> 1)),
   (leader, n) => leader.send({ ...replace(n), dueAt: leader.now + 10 * n }),
   (leader, n) => leader.send({ ...replace(n), ttlMs: 1 + 20 * n }),
+  (leader, n) => leader.send({ ...replace(n), dueAt: leader.now + 10 * n, maxDelayMs: 1 + 5 * n }),
   (leader) => leader.ask(poll),
   (leader) => leader.ask(poll),
   (leader, n) => leader.settle(leased(leader, n), ack),
@@ -238,6 +276,7 @@ test('under any mix of uncommitted work, only the first holder of an id runs, an
     {},
     { ordered: 'key' },
     { maxLength: 3 },
+    { ttlMs: 1_500 },
     { maxLength: 3, dropOldest: true },
   );
   const script = fc.array(fc.tuple(fc.nat(steps.length - 1), fc.nat(99)), { minLength: 30, maxLength: 60 });

@@ -4,9 +4,11 @@ import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
 import { senderOf, type UniqueIdHolder } from '../group/unique-ids.ts';
 import type { LeaderState } from './leader-state.ts';
+import { LongestWaits } from './longest-waits.ts';
 import type { PublishMessage, Refused } from './partition-input.ts';
 
-type Known = Omit<UniqueIdHolder, 'from'>;
+/** A holder of an id. It has `dueAt` if this leader noted it before its commit. */
+type Known = Omit<UniqueIdHolder, 'from'> & { readonly dueAt?: number };
 
 const notUnique: Refused = {
   refused: 'invalid_options',
@@ -27,17 +29,21 @@ const tooManyIds: Refused = {
  *
  * An id is held only by a job that can still run:
  *
- * | holders         | send      | replace                | failure or release | end of the first holder |
- * | --------------- | --------- | ---------------------- | ------------------ | ----------------------- |
- * | none            | waiting   | waiting                |                    |                         |
- * | waiting         | duplicate | the new one waits      |                    | none                    |
- * | leased          | duplicate | leased and next        | waiting            | none                    |
- * | leased and next | duplicate | the new one is next    | the next one waits | the next one waits      |
+ * | holders      | send      | replace      | receive | failure, release | ack, death | expiry | cancel, purge |
+ * | ------------ | --------- | ------------ | ------- | ---------------- | ---------- | ------ | ------------- |
+ * | none         | waiting   | waiting      |         |                  |            |        |               |
+ * | waiting      | duplicate | waiting      | leased  |                  |            | none   | none          |
+ * | leased       | duplicate | leased, next |         | waiting          | none       |        | none          |
+ * | leased, next | duplicate | leased, next |         | waiting          | waiting    | leased | none          |
+ *
+ * The newest job always survives a replacement or a failure. A redrive and a clean restart change nothing. A crash
+ * ends the lease, and `next` stays behind that job. A job whose `maxDelayMs` is over counts as leased for a replacement.
  */
 export class UniqueSends {
   readonly #leader: LeaderState;
   /** The holders of each id whose newest message was uncommitted when it was noted. In the order of these messages. */
   readonly #recent = new Map<string, readonly Known[]>();
+  readonly #waits = new LongestWaits();
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
@@ -60,14 +66,44 @@ export class UniqueSends {
     const queue = this.queueOf(message);
     if (queue === undefined) return replace && message.stream ? notUnique : item;
     const holders = this.#holders(queue, message);
-    const newest = holders.at(-1);
-    if (newest === undefined) return (queue.uniqueIds?.count ?? 0) < limits.uniqueIdsMax ? item : tooManyIds;
-    if (!mayReplace(item, newest)) return notOwn;
-    const replaces = this.#isWaiting(queue, newest.offset) ? { offset: newest.offset, size: newest.size } : null;
+    if (holders.length > 0) return mayReplace(item, holders.at(-1)!) ? this.#replacing(queue, item, holders) : notOwn;
+    return (queue.uniqueIds?.count ?? 0) < limits.uniqueIdsMax ? this.#withinMaxDelay(item) : tooManyIds;
+  }
+
+  /** Returns a replacement as it is to be stored: with the message that it drops, and with its due time. */
+  #replacing(queue: DeliveryGroup, item: PublishMessage, holders: readonly Known[]): PublishMessage {
+    const { message } = item;
+    const newest = holders.at(-1)!;
+    const isWaiting = this.#isWaiting(queue, newest.offset);
+    const dueBy = isWaiting && item.maxDelayMs ? this.#dueByOf(queue, newest) : undefined;
+    // A replacement joins the end of the queue. Behind a backlog, steady sends would keep the job there.
+    const isOverdue = dueBy !== undefined && dueBy <= this.#leader.now && holders.length === 1;
+    const replaces = isWaiting && !isOverdue ? { offset: newest.offset, size: newest.size } : null;
     // A message behind another one is scheduled. It becomes ready when it is due and the other has ended.
     const isBehind = holders.length > (replaces ? 1 : 0);
     const dueAt = isBehind ? Math.max(message.dueAt ?? 0, this.#leader.now) : (message.dueAt ?? 0);
-    return { ...item, message: { ...message, replaces, dueAt }, isBehind };
+    const decided = { ...item, message: { ...message, replaces, dueAt }, isBehind };
+    return this.#withinMaxDelay(decided, isOverdue ? undefined : dueBy);
+  }
+
+  /** The date by which a waiting job must be due. Undefined if it has had an attempt, which ended its wait. */
+  #dueByOf(queue: DeliveryGroup, { offset, dueAt = 0 }: Known): number | undefined {
+    const isCommitted = offset < this.#leader.log.highWatermark;
+    if (isCommitted && this.#hasFailed(queue, offset)) return undefined;
+    return this.#waits.dueByOf(offset, isCommitted ? (queue.scheduled.get(offset)?.at ?? 0) : dueAt);
+  }
+
+  #hasFailed(queue: DeliveryGroup, offset: number): boolean {
+    return Boolean(queue.attemptsOfLive(offset)) || this.#leader.lastEnds.isPostponed({ group: queue.id, offset });
+  }
+
+  /** Shortens the delay of a send to its `maxDelayMs`, and to the date of the job that it replaces. */
+  #withinMaxDelay(item: PublishMessage, earlierDueBy = Number.POSITIVE_INFINITY): PublishMessage {
+    const { message, maxDelayMs } = item;
+    if (!maxDelayMs) return item;
+    const { now } = this.#leader;
+    const dueBy = Math.max(now, Math.min(earlierDueBy, now + maxDelayMs));
+    return { ...item, message: { ...message, dueAt: Math.min(message.dueAt ?? 0, dueBy) }, dueBy };
   }
 
   /** Keeps a replaced message from consumers and from other entries, until the entry that replaces it is decided. */
@@ -90,29 +126,37 @@ export class UniqueSends {
     });
   }
 
-  /** Drops the message that a replacement waits for, if it has no lease by the time that the replacement is committed. */
-  #dropBlockerOf(queue: DeliveryGroup, offset: number): void {
+  /**
+   * Drops the message that a replacement waits for, if it has no lease by the time that the replacement is committed.
+   * A replacement with a `maxDelayMs` leaves it its first attempt.
+   */
+  #dropBlockerOf(queue: DeliveryGroup, offset: number, hasMaxDelay: boolean): void {
     const drop = () => {
       const blocker = this.#leader.liveGroup(queue.id)?.uniqueIds?.blockerOf(offset);
-      if (blocker !== undefined) this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
+      if (blocker === undefined || (hasMaxDelay && !this.#hasFailed(queue, blocker))) return;
+      this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
     };
     this.#leader.pending.add(offset, drop, () => {});
   }
 
   /** Notes an appended message, and forgets the notes that the committed state has caught up with. */
-  remember(queue: DeliveryGroup, message: IMessage, offset: number): void {
+  remember(queue: DeliveryGroup, message: IMessage, offset: number, dueBy?: number): void {
     const others = this.#holders(queue, message).filter((holder) => holder.offset !== message.replaces?.offset);
     this.#recent.delete(keyOf(message));
     for (const [key, holders] of this.#recent) {
       if (holders.at(-1)!.offset >= this.#leader.log.highWatermark) break;
       this.#recent.delete(key);
     }
-    if (others.length > 0) this.#dropBlockerOf(queue, offset);
-    this.#recent.set(keyOf(message), [...others, { offset, size: messageSize(message), sender: senderOf(message) }]);
+    if (others.length > 0) this.#dropBlockerOf(queue, offset, dueBy !== undefined);
+    if (message.replaces) this.#waits.forget(message.replaces.offset!);
+    if (dueBy !== undefined) this.#waits.add(offset, dueBy, this.#leader.now);
+    const holder = { offset, size: messageSize(message), sender: senderOf(message), dueAt: message.dueAt ?? 0 };
+    this.#recent.set(keyOf(message), [...others, holder]);
   }
 
   forgetAll(): void {
     this.#recent.clear();
+    this.#waits.forgetAll();
   }
 
   #holders({ uniqueIds }: DeliveryGroup, message: IMessage): readonly Known[] {

@@ -96,6 +96,7 @@ function storedFields(message: StoredMessage): string {
   let text = `{"id":"${id}${publishedAtField(publishedAt)}${publishedByField(publishedBy)}${contentTypeField(contentType)}`;
   if (message.key !== '') text += `,"key":${quote(message.key)}`;
   if (message.address !== undefined) text += `,"address":${quote(message.address)}`;
+  if (message.dedupId !== undefined) text += `,"dedupId":${quote(message.dedupId)}`;
   if (message.options) text += optionalFields(message.options);
   if (message.retain) text += ',"retain":true';
   if (message.client !== undefined) text += `,"client":${quote(message.client)}`;
@@ -239,7 +240,7 @@ export function messageStatusJson(status: MessageStatus, asText?: AsText): Buffe
     events: group.events?.map(withInstants),
   }));
   const out = new JsonChunks([status]);
-  const ids = optionalFields({ uuid: status.uuid, dedupId: status.dedupId });
-  writeMessage(out, status, asText, `${ids},"groups":${JSON.stringify(groups)}`);
+  const uuid = optionalFields({ uuid: status.uuid });
+  writeMessage(out, status, asText, `${uuid},"groups":${JSON.stringify(groups)}`);
   return out.join();
 }

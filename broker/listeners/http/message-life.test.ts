@@ -241,7 +241,7 @@ test('a retry under the same Idempotency-Key gets the receipts of the first try'
     const second = await again();
     assert.equal(
       second.body.results,
-      first.body.results.map((receipt: object) => ({ ...receipt, duplicate: true })),
+      first.body.results.map((receipt: object) => ({ ...receipt, duplicate: true, repeated: true })),
     );
     assert.is((await counts(alice)).accepted, 2);
   }));

@@ -56,6 +56,7 @@ function toMessage(json: BodyMessage, { queue = '', topic }: NonNullable<BatchTa
     ...(topic !== undefined && { topic: { name: topic, path }, partition }),
     ...(json.retain && { retain: true }),
     ...(json.replace && { replace: true }),
+    ...(json.maxDelayMs && { maxDelayMs: json.maxDelayMs }),
     ...deliveryOptionsOf(json),
   };
 }

@@ -29,7 +29,7 @@ async function comparer(node: TestNode) {
   const { call, useToken } = await openSocket(node);
   const statuses = new Set<number>();
   const comparable = (text: string) =>
-    text.replace(/"(requestId|id|offset|count|duplicate)":("[^"]*"|\w+),?/g, '').replaceAll(',}', '}');
+    text.replace(/"(requestId|id|offset|count|duplicate|repeated)":("[^"]*"|\w+),?/g, '').replaceAll(',}', '}');
   const compare = async (kind: Kind, head: FrameHead, body: Body, token = node.token) => {
     const group = head.queue === undefined ? `subscriptions/${head.subscription}` : `queues/${head.queue}`;
     const headers = {

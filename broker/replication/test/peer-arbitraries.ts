@@ -94,12 +94,14 @@ const publishMessage: fc.Arbitrary<PublishMessage> = record({
   ttlMs: maybe(natural),
   replace: maybe(fc.constantFrom<'own' | 'any'>('own', 'any')),
   ownFrom: natural,
+  maxDelayMs: natural,
   passesQuota: fc.boolean(),
-}).map(({ ttlMs, replace, ownFrom, passesQuota, ...rest }) => ({
+}).map(({ ttlMs, replace, ownFrom, maxDelayMs, passesQuota, ...rest }) => ({
   ...rest,
   ...(ttlMs !== undefined && { ttlMs }),
   ...(replace && { replace }),
   ...(ownFrom && { ownFrom }),
+  ...(maxDelayMs && { maxDelayMs }),
   ...(passesQuota && { passesQuota }),
 }));
 
@@ -232,7 +234,13 @@ const refused: fc.Arbitrary<Refused> = record({
 export const reply: fc.Arbitrary<PeerReply> = fc.oneof(
   record({
     type: of('published'),
-    outcomes: fc.array(fc.oneof(refused, record({ offset: natural, duplicate: fc.boolean() }))),
+    outcomes: fc.array(
+      fc.oneof(
+        refused,
+        record({ offset: natural, duplicate: fc.boolean() }),
+        record({ offset: natural, duplicate: fc.constant(true), repeated: fc.constant(true as const) }),
+      ),
+    ),
     copies: fc.nat(9),
   }),
   record({

@@ -29,6 +29,8 @@ export interface MessageToSend extends MessageContent, DeliveryOptions {
   readonly dedupId?: string | undefined;
   /** Replaces the waiting message with this `dedupId`, in a queue with `dedupUntil: 'end'`. */
   readonly replace?: boolean | undefined;
+  /** With `replace`: the longest time for which replacements may put the job off. */
+  readonly maxDelayMs?: number | undefined;
   /** The sequence number, counted from 0 per producer and partition. Only with `producerId`. */
   readonly sequence: number | undefined;
   /** Keeps a topic's message as the latest value of its address. An empty payload clears the address. */
@@ -50,8 +52,10 @@ export interface Receipt {
   readonly offset: number;
   /** The number of replicas that have the message on disk. */
   readonly copies: number;
-  /** This send was a retry: the message had been accepted before. */
+  /** This request stored nothing, because it is a retry or because another message has the dedup id. */
   readonly duplicate: boolean;
+  /** The request is a retry, and an earlier try stored the message. */
+  readonly repeated?: true;
   /** The message's UUID, if the sender asked for it. */
   readonly uuid?: string;
 }
@@ -72,6 +76,7 @@ export interface StoredMessage extends MessageContent {
   readonly publishedBy: string;
   /** The `topic/path` to which the message was published. Undefined for a message of a queue. */
   readonly address?: string | undefined;
+  readonly dedupId?: string | undefined;
   /** The priority and retry options that the message was sent with, if any. */
   readonly options?: DeliveryOptions | undefined;
   /** The message was published as the retained message of its address. */
@@ -157,7 +162,7 @@ export interface BrowsedMessage extends StoredMessage, DeliveryProgress, KeyOrde
 export interface MessageStatus extends StoredMessage {
   /** The message's own UUID, if it has a mark. */
   readonly uuid?: string | undefined;
-  /** The dedup id in a queue of unique jobs. Empty if the message has none. */
-  readonly dedupId?: string;
+  /** The dedup id. In a queue of unique jobs, it is empty if the message has none. */
+  readonly dedupId?: string | undefined;
   readonly groups: readonly StatusInGroup[];
 }

@@ -40,11 +40,9 @@ export function storedMessage(partition: number, offset: number, entry: IEntry):
     headers: (message.headers ?? []).map(({ name, value }) => ({ name: name ?? '', value: value ?? '' })),
     key: message.key ?? '',
     address: message.address ? withoutMark(message.address) : undefined,
+    dedupId: message.dedupId || undefined,
     payload: message.payload ?? new Uint8Array(0),
-    options:
-      message.lane || message.retry
-        ? decodeOptions(deliveryOptions, { ...message.retry, priority: message.lane })
-        : undefined,
+    options: optionsOf(message),
     retain: message.retain || undefined,
     qos: message.qos ? ((message.qos - 1) as 0 | 1 | 2) : undefined,
     client: message.client || undefined,
@@ -53,6 +51,9 @@ export function storedMessage(partition: number, offset: number, entry: IEntry):
     origin: message.origin || unmarkedOrigin(message),
   };
 }
+
+const optionsOf = ({ lane, retry }: IMessage) =>
+  lane || retry ? decodeOptions(deliveryOptions, { ...retry, priority: lane }) : undefined;
 
 const deadIdHeader = `${deadHeaderPrefix}id`;
 

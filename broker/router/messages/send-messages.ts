@@ -198,9 +198,9 @@ function splitByPartition(send: Send, routes: readonly (MessageDestination | und
     }
     const batch = batchFor(batches, route.port, message, producer);
     const sequence = producer?.oneShot ? batch.messages.length : (message.sequence ?? 0);
-    const { ttlMs, keepsKeyOrder } = message;
+    const { ttlMs, keepsKeyOrder, maxDelayMs } = message;
     const item = { message: toEntry(message, route, actor.user), sequence, ttlMs, keepsKeyOrder };
-    batch.messages.push(route.replace ? { ...item, replace: route.replace } : item);
+    batch.messages.push(route.replace ? { ...item, replace: route.replace, ...(maxDelayMs && { maxDelayMs }) } : item);
     batch.replacesOwn ||= route.replace === 'own';
     batch.indexes.push(index);
   }
@@ -318,6 +318,7 @@ export function resultOf(partition: number, outcome: PublishOutcome, copies: num
     const isTemporary = outcome.refused === 'storage_full' || outcome.refused === 'not_enough_replicas';
     return refusal(outcome.refused, outcome.detail, isTemporary ? 1_000 : undefined);
   }
-  const { offset, duplicate } = outcome;
-  return { id: formatMessageId(partition, offset), partition, offset, copies, duplicate };
+  const { offset, duplicate, repeated } = outcome;
+  const receipt = { id: formatMessageId(partition, offset), partition, offset, copies, duplicate };
+  return repeated ? { ...receipt, repeated } : receipt;
 }

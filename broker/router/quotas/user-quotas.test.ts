@@ -82,8 +82,10 @@ test('the retry of a stored message gets its receipt at a full quota', () =>
     const first = await Promise.all(retried.map(send));
     await teams.limit({ maxBytes: 1 });
     assert.is(await teams.send('queues/jobs'), 'quota_exceeded');
-    for (const [index, request] of retried.entries())
-      assert.equal(await send(request), [{ ...first[index][0], duplicate: true }]);
+    for (const [index, request] of retried.entries()) {
+      const repeated = index !== 1 && { repeated: true };
+      assert.equal(await send(request), [{ ...first[index][0], duplicate: true, ...repeated }]);
+    }
     await teams.limit({ maxBytes: 0 });
     assert.is(await teams.send('queues/jobs'), 'stored');
   }));

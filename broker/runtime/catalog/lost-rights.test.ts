@@ -32,7 +32,7 @@ async function withHolder(
     apply(entry);
   }
   const ended: LeaseHolder[] = [];
-  const machine = { holders: [{ group: 1, user: 'bob', token: undefined }] };
+  const machine = { holders: [{ group: 1, user: 'bob', token: undefined, hasOtherToken: false }] };
   const runner = {
     machine,
     isServing: true,

@@ -1,5 +1,5 @@
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
-import { maySettle } from '../../core/catalog/resource-access.ts';
+import { hasOtherToken, maySettle } from '../../core/catalog/resource-access.ts';
 import type { LeaseHolder } from '../../core/dispatch/lease.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';
 import type { SharedCatalog } from './shared-catalog.ts';
@@ -46,7 +46,8 @@ export class LostRights {
   async #endLeases(runner: QueueRunner, holders: readonly LeaseHolder[]): Promise<void> {
     await this.#node.sharedCatalog.catchUp();
     for (const holder of holders) {
-      if (!maySettle(this.#catalog, holder) && runner.isServing) runner.tell({ type: 'endLeases', ...holder });
+      if (maySettle(this.#catalog, holder) || !runner.isServing) continue;
+      runner.tell({ type: 'endLeases', ...holder, hasOtherToken: hasOtherToken(this.#catalog, holder) });
     }
   }
 }

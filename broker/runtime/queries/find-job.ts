@@ -1,6 +1,7 @@
 import { Entry } from '../../../proto/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Answers, QueryOf } from './partition-query.ts';
+import { polledJobsOf } from './polled-jobs.ts';
 import { firstKept, groupIn, type QuerySource } from './query-source.ts';
 import { lastMatches, readLast } from './topic-pages.ts';
 
@@ -10,6 +11,18 @@ const readsMax = 25;
 
 /** Finds the newest message of a queue with a dedup id: among the unfinished unique jobs, and then in the history. */
 export async function findJob(source: QuerySource, query: QueryOf<'job'>): Promise<Answers['job']> {
+  const { group, dedupId } = query;
+  const polled = polledJobsOf(source);
+  const at = source.log.highWatermark;
+  const found = await search(source, query);
+  if (found.below !== undefined) return found;
+  const offset = found.offset ?? polled?.lastFound(source.log, group, dedupId);
+  if (offset === undefined) return {};
+  polled?.keepFound(group, dedupId, offset, at);
+  return { offset };
+}
+
+async function search(source: QuerySource, query: QueryOf<'job'>): Promise<Answers['job']> {
   const { group, dedupId } = query;
   const holder = groupIn(source, group).uniqueIds?.holdersOf(dedupId).at(-1);
   if (holder !== undefined) return { offset: holder.offset };

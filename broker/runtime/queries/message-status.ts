@@ -4,8 +4,10 @@ import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { type GroupFold, messageSize } from '../../core/group/group-fold.ts';
 import { keyOrderOf } from './browse-group.ts';
 import { matchesFrom } from './find-matches.ts';
+import { endSearchOf } from './message-ends.ts';
 import { droppedReasons, eventOf } from './message-event.ts';
 import type { Answers, MessageEvent, MessageState, QueryOf, StatusInGroup } from './partition-query.ts';
+import { polledJobsOf } from './polled-jobs.ts';
 import { firstKept, groupIn, type QuerySource, readDeadLetterCauses, readEntries } from './query-source.ts';
 
 /** The state of a message in its queue or in each subscription. Rejects with `message_gone` or `message_not_found`. */
@@ -13,11 +15,16 @@ export async function messageStatus(
   source: QuerySource,
   { offset, history }: QueryOf<'status'>,
 ): Promise<Answers['status']> {
-  const { bytes, message, publishedAt } = await readMessage(source, offset);
+  const polled = polledJobsOf(source);
+  const { bytes, message, publishedAt } = await readMessage(source, offset, polled?.entry(offset));
   const { fold } = source.log;
   const { stream, address } = { stream: message.stream ?? 0, address: message.address ?? '' };
-  // The outcome of a message is forgotten with the history, even if its row still exists.
-  if (offset < fold.trimmed && !fold.isRetained(offset, stream, address)) throw new BrokerError('message_gone');
+  if (offset < fold.trimmed) {
+    if (!fold.isRetained(offset, stream, address)) {
+      return { bytes, groups: [await statusFromLog(source, fold.groups.get(stream), offset, history)] };
+    }
+    if (address === '') polled?.keepEntry(offset, bytes);
+  }
   const groups = await groupsOf(source, offset, message);
   if (groups.length > 0 || address !== '') {
     // Start the searches before the next await, so that the events match the reported state.
@@ -29,6 +36,21 @@ export async function messageStatus(
   }
   const gone = { kind: 'queue', name: `#${stream}`, state: 'dropped', reason: 'deleted', attempts: 0 } as const;
   return { bytes, groups: [gone] };
+}
+
+/** The state of a finished message that is older than the history. Only the entry that ended it still tells that. */
+async function statusFromLog(
+  source: QuerySource,
+  queue: DeliveryGroup | undefined,
+  offset: number,
+  history: boolean,
+): Promise<StatusInGroup> {
+  if (queue === undefined || source.leader === undefined) throw new BrokerError('message_gone');
+  const { found } = await endSearchOf(source).find(source, [{ offset, queue: queue.id, from: offset + 1 }]);
+  const end = found.get(offset)?.end;
+  if (end === undefined) throw new BrokerError('message_gone');
+  const [told] = history ? await messageHistory(source, [beginHistory(source, queue, offset)], offset) : [];
+  return { kind: 'queue', name: queue.definition.name, state: end.state, reason: end.reason, attempts: 0, ...told };
 }
 
 /** The existing queue or subscriptions that a message belongs to. */
@@ -117,9 +139,9 @@ function hasEndedIn(fold: GroupFold, group: DeliveryGroup, offset: number, { str
 }
 
 /** Reads one message. Throws `message_gone` if it was pruned, `message_not_found` if the offset holds no message. */
-async function readMessage({ partition, log, storage }: QuerySource, offset: number) {
+async function readMessage({ partition, log, storage }: QuerySource, offset: number, kept?: Uint8Array) {
   if (offset >= log.highWatermark) throw new BrokerError('message_not_found');
-  const [row] = await storage.readOffsets(partition, [offset], { rows: 1, bytes: 1 });
+  const [row] = kept ? [{ bytes: kept }] : await storage.readOffsets(partition, [offset], { rows: 1, bytes: 1 });
   if (row === undefined) throw new BrokerError('message_gone');
   const { message, timestamp } = Entry.decode(row.bytes);
   if (!message) throw new BrokerError('message_not_found');

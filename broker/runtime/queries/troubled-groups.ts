@@ -14,10 +14,10 @@ export async function troubledGroups(source: QuerySource, { ids }: QueryOf<'grou
     .filter((group) => group !== undefined)
     .filter((group) => !isCalm(source, group) || group.definition.webhook !== undefined);
   await loadLastDead(source, groups);
-  // `loadFailures` reads group by group. It is needed here only for the names of blocked keys.
+  // `loadFailures` reads group by group. It is needed here only for the names of blocked and full keys.
   await loadFailures(
     source,
-    groups.filter(({ index }) => index?.order.blockingFrom(0, 1).length),
+    groups.filter(({ index, definition }) => definition.maxLeasedPerKey || index?.order.blockingFrom(0, 1).length),
   );
   const errors = await countErrors(source, groups);
   const { now } = source;

@@ -104,6 +104,38 @@ const blockedKey: Incident = {
   },
 };
 
+const keyAtLimit: Incident = {
+  name: 'a key at its limit',
+  async stage(scene) {
+    await scene.client.queues.create({ name: 'exports', maxLeasedPerKey: 1 });
+    const queue = scene.client.queue('exports');
+    const gate = Promise.withResolvers<void>();
+    scene.signal.addEventListener('abort', () => gate.resolve());
+    let started = 0;
+    const handle = ({ key }: ReceivedMessage) => {
+      if (key !== 'acme') return undefined;
+      started += 1;
+      return gate.promise;
+    };
+    scene.work('exports', handle, { concurrency: 8, leaseMs: 600_000 });
+    await queue.send(numbered(50).map((job) => ({ ...job, key: 'acme' })));
+    await queue.send(numbered(20).map((job) => ({ ...job, key: 'zeta' })));
+    await waitUntil('another customer passes', async () => (await queue.info()).counts.acked === 20);
+    return {
+      causes: [/^A key is at its limit: 1 queue.*\n +queue exports: Key "acme" is at its limit of 1 leased/],
+      async repair(why) {
+        const advice = await why.follow('queue why');
+        expectParagraphs(advice, [/^Key "acme" is at its limit/]);
+        assert.is(started, 1);
+        await advice.follow('queue update');
+        await waitUntil('more jobs of the key run', () => started > 1);
+        gate.resolve();
+        await scene.allDone('exports');
+      },
+    };
+  },
+};
+
 const secret = `whsec_${Buffer.alloc(24, 'incident').toString('base64')}`;
 
 const targetDown: Incident = {
@@ -155,4 +187,11 @@ const fullQuota: Incident = {
   },
 };
 
-export const waitingMessages: readonly Incident[] = [hungWorker, noWorkers, blockedKey, targetDown, fullQuota];
+export const waitingMessages: readonly Incident[] = [
+  hungWorker,
+  noWorkers,
+  blockedKey,
+  keyAtLimit,
+  targetDown,
+  fullQuota,
+];

@@ -2,7 +2,7 @@ import type { ColumnName } from './columns.ts';
 import type { Row } from './row.ts';
 import { deadTo, queueMove } from './rows/dead-letters.ts';
 import { feed } from './rows/feeds.ts';
-import { namedJobs, uniqueIds } from './rows/jobs.ts';
+import { longestWait, namedJobs, uniqueIds } from './rows/jobs.ts';
 import { mqttSession, mqttShare, wildcardShare } from './rows/mqtt.ts';
 import { limitPerKey, orderedQueue, plainQueue, subscription } from './rows/queues.ts';
 import { results } from './rows/results.ts';
@@ -17,6 +17,7 @@ export const rows: readonly Row[] = [
   subscription,
   results,
   uniqueIds,
+  longestWait,
   namedJobs,
   schedule,
   webhook,

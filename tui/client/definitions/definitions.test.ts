@@ -212,4 +212,13 @@ test('a user who is not an admin exports no secrets of others, and prunes only t
     ]);
   }));
 
+test("a schedule's message may have the name of a job", () =>
+  withNodeAndClient(async ({ definitions, schedules }) => {
+    const message = { name: 'report', payload: 1 };
+    const set = { queues: [{ name: 'q' }], schedules: [{ name: 's', queue: 'q', cron: '0 3 * * *', message }] };
+    await definitions.apply(set);
+    assert.equal((await schedules.get('s')).message.headers, { 'chasqui-name': 'report' });
+    assert.equal(await definitions.apply(set), []);
+  }));
+
 test.run();

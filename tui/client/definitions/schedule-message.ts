@@ -1,6 +1,7 @@
 // Normalizes the message of a schedule, so that the one in a file can be compared with the one on a broker.
 
 import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
+import { jobNameHeader } from '../../../proto/job-name.ts';
 import { isJsonContent } from '../../../proto/json-text.ts';
 import { scheduleMessageOptions } from '../../../proto/schedule-options.ts';
 import { payloadBytes } from '../receive/payload-bytes.ts';
@@ -15,7 +16,8 @@ export function canonicalMessage(message: Item): Item {
   const isJson = isJsonContent(String(contentType));
   const bytes = typeof payload === 'string' && !isJson ? encodeUtf8(payload) : payloadBytes(message);
   const content = readable(bytes, isJson) ?? { payloadBase64: encodeBase64(bytes) };
-  const headers = Object.entries(message.headers ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
+  const named = message.name ? { [jobNameHeader]: message.name } : {};
+  const headers = Object.entries({ ...(message.headers as Item), ...named }).sort(([a], [b]) => (a < b ? -1 : 1));
   const options: Item = {
     ...message,
     headers: headers.length > 0 && Object.fromEntries(headers),

@@ -38,7 +38,7 @@ export interface ScheduleDefinition extends Owned, OptionPatch<typeof scheduleOp
   readonly queue: string;
   /** If absent, the schedule stays paused or running. */
   readonly paused?: boolean;
-  readonly message: ScheduleMessage;
+  readonly message: ScheduleMessage & { readonly name?: string };
 }
 export interface GrantDefinition {
   readonly user: string;
@@ -112,6 +112,7 @@ function subscriptionField(spec: OptionSpec): DefinitionField {
 export const messageFields: DefinitionFields = {
   payload: { type: 'json' },
   payloadBase64: text('^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$', 'base64'),
+  name: text('^.+$', 'the name of a job'),
   ...scheduleMessageOptions,
 };
 

@@ -21,15 +21,18 @@ const blockedMs = 100;
 /** How long a lease that ended while the process was blocked may wait for a late extension. */
 const lastChanceMs = 1_000;
 
-/** Extends the leases of buffered and running messages, three times per lease period. */
+/** Extends the leases of buffered and running messages, at least three times per lease period. */
 export class LeaseKeeper {
   readonly #leaseMs: number;
+  /** The pause between two extensions of a lease. */
+  readonly #extendMs: number;
   /** The leases by the id of their message. */
   readonly #held = new BusyMap<string, KeptLease>();
   #cancelTimer: (() => void) | undefined;
 
-  constructor(leaseMs: number) {
+  constructor(leaseMs: number, extendMsMax = Number.POSITIVE_INFINITY) {
     this.#leaseMs = leaseMs;
+    this.#extendMs = Math.min(leaseMs / 3, extendMsMax);
   }
 
   /** Starts extending the message's lease periodically. Calls `onLost` once if the lease ends anyway. */
@@ -71,7 +74,7 @@ export class LeaseKeeper {
 
   #begin(message: ReceivedMessage, onLost: KeptLease['onLost']): void {
     const now = performance.now();
-    const extendAt = now + this.#leaseMs / 3;
+    const extendAt = now + this.#extendMs;
     this.#held.set(message.id, { message, onLost, until: now + this.#leaseMs, extendAt });
     if (this.#cancelTimer === undefined) this.#lookAt(extendAt);
   }
@@ -83,7 +86,7 @@ export class LeaseKeeper {
   /** Drops expired leases, and extends the leases that are due. */
   #look(dueAt: number): void {
     const now = performance.now();
-    let next = now + this.#leaseMs / 3;
+    let next = now + this.#extendMs;
     for (const held of this.#held.values()) {
       if (held.until <= now && now - dueAt > blockedMs && !held.hadLastChance) {
         held.hadLastChance = true;
@@ -91,7 +94,7 @@ export class LeaseKeeper {
       }
       if (held.until <= now) this.#lose(held, new ChasquiError('stale_lease', { cause: held.failure ?? noAnswer() }));
       // Extensions that are nearly due share the request.
-      else if (held.extendAt <= now + this.#leaseMs / 12) void this.#extend(held, now);
+      else if (held.extendAt <= now + this.#extendMs / 4) void this.#extend(held, now);
       if (held.until > now) next = Math.min(next, held.until, held.extendAt);
     }
     this.#cancelTimer = undefined;
@@ -99,7 +102,7 @@ export class LeaseKeeper {
   }
 
   async #extend(held: KeptLease, asked: number): Promise<void> {
-    held.extendAt = asked + this.#leaseMs / 3;
+    held.extendAt = asked + this.#extendMs;
     if (held.isExtending || held.message.settled) return;
     held.isExtending = true;
     try {

@@ -44,6 +44,11 @@ export class PublishedMessage<Payload = unknown> {
     return this.#json.key;
   }
 
+  /** The dedup id that the message was sent with, if any. */
+  get dedupId(): string | undefined {
+    return this.#json.dedupId;
+  }
+
   /** From 0 to 9. Messages with a higher priority are delivered first. */
   get priority(): number {
     return this.#json.priority ?? 0;

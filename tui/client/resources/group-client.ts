@@ -46,6 +46,7 @@ export interface ConsumerContext {
   readonly leaving: Set<() => Promise<void>>;
   /** Whether no node answers the client. */
   readonly isUnreachable: () => boolean;
+  readonly extendMsMax: number;
 }
 
 /** Dependencies shared by all queue handles, or all subscription handles, of one client. */
@@ -118,7 +119,8 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
       const { leaseMs = group.options.leaseMs } = options;
       const prefetcher = this.#prefetcher(group, { ...options, leaseMs }, signal);
       // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
-      return { prefetcher, keeper: new LeaseKeeper(leaseMs), max: group.options.maxAttempts === 1 ? 1 : max };
+      const keeper = new LeaseKeeper(leaseMs, this.#receiving.extendMsMax);
+      return { prefetcher, keeper, max: group.options.maxAttempts === 1 ? 1 : max };
     };
     const loop = new ReceiveLoop<Payload>(signal, open, () => leaving.delete(leave));
     return loop;
@@ -185,7 +187,7 @@ export class GroupClient<View extends GroupFacts, Payload = unknown> {
       const prefetcher = this.#prefetcher(group, { ...options, leaseMs }, taking, settler);
       // No prefetching with a single attempt: a crash would turn buffered messages into dead letters.
       const prefetch = group.options.maxAttempts === 1 ? 0 : (options.prefetch ?? 0);
-      return { prefetcher, keeper: new LeaseKeeper(leaseMs), settler, prefetch };
+      return { prefetcher, keeper: new LeaseKeeper(leaseMs, this.#receiving.extendMsMax), settler, prefetch };
     };
     const isDeleted = ({ id }: ReceivedMessage) => this.#isDeleted(id);
     return new Worker(handler, { ...options, signal, closing, leaving, batch, open, isUnreachable, isDeleted });

@@ -12,7 +12,7 @@ import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson, isErrorOrPattern } from '../send/encode-json.ts';
 import { EndWaiter, type WaitOptions } from '../send/end-waiter.ts';
-import { type SendAnswer, sendAnswerOf } from '../send/send-body.ts';
+import { type SendAnswer, sendAnswerOf, withoutOwnRetry } from '../send/send-body.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';
 import { hasResults } from '../transport/message-call.ts';
 import type { RetryBudgetOptions } from '../transport/retry-budget.ts';
@@ -61,8 +61,9 @@ export class Messages extends GroupMessages {
     for (const [place, { payload }] of messages.entries())
       if (typeof payload === 'number' || typeof payload === 'function' || isErrorOrPattern(payload))
         encodeJson(payload, `/messages/${place}/payload`);
-    return sendAnswerOf(await this.#calls.carry({ ...rest, kind: 'sendJson', body, idempotencyKey, repeatable }))
-      .results;
+    const answer = await this.#calls.carry({ ...rest, kind: 'sendJson', body, idempotencyKey, repeatable });
+    const { results, repeated } = sendAnswerOf(answer);
+    return repeated ? results.map(withoutOwnRetry) : results;
   }
 
   /** Sends a batch of messages (`POST /v1/messages`) whose request body is already encoded. */

@@ -62,7 +62,7 @@ export class QueueClient<Input = unknown, Output = Input> extends GroupClient<Qu
     const send = (message: OutgoingMessage) => sender.send(this.name, message, options);
     const checked = this.#check?.before(send) ?? send;
     if (!(options as SendAndWaitOptions | undefined)?.wait) return sendAll(sender, one, checked);
-    return withEnds(messages, (onReceipt) => sendAll(sender, one, (each) => checked(each).then(onReceipt)), options!);
+    return withEnds(messages, checked, (sendOne) => sendAll(sender, one, sendOne), options!);
   }
 
   /**

@@ -12,7 +12,7 @@ import { type CreateOptions, createIfNotExists, createOptions } from './create-i
 /** The definition of a schedule. Give `cron` or `everyMs`. docs/commands.md#schedules explains the fields. */
 export interface NewSchedule extends Omit<CreateSchedule, 'name' | 'message'> {
   /** The message of each run, as in `send`. A delay counts from the run. */
-  readonly message: Omit<OutgoingMessage, 'deliverAt' | 'dedupId' | 'replace' | 'retain'>;
+  readonly message: Omit<OutgoingMessage, 'deliverAt' | 'dedupId' | 'replace' | 'maxDelayMs' | 'retain'>;
 }
 
 /** REST calls that manage schedules. A schedule sends a message to a queue at each due time. */

@@ -1,4 +1,5 @@
 import { randomId } from '../../../proto/bytes.ts';
+import type { Refused } from '../../../proto/http/messages.ts';
 import { messagePaths } from '../../../proto/http/paths.ts';
 import type { EndsRequest, MessageEnd, MessageEnds } from '../../../proto/http/results.ts';
 import { limits } from '../../../proto/limits.ts';
@@ -21,6 +22,8 @@ export interface WaitOptions {
 /** The options of a wait for a message that this client has just sent. */
 export interface DigestWait extends WaitOptions {
   readonly digest?: string | undefined;
+  /** Whether the send was a duplicate, so that the message may be another sender's. */
+  readonly isDuplicate?: boolean | undefined;
 }
 
 const waitUsage: Usage<WaitOptions> = {
@@ -31,7 +34,7 @@ const waitUsage: Usage<WaitOptions> = {
 /** A poll without callers stops after this time. Stopping at once would close a connection that the next wait needs. */
 const idleMs = 200;
 
-interface Caller extends Pick<WaitOptions, 'onProgress'> {
+interface Caller extends Pick<DigestWait, 'onProgress' | 'isDuplicate'> {
   /** The last progress that the caller got, as JSON. */
   progress?: string;
   /** The digest of the awaited message, from its sender or else from the first answer. Nodes before 0.3.0 give none. */
@@ -59,7 +62,7 @@ export class EndWaiter {
   /** Resolves when the message has ended. Its result is always in `resultBase64`. */
   wait(id: string, options: DigestWait = {}): Promise<MessageEnd> {
     // A shared poll cannot carry the `requestId` that other calls take.
-    const { digest, requestId: _, ...own } = options as DigestWait & CallOptions;
+    const { digest, isDuplicate, requestId: _, ...own } = options as DigestWait & CallOptions;
     const { signal, timeoutMs = Number.POSITIVE_INFINITY, onProgress } = knownOptions(own, waitUsage);
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
@@ -73,7 +76,7 @@ export class EndWaiter {
           poll.remove(id, caller);
           settle(value);
         };
-      const caller = { digest, onProgress, resolve: withCleanup(resolve), reject: withCleanup(reject) };
+      const caller = { digest, isDuplicate, onProgress, resolve: withCleanup(resolve), reject: withCleanup(reject) };
       const stopTimer = Number.isFinite(timeoutMs) ? after(timeoutMs, () => caller.reject(timedOut(id))) : undefined;
       const stopListening = signal && onAbort(signal, () => caller.reject(signal.reason));
       poll.add(id, caller);
@@ -95,6 +98,14 @@ export class EndWaiter {
 function timedOut(id: string): ChasquiError {
   const detail = `Message ${id} has not ended in time. It stays in its queue unless it expires, as a request does. You can wait for it again.`;
   return new ChasquiError('timed_out', { detail, about: `message ${id}` });
+}
+
+/** The error of a refused wait. A node denies that a hidden message exists, but a receipt has proved that it does. */
+function refusalOf({ isDuplicate, digest }: Caller, id: string, error: Refused['error']): ChasquiError {
+  const about = `message ${id}`;
+  if (!isDuplicate || digest !== undefined || error.code !== 'message_not_found') return errorOfItem(error, about);
+  const detail = `Another sender's job ${id} has this dedup id, so nothing was sent. Reading its result needs the right consume.`;
+  return new ChasquiError('forbidden', { detail, about });
 }
 
 function replaced(id: string): ChasquiError {
@@ -179,7 +190,7 @@ class SharedPoll {
       for (const [id, value] of Object.entries(progress)) this.#showProgress(id, value);
       for (const end of ends) for (const caller of this.#callers.get(end.id) ?? []) caller.resolve(end);
       for (const { id, error } of refused) {
-        for (const caller of this.#callers.get(id) ?? []) caller.reject(errorOfItem(error, `message ${id}`));
+        for (const caller of this.#callers.get(id) ?? []) caller.reject(refusalOf(caller, id, error));
       }
     } catch (error) {
       this.#needsDigests ||= isForDigests;

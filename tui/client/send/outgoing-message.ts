@@ -38,6 +38,8 @@ export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
    * one runs after it.
    */
   readonly replace?: boolean | undefined;
+  /** With `replace`: the job is due at most this many milliseconds after the first of the sends that replace each other. */
+  readonly maxDelayMs?: number | undefined;
 
   // The fields below are inherited. They are repeated only so that editors show their documentation.
   /** Identifies what the message is about, such as `order-42`. A topic keeps messages of one key in order. */

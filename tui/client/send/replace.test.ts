@@ -72,4 +72,27 @@ test('below feature level 6, unique ids and replace are refused, and a handler w
     assert.is((await jobs.send({ payload: 2 }, { wait: true })).state, 'acked');
   }));
 
+test('maxDelayMs shortens the delay of a replacement, and needs replace', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'jobs', dedupUntil: 'end' });
+    const jobs = client.queue('jobs');
+    await jobs.send({ ...job(1), delayMs: 3_600_000, maxDelayMs: 1 });
+    assert.is((await jobs.receiveBatch({ waitMs: 30_000 }))[0]?.json(), 1);
+    assert.match(await errorOf(jobs.send({ payload: 2, maxDelayMs: 1 })), /maxDelayMs.* needs replace/);
+  }));
+
+test('a message shows its dedup id when it is browsed, received, finished or asked for', () =>
+  withNodeAndClient(async (client) => {
+    await client.queues.create({ name: 'jobs' });
+    const jobs = client.queue('jobs');
+    const dedupId = 'a "quoted" id';
+    const { id } = await jobs.send({ payload: 1, dedupId });
+    const [browsed] = (await jobs.browse()).messages;
+    const [received] = await jobs.receiveBatch();
+    await received!.ack();
+    const [finished] = (await jobs.finished()).messages;
+    for (const shown of [browsed, received, finished, await client.messages.status(id)])
+      assert.is(shown?.dedupId, dedupId);
+  }));
+
 test.run();

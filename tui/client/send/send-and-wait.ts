@@ -19,30 +19,38 @@ export interface SendAndWaitOptions extends CallOptions, Pick<WaitOptions, 'onPr
 /** A sent message that is finished: acked, dead, expired or dropped. */
 export type EndedReceipt<Result = unknown> = Receipt & EndedMessage<Result>;
 
+type SendOne = (message: OutgoingMessage) => Promise<Receipt>;
+
 /**
  * Sends messages, and waits for the end of each. A wait starts with its receipt, because the later payloads of a long
- * list may push the first results out of the history. `sendAll` must pass each receipt to its argument.
+ * list may push the first results out of the history. `sendAll` must send each message with its argument.
  */
 export async function withEnds(
   messages: Messages,
-  sendAll: (onReceipt: (receipt: Receipt) => Receipt) => Promise<Receipt | Receipt[]>,
+  send: SendOne,
+  sendAll: (send: SendOne) => Promise<Receipt | Receipt[]>,
   { signal, timeoutMs = Number.POSITIVE_INFINITY, onProgress }: WaitOptions,
 ): Promise<EndedReceipt | EndedReceipt[]> {
   const until = performance.now() + timeoutMs;
   const over = new AbortController();
   const stopListening = signal && onAbort(signal, () => over.abort(signal.reason));
   const ends = new Map<Receipt, Promise<EndedReceipt>>();
-  const startWaiting = (receipt: Receipt) => {
-    const digest = digests.get(receipt);
-    const wait: DigestWait = { signal: over.signal, onProgress, timeoutMs: until - performance.now(), digest };
-    const end = messages.ended(receipt.id, wait).then((ended) => ({ ...receipt, ...ended }));
+  const endOf = async (receipt: Receipt): Promise<EndedReceipt> => {
+    const own = { digest: digests.get(receipt), isDuplicate: receipt.duplicate };
+    const wait: DigestWait = { ...own, signal: over.signal, onProgress, timeoutMs: until - performance.now() };
+    return { ...receipt, ...(await messages.ended(receipt.id, wait)) };
+  };
+  const sendAndStartWaiting = async (message: OutgoingMessage) => {
+    const sentAt = performance.now();
+    const receipt = await send(message);
+    const end = receipt.duplicate ? endOfJoined(receipt, { message, sentAt, send, endOf }) : endOf(receipt);
     // It is awaited below. Until then a rejection must not count as unhandled.
     end.catch(() => {});
     ends.set(receipt, end);
     return receipt;
   };
   try {
-    const sent = await sendAll(startWaiting);
+    const sent = await sendAll(sendAndStartWaiting);
     return await (Array.isArray(sent) ? Promise.all(sent.map((receipt) => ends.get(receipt)!)) : ends.get(sent)!);
   } catch (error) {
     over.abort(error);
@@ -50,6 +58,36 @@ export async function withEnds(
   } finally {
     stopListening?.();
   }
+}
+
+/** A send that was a duplicate, and so waits for an earlier job. */
+interface JoinedSend {
+  readonly message: OutgoingMessage;
+  /** In `performance.now()` ms. */
+  readonly sentAt: number;
+  readonly send: SendOne;
+  readonly endOf: (receipt: Receipt) => Promise<EndedReceipt>;
+}
+
+/** Waits for the earlier job with the dedup id. If that one expires first, sends the message for the rest of its time. */
+async function endOfJoined(receipt: Receipt, joined: JoinedSend): Promise<EndedReceipt> {
+  const end = await joined.endOf(receipt);
+  const hasExpired = end.state === 'expired' || end.reason === 'expired';
+  const rest = hasExpired ? olderBy(performance.now() - joined.sentAt, joined.message) : undefined;
+  if (rest === undefined) return end;
+  const again = await joined.send(rest);
+  // A dedup window outlasts its job.
+  if (again.id === receipt.id) return end;
+  return again.duplicate ? endOfJoined(again, joined) : joined.endOf(again);
+}
+
+/** The message with the rest of its delay and of its time to live. Undefined if it has expired. */
+function olderBy(ms: number, message: OutgoingMessage): OutgoingMessage | undefined {
+  const { ttlMs, delayMs } = message;
+  const passedMs = Math.ceil(ms);
+  if (ttlMs !== undefined && ttlMs <= passedMs) return undefined;
+  const delay = delayMs && { delayMs: Math.max(0, delayMs - passedMs) };
+  return { ...message, ...delay, ...(ttlMs && { ttlMs: ttlMs - passedMs }) };
 }
 
 /** Gives a request a time to live, so that no worker starts on it after its caller has given up or died. */

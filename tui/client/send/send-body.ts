@@ -64,6 +64,13 @@ export function sendAnswerOf(answer: MessageAnswer): SendAnswer {
   return { results, repeated: answer.repeated, requestId, node: answer.node };
 }
 
+/** The result of a send that the client itself has repeated. A message that an earlier try stored is no duplicate. */
+export function withoutOwnRetry<Result extends Receipt | Refused>(result: Result): Result {
+  if (!('repeated' in result)) return result;
+  const { duplicate: _duplicate, repeated: _repeated, ...receipt } = result as Receipt;
+  return receipt as Result;
+}
+
 /** Returns one result per message, from results in which a run stands for several receipts. */
 export function expandRuns(results: readonly (Receipt | Refused | ReceiptRun)[], max: number): (Receipt | Refused)[] {
   const expanded: (Receipt | Refused)[] = [];

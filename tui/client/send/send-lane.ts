@@ -13,7 +13,7 @@ import { mayHaveHappened, pointsElsewhere } from '../transport/retry-rules.ts';
 import { sleep, soon, unlessAborted } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { decidedBelow, findFirsts, type OpenRequest } from './open-request.ts';
-import { expandRuns, jsonBody, packedBody, type SendAnswer, sendAnswerOf } from './send-body.ts';
+import { expandRuns, jsonBody, packedBody, type SendAnswer, sendAnswerOf, withoutOwnRetry } from './send-body.ts';
 import {
   isNumberLost,
   isPlaceLost,
@@ -330,7 +330,7 @@ export class SendLane {
       if ('error' in result) {
         item.isUncertain ||= answer.repeated;
         delayMs = Math.max(delayMs, this.#refused(request, item, result, answer));
-      } else this.#resolve(request, item, result);
+      } else this.#resolve(request, item, withoutOwnRetry(result));
     }
     return delayMs;
   }

@@ -87,7 +87,7 @@ test('a lost answer is asked for again under the same numbers, and nothing is do
       const receipts = await client.queue('orders').send(numbers(10).map((n) => ({ payload: n })));
       assert.equal(
         receipts.map((receipt) => [receipt.offset, receipt.duplicate]),
-        numbers(10).map((n) => [n, true]),
+        numbers(10).map((n) => [n, undefined]),
       );
       assert.is(log.accepted.length, 10);
       assert.is(sends().length, 4);

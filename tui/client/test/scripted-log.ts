@@ -106,7 +106,7 @@ export class ScriptedLog {
     const { sequence } = message;
     const known = this.#remembered.get(key);
     const before = known?.offsets.get(sequence);
-    if (before !== undefined) return { ...receipt(partition, before), duplicate: true } as Judged;
+    if (before !== undefined) return { ...receipt(partition, before), duplicate: true, repeated: true } as Judged;
     if (known !== undefined && sequence <= known.last) return { error: { code: 'sequence_stale' } };
     const code = refusal(message.payload);
     if (code !== undefined) return { error: { code } };

@@ -6,6 +6,8 @@ import type { Answer } from './transport.ts';
 /** Supplies the access token for each call. */
 export interface TokenSource {
   readonly hasToken: boolean;
+  /** Whether the application may replace the token, and revoke the old one, without telling the client. */
+  readonly isReplaceable?: boolean;
   /** The token that `current` would return without waiting. Undefined if there is none. */
   readonly fresh: string | undefined;
   /** The token to send; `undefined` for a call without one. Renews it first when it is about to expire. */
@@ -137,7 +139,7 @@ export type FetchToken = () => string | Promise<string>;
  * consumers try again. A ChasquiError that it throws is passed on.
  */
 export function fetchedToken(fetchToken: FetchToken): TokenSource {
-  return new RefreshedToken({}, async () => {
+  const source = new RefreshedToken({}, async () => {
     try {
       const token = await fetchToken();
       if (typeof token !== 'string') throw new TypeError('it returned no text');
@@ -148,4 +150,5 @@ export function fetchedToken(fetchToken: FetchToken): TokenSource {
       throw new ChasquiError('unreachable', { detail: `The \`token\` function failed: ${why}`, cause });
     }
   });
+  return Object.assign(source, { isReplaceable: true });
 }

@@ -77,6 +77,7 @@ const firstColumns: readonly TableColumn<Listed>[] = [
 const lastColumns: readonly TableColumn<Listed>[] = [
   { title: 'PRIORITY', align: 'right', isOptional: true, cell: ({ priority }) => String(priority ?? '') },
   { title: 'KEY', cell: ({ key = '' }) => key },
+  { title: 'DEDUP ID', isLeftOutIfEmpty: true, cell: ({ dedupId = '' }) => dedupId },
   { title: 'PAYLOAD', cell: payloadText },
 ];
 

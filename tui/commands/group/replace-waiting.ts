@@ -73,12 +73,12 @@ export async function replacingFields(queued: QueuedMessage | undefined, context
   if (queued === undefined) return undefined;
   const { message, place } = queued;
   const { id, dedupId, publishedAt } = message;
+  if (dedupId === '') return undefined;
+  const { options } = await (await context.client()).queues.info(place.name, context.call);
+  if (options.dedupUntil !== 'end') return undefined;
   if (dedupId === undefined) {
-    const { options } = await (await context.client()).queues.info(place.name, context.call);
-    if (options.dedupUntil !== 'end') return undefined;
     throw new CommandError('upgrade_needed', 'This node does not report the dedup id of a unique job. Upgrade it.');
   }
-  if (dedupId === '') return undefined;
   // `replace` drops the newest message with the id. A leader of release 0.3.0 may keep one behind a failed job.
   for await (const other of browsed(place.name, { state: 'scheduled', search: `after:${publishedAt}` }, context))
     if (other.blockedBy === id)

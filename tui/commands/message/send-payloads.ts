@@ -16,7 +16,7 @@ import type { sendOptions } from './send-options.ts';
 type SendValues = ValuesOf<typeof sendOptions>;
 
 type Target =
-  | { readonly queue: string; readonly replace?: true }
+  | { readonly queue: string; readonly replace?: true; readonly maxDelayMs?: number }
   | { readonly topic: string; readonly path?: string; readonly retain?: true };
 
 type SendVerb = 'Sent' | 'Published';

@@ -17,32 +17,35 @@ export const resultView = () =>
     return text && !text.endsWith('\n') ? `${text}\n` : bytes;
   });
 
+type AwaitedId = Pick<Receipt, 'id' | 'duplicate'>;
+
 /** Waits until each message has ended, and yields the outcomes in order. Any outcome but an ack counts as refused. */
 export function endsOf(
   context: CommandContext,
-  messages: Iterable<Pick<Receipt, 'id'>> | AsyncIterable<Receipt | Refused>,
+  messages: Iterable<AwaitedId> | AsyncIterable<Receipt | Refused>,
   timeoutMs: number | undefined,
 ): AsyncIterable<MessageEnd | Refused> {
   let count = 0;
-  const end = (row: Pick<Receipt, 'id'> | Refused) => {
+  const end = (row: AwaitedId | Refused) => {
     if (isRefused(row)) return row;
     // After a Ctrl-C the user needs the id to wait again.
     if (count++ === 0 && context.shell.terminal.stderr) context.note(`Waiting for ${row.id}…`);
-    return endOf(context, row.id, timeoutMs);
+    return endOf(context, row, timeoutMs);
   };
   return Readable.from(messages).map(end, { concurrency: limits.endsPerCallMax });
 }
 
 async function endOf(
   context: CommandContext,
-  id: string,
+  { id, duplicate }: AwaitedId,
   timeoutMs: number | undefined,
 ): Promise<MessageEnd | Refused> {
   const { messages } = await context.client();
   try {
     const show = (progress: unknown) => context.note(`${id}: progress ${progressText(progress)}`);
     const onProgress = context.shell.terminal.stderr ? show : undefined;
-    const end = await messages.endedRaw(id, { ...context.call, timeoutMs, onProgress });
+    const options = { ...context.call, timeoutMs, onProgress, isDuplicate: duplicate };
+    const end = await messages.endedRaw(id, options);
     if (end.state !== 'acked') return { ...end, error: { code: 'not_acked', detail: `It ${endText(end)}` } };
     if (end.resultBase64 === undefined && !context.common.json) context.note(`${id} was acked without a result.`);
     return end;

@@ -41,7 +41,8 @@ test('a dead letter moves to another queue, and comes back as it was sent', () =
     await ok(run, 'queue create q --dead-to dlq');
     const payload = '{"n":  12345678901234567890}';
     await ok(run, ['queue', 'send', 'q', payload, ...'--key k --header a=1 --priority 4 --max-attempts 2'.split(' ')]);
-    const contentOf = async () => (await ok(run, 'queue browse q')).map(({ id, publishedAt, ...rest }) => rest);
+    const contentOf = async () =>
+      (await ok(run, 'queue browse q')).map(({ id, publishedAt, dedupId, ...rest }) => rest);
     const sent = await contentOf();
     for (const _round of [1, 2]) {
       await rejectOne(run);

@@ -12,6 +12,7 @@ export const messageDetails = (message: ShownMessage): (readonly [string, string
   ['published', `${message.publishedAt} by ${message.publishedBy}`],
   ['address', message.address],
   ['key', message.key],
+  ['dedup id', message.dedupId || undefined],
   ...optionDetails(deliveryOptions, message),
   [
     'type',

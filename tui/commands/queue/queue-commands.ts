@@ -6,6 +6,7 @@ import { payloadArgument, sendOptions } from '../message/send-options.ts';
 import { receiptText, receiptView, sendPayloads } from '../message/send-payloads.ts';
 import { endsOf, resultView } from '../message/wait.ts';
 import { type Argument, flag, one } from '../option.ts';
+import { flagsOf, readFlags } from '../option-flags.ts';
 import type { View } from '../print/view.ts';
 import type { Creatable } from '../resource-commands.ts';
 
@@ -36,7 +37,7 @@ export const queueKind: GroupKind & Creatable = {
   content: groupContent,
 };
 
-const { replace } = queueMessageOptions;
+const { replace, maxDelayMs } = queueMessageOptions;
 
 export const send = defineCommand({
   name: 'queue send',
@@ -47,6 +48,7 @@ export const send = defineCommand({
   options: {
     ...sendOptions,
     replace: flag(`${replace.summary}. ${replace.details}`, { shellOnly: true }),
+    ...flagsOf({ maxDelayMs }, () => true),
     wait: flag('Wait until the message is finished, or until --timeout, and print its result', { shellOnly: true }),
   },
   examples: [
@@ -61,7 +63,9 @@ export const send = defineCommand({
     (wait ? resultView() : receiptView('Sent')) as View<Receipt | MessageEnd>,
   sentence: ([receipt], { args, options }) => receiptText('Sent', receipt as Receipt, args.queue, options.delay),
   run({ args: { queue, payload }, options, context }) {
-    const receipts = sendPayloads(context, { queue, ...(options.replace && { replace: true }) }, payload, options);
+    const replacing = options.replace && ({ replace: true } as const);
+    const target = { queue, ...replacing, ...readFlags({ maxDelayMs }, options) };
+    const receipts = sendPayloads(context, target, payload, options);
     return options.wait ? endsOf(context, receipts, context.common.timeout) : receipts;
   },
 });

@@ -34,6 +34,7 @@ export function headLines(screen: Screen, message: Message, width: number, forma
   const facts = {
     Address: retain ? `${address} (retained)` : address,
     Key: key,
+    Dedup: message.dedupId || undefined,
     Order: keyOrderText(message) || undefined,
     Options: optionSummary(deliveryOptions, { ...message }) || undefined,
     Headers: Object.entries(headers).map(([name, value]) => `${name}: ${value}`),

@@ -276,6 +276,13 @@ const optionalColumns: readonly MessageColumn[] = [
     term: ({ priority }) => `priority:${priority}`,
   },
   { title: 'key', cut: 'end', drop: 2, text: ({ key = '' }) => key, term: ({ key }) => searchTerm('key', key) },
+  {
+    title: 'dedup',
+    cut: 'end',
+    drop: 2,
+    text: ({ dedupId = '' }) => dedupId,
+    term: ({ dedupId }) => searchTerm('dedup', dedupId),
+  },
   { title: 'order', drop: 1, text: keyOrderText },
 ];
 

@@ -58,9 +58,19 @@ export const attemptsOf = ({ attempts = 0, state }: { readonly attempts?: number
 /** Compiles a search by the node's rules, for a feed or retained messages. Throws if the search is invalid. */
 export function messageMatcher(search: string, now: number): (message: Message) => boolean {
   const matches = parseSearch(search, now);
-  return ({ id, publishedAt, publishedBy, priority = 0, key = '', address = '', headers = {}, bytes }) => {
+  return ({
+    id,
+    publishedAt,
+    publishedBy,
+    priority = 0,
+    key = '',
+    address = '',
+    headers = {},
+    dedupId = '',
+    bytes,
+  }) => {
     const named = Object.entries(headers).map(([name, value]) => ({ name, value }));
-    const message = { key, address, publishedBy, lane: priority, headers: named, payload: bytes };
+    const message = { key, address, dedupId, publishedBy, lane: priority, headers: named, payload: bytes };
     return matches({ id, timestamp: Date.parse(publishedAt), message });
   };
 }

@@ -5,7 +5,7 @@ import { fieldsOf, formatsOf, jsonFields } from './payload.ts';
 const fieldsMax = 200;
 /** The fields of a search that do not belong to the payload. */
 const ownField =
-  /^(name|key|address|sender|consumer|priority|attempts|error|cause|after|before|json(\..*)?|header\..+)$/i;
+  /^(name|key|dedup|address|sender|consumer|priority|attempts|error|cause|after|before|json(\..*)?|header\..+)$/i;
 /** A name with a value, as in `id=42`, `"id": 42` or `total>9`. Other words and quoted texts match without a name. */
 const termPattern =
   /(!?)(?:"([^"\s]+)":\s*|([^\s":=<>!]+)(:|==?|(?=[<>])))("(?:[^"\\]|\\.)*"|[^\s"]+)|!?"(?:[^"\\]|\\.)*"|\S+/g;

@@ -54,6 +54,37 @@ export const uniqueIds: Row = {
   },
 };
 
+/** Each message has a delay that only its longest wait ends. One more job is debounced through the mishap. */
+export const longestWait: Row = {
+  name: 'longest wait',
+  async open(cell) {
+    const queue = await cell.createQueue({ dedupUntil: 'end' });
+    const worker = startHoldingWorker(cell, queue);
+    const debounce = async () => {
+      await queue.send({ ...draft('keeper'), delayMs: 2 * leaseMs, maxDelayMs: leaseMs });
+      return (await queue.find('keeper'))?.dueAt;
+    };
+    let dueAt: string | undefined;
+    return {
+      send(payloads) {
+        const jobs = payloads.map((payload) => ({ ...draft(`id-${payload.n}`), payload, maxDelayMs: 1 }));
+        return queue.send(jobs).then(idsOf);
+      },
+      async hold() {
+        await worker.hold();
+        const due = await debounce();
+        if (cell.keeps !== 'nothing') dueAt = due;
+      },
+      letGo: worker.letGo,
+      async check() {
+        const due = await debounce();
+        assert.is(due, dueAt ?? due, 'the mishap has put a debounced job off');
+        dueAt = due;
+      },
+    };
+  },
+};
+
 const nameOf = (at: number) => (at % 2 === 0 ? 'resize' : 'mail');
 
 /** A worker runs jobs of two names, which report their progress. It is paused through the mishap. */

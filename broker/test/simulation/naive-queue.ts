@@ -85,6 +85,8 @@ export interface NaiveQueue {
   readonly hasUniqueIds: boolean;
   /** Whether any definition had a rate or a maximum of leases. */
   isThrottled: boolean;
+  /** The limit with which the queue was created. 0 means none. */
+  readonly maxLeasedPerKey: number;
   /** The highest `joined` of its messages. */
   joins: number;
   /** Longest lease time among the group's definitions. */
@@ -329,7 +331,8 @@ export function newQueue(id: number, definedAt: number, defined: NonNullable<IEn
     isOrdered: options?.ordered === 'key',
     hasUniqueIds: options?.dedupUntil === 'end',
     isFair: options?.fairBy === 'key',
-    isThrottled: Boolean(options?.rate || options?.maxLeased),
+    isThrottled: Boolean(options?.rate || options?.maxLeased || options?.maxLeasedPerKey),
+    maxLeasedPerKey: options?.maxLeasedPerKey ?? 0,
     joins: 0,
     mostLeaseMs: options?.leaseMs ?? 0,
     ...boundsOf(options),

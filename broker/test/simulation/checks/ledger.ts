@@ -121,6 +121,7 @@ export class Ledger extends SendLedger {
     deliveries: readonly Delivery[],
     { askedAt, now, leaseMs }: { readonly askedAt: number; readonly now: number; readonly leaseMs: number | undefined },
   ): void {
+    this.checkKeyLimit(deliveries);
     const lastFresh = new Map<number, number>();
     for (const delivery of deliveries) {
       const found = this.#granted(queue, delivery);
@@ -385,6 +386,7 @@ export class Ledger extends SendLedger {
       (message.reason === 'overflow' && (message.deaths > 0 || queue.dropsOldest)) ||
       (message.state === 'acked' && record.ackAsked) ||
       (message.reason === 'purged' && this.#purgeAsked.has(queue.name)) ||
+      (message.reason === 'deleted' && this.cancelAsked.has(`${queue.name}/${message.dedupId}`)) ||
       (message.reason === 'seek' && this.#seekAsked.has(queue.name)) ||
       (message.reason === 'deleted' &&
         (this.#deleteAsked.has(`${queue.name}/${id}`) || this.#removalAsked.has(queue.name)));

@@ -1,5 +1,5 @@
 import { limits } from '../../../../proto/limits.ts';
-import type { SendResult } from '../../../router/messages/message-types.ts';
+import type { Delivery, SendResult } from '../../../router/messages/message-types.ts';
 import type { NaivePartition } from '../naive-partition.ts';
 import type { NaiveMessage } from '../naive-queue.ts';
 import type { Anomaly, AnomalyClass } from './anomaly.ts';
@@ -43,6 +43,8 @@ export class SendLedger {
   checks = 0;
   /** The ids of the copies of moved dead letters, which `auditMoves` has checked. */
   readonly copies = new Set<string>();
+  /** The jobs that a client tried to cancel, as `queue/dedupId`. */
+  readonly cancelAsked = new Set<string>();
   protected readonly partitions: ReadonlyMap<number, NaivePartition>;
   protected readonly skewMs: number;
   /** All sends, by their unique payload. */
@@ -87,7 +89,7 @@ export class SendLedger {
       return;
     }
     const { id } = result;
-    if (result.duplicate && this.#isDeduplicated(send, text, id)) {
+    if (result.duplicate && !result.repeated && this.#isDeduplicated(send, text, id)) {
       send.state = 'refused';
       return;
     }
@@ -97,6 +99,23 @@ export class SendLedger {
     if (stored === undefined) this.report('lost', `${text} was confirmed as ${id}, which is no message in the log`);
     else if (stored.payload !== text) this.report('lost', `${text} was confirmed as ${id}, which is ${stored.payload}`);
     else if (stored.target !== send.target) this.report('lost', `${text} for ${send.target} is in ${stored.target}`);
+  }
+
+  /** Checks a job that the answer to a cancel lists. */
+  jobCancelled(id: string, dedupId: string): void {
+    const job = this.stored(id)?.holder;
+    this.checks += 1;
+    if (job?.dedupId === dedupId && job.reason === 'deleted') return;
+    this.report('resurrected', `${id} was cancelled as ${dedupId}, and is ${job?.state} ${job?.dedupId}`);
+  }
+
+  /** Checks that the answer to a receive has no more messages of one key than their queue allows. */
+  checkKeyLimit(deliveries: readonly Pick<Delivery, 'id' | 'key'>[]): void {
+    for (const [key, own] of Map.groupBy(deliveries, ({ key }) => key)) {
+      const [partition, offset] = placeOf(own[0]!.id);
+      const max = this.partitions.get(partition)?.messageAt(offset)?.queue.maxLeasedPerKey;
+      if (key && max && own.length > max) this.report('doubled', `${own.length} messages of ${key} are leased at once`);
+    }
   }
 
   /** Whether the receipt belongs to an earlier message with the same dedup id, within its window or its life. */

@@ -35,6 +35,7 @@ export class Administrator implements Participant {
       const queue = this.#random.pick(this.#world.queues.names);
       const both = [this.#random.weighted(chores), this.#random.weighted(chores)];
       await Promise.all(both.slice(0, this.#random.chance(hurries) ? 2 : 1).map((chore) => this.#do(chore, queue)));
+      if (this.#world.hasUniqueIds) await Promise.all([this.#cancel(queue), this.#cancel(queue)]);
       await pause(this.#world, this.#random, this.#habits.pauseMs);
     }
   }
@@ -57,7 +58,7 @@ export class Administrator implements Participant {
   async create(queue: string): Promise<void> {
     const { queues, actor } = this.#world;
     const byKey = () => this.#random.weighted({ none: 3, key: 1 });
-    const unique = this.#world.hasUniqueIds && { dedupUntil: 'end' as const };
+    const unique = this.#world.hasUniqueIds && this.#uniqueOptions();
     const options = { ...this.#options(), ordered: byKey(), fairBy: byKey(), ...unique };
     const removals = queues.removals(queue);
     const outcome = await this.#attempt(`creates ${queue}`, ['queue_exists'], async (router) => {
@@ -67,6 +68,21 @@ export class Administrator implements Participant {
     if (queues.removals(queue) !== removals) return;
     if (outcome === 'done') queues.set(queue, 'present');
     else if (outcome === 'lost' && queues.existence(queue) === 'absent') queues.set(queue, 'unsure');
+  }
+
+  #uniqueOptions(): Partial<GroupOptions> {
+    const limited = this.#random.chance(0.5) && ({ fairBy: 'key', maxLeasedPerKey: 1 } as const);
+    return { dedupUntil: 'end', ...limited };
+  }
+
+  async #cancel(queue: string): Promise<void> {
+    const { actor, ledger } = this.#world;
+    const dedupId = `job-${this.#random.between(0, 4)}`;
+    ledger.cancelAsked.add(`${queue}/${dedupId}`);
+    await this.#attempt(`cancels ${dedupId} of ${queue}`, ['queue_not_found'], async (router) => {
+      const { cancelled } = await router.cancelJob(actor, queue, dedupId);
+      for (const { id } of cancelled) ledger.jobCancelled(id, dedupId);
+    });
   }
 
   #options(): Partial<GroupOptions> {

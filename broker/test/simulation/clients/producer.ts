@@ -137,7 +137,8 @@ export class Producer implements Participant {
     const sequence = this.#sequences.get(partition) ?? 0;
     if (this.#style === 'sequenced') this.#sequences.set(partition, sequence + 1);
     const id = this.#drawId(aim);
-    ledger.sendAsked(text, { target, dueAt, ...id, at: time.now });
+    // A longest wait may make the message due at once.
+    ledger.sendAsked(text, { target, dueAt: id.maxDelayMs ? 0 : dueAt, ...id, at: time.now });
     const headers = this.#random.chance(0.2) ? [{ name: 'n', value: text }] : [];
     const key = this.#random.chance(0.3) ? `key-${this.#random.between(0, 3)}` : '';
     return {
@@ -164,10 +165,12 @@ export class Producer implements Participant {
     };
   }
 
-  #drawId({ topic }: Aim): { dedupId: string | undefined; replace?: boolean } {
+  #drawId({ topic }: Aim): { dedupId: string | undefined; replace?: boolean; maxDelayMs?: number } {
     const isUnique = this.#world.hasUniqueIds && topic === undefined;
     const dedupId = this.#random.chance(isUnique ? 0.7 : 0.15) ? `job-${this.#random.between(0, 4)}` : undefined;
-    return isUnique && dedupId ? { dedupId, replace: this.#random.chance(0.6) } : { dedupId };
+    if (!isUnique || !dedupId) return { dedupId };
+    const replace = this.#random.chance(0.6);
+    return { dedupId, replace, ...(replace && this.#random.chance(0.2) && { maxDelayMs: 500 }) };
   }
 
   #identity(): SendIdentity {

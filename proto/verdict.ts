@@ -38,7 +38,7 @@ export interface Symptoms {
   /** A failed message that holds back `blocks` later messages of its key. */
   blocked?: { readonly message: string; readonly attempts: number; readonly blocks: number };
   /** A leased message whose key has reached `maxLeasedPerKey`, while more messages of that key are ready. */
-  fullKey?: { readonly message: string; readonly max: number };
+  fullKey?: { readonly message: string; readonly max: number; readonly hasIdleConsumers?: boolean };
   /** The keys of these two messages, by id. They stand apart, because an older node shows `blocked` to every caller. */
   keys?: Readonly<Record<string, string>>;
   /** For each partition: the recent rates of failed and acked tries, whether a failed message is ready, some errors. */
@@ -316,7 +316,7 @@ const warnings = [
     explain({ symptoms: { fullKey, keys } }) {
       const key = keys?.[fullKey!.message];
       const sentence = `${key ? `Key "${key}"` : 'A key'} is at its limit of ${count(fullKey!.max)} leased. Its other messages wait.`;
-      return { facts: { ...fullKey!, ...(key && { key }) }, sentence };
+      return { facts: { message: fullKey!.message, max: fullKey!.max, ...(key && { key }) }, sentence };
     },
   },
   {
@@ -334,8 +334,9 @@ const warnings = [
       // The rate of a burst that has ended takes half a minute to fade.
       health.now - (health.symptoms.lastSend?.since ?? health.now) < sendingMs &&
       !health.paused &&
-      // More consumers would not help a webhook whose target is down, or the messages behind a blocked key.
+      // More consumers would not help a webhook whose target is down, or the messages behind a blocked or full key.
       health.symptoms.webhookDown === undefined &&
+      !health.symptoms.fullKey?.hasIdleConsumers &&
       hasBacklog(health, health.symptoms.blocked?.blocks) &&
       hasConsumers(health),
     explain: ({ counts: { ready }, rates, oldestAt, options }) => ({

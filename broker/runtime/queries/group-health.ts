@@ -66,9 +66,11 @@ async function readKeys(source: QuerySource, ids: readonly string[]): Promise<Sy
 }
 
 function fullKey({ leader, partition }: QuerySource, { id, definition }: DeliveryGroup): Symptoms['fullKey'] {
-  const offset = leader?.dispatcher(id)?.leases.ofFullKey();
+  const dispatcher = leader?.dispatcher(id);
+  const offset = dispatcher?.leases.ofFullKey();
   if (offset === undefined) return undefined;
-  return { message: formatMessageId(partition, offset), max: definition.maxLeasedPerKey! };
+  const hasIdleConsumers = dispatcher!.waiters.size > 0;
+  return { message: formatMessageId(partition, offset), max: definition.maxLeasedPerKey!, hasIdleConsumers };
 }
 
 function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: number): Symptoms {

@@ -73,6 +73,7 @@ export class CatalogFold extends CatalogContents implements Fold {
     return this.#recent.lastOf(id)?.removed;
   }
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one flat list of all kinds
   apply(offset: number, entry: IEntry): void {
     this.#recent.noteOffset(offset);
     this.clientChanges.noteOffset(offset);
@@ -89,11 +90,7 @@ export class CatalogFold extends CatalogContents implements Fold {
     else if (entry.signingKeyDefined) this.#applySigningKey(offset, entry.signingKeyDefined);
     else if (entry.clusterDefined) this.#applyCluster(entry.clusterDefined);
     else if (entry.featureLevelRaised) this.#raiseFeatureLevel(offset, entry.featureLevelRaised);
-    else this.#applyOther(offset, entry);
-  }
-
-  #applyOther(offset: number, entry: IEntry): void {
-    if (isClientEntry(entry)) this.#replaceClient(offset, clientChangeOf(this, offset, entry));
+    else if (isClientEntry(entry)) this.#replaceClient(offset, clientChangeOf(this, offset, entry));
     else if (entry.userRemoved) this.#removeUser(offset, entry.userRemoved);
     else if (entry.scheduleDefined) this.#applySchedule(offset, entry.scheduleDefined);
     else if (entry.scheduleRemoved) this.#removeSchedule(offset, entry.scheduleRemoved.id ?? 0);

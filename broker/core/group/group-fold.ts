@@ -89,6 +89,7 @@ export class GroupFold implements Fold {
   readonly inboxes = new Inboxes(this.garbage, this.#dirty);
   readonly schedules = new ScheduleTable(this.#dirty);
 
+  // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: one flat list of all kinds, the frequent ones first
   apply(offset: number, entry: IEntry): void {
     if (entry.message) this.#accept(offset, entry.message, entry.timestamp ?? 0);
     else if (entry.settled || entry.returned) this.#settle(offset, entry);
@@ -99,7 +100,21 @@ export class GroupFold implements Fold {
     else if (entry.groupRemoved) this.#remove(entry.groupRemoved);
     else if (entry.groupSealed) this.#seal(entry.groupSealed, entry.timestamp ?? 0);
     else if (entry.inboxesChanged) this.inboxes.change(entry.inboxesChanged);
-    else this.#applyRare(offset, entry);
+    else if (entry.filled) this.#fill(offset, entry.filled);
+    else if (entry.seekBegun || entry.sought) this.#seek(offset, entry);
+    else if (entry.topicDefined) this.#defineTopic(entry.topicDefined);
+    else if (entry.topicRemoved) this.#remove(entry.topicRemoved);
+    else if (entry.topicTrimmed) this.#trimTopic(entry.topicTrimmed, entry.timestamp ?? 0);
+    else if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
+    else if (entry.dedupRule) this.#applyDedupRule(entry.dedupRule, entry.timestamp ?? 0);
+    else if (entry.leases) this.#handOver(entry.leases);
+    else if (entry.epochStart) this.#takeOverLeases();
+    else if (entry.inboxDefined) this.#defineInbox(entry.inboxDefined);
+    else if (entry.movedAgain) this.lastMove = offset;
+    else if (entry.runSkipped) this.schedules.ran(entry.runSkipped, offset, entry.timestamp ?? 0);
+    else if (entry.scheduleRemoved) this.#remove(entry.scheduleRemoved);
+    else if (entry.scheduleDefined) this.#defineSchedule(entry.scheduleDefined);
+    else assert(Boolean(entry.leaderConfirmed), `entry ${offset} is of a kind this program does not know`);
   }
 
   #settle(offset: number, { settled, returned }: IEntry): void {
@@ -110,23 +125,6 @@ export class GroupFold implements Fold {
     if (group.miscountedAt === offset) this.miscounted.add(group.definition.name);
   }
 
-  #applyRare(offset: number, entry: IEntry): void {
-    const { topicDefined, topicRemoved, topicTrimmed, filled, seekBegun, sought } = entry;
-    if (filled) this.#fill(offset, filled);
-    else if (seekBegun || sought) this.#seek(offset, entry);
-    else if (topicDefined) this.#defineTopic(topicDefined);
-    else if (topicRemoved) this.#remove(topicRemoved);
-    else if (topicTrimmed) this.#trimTopic(topicTrimmed, entry.timestamp ?? 0);
-    else if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
-    else if (entry.dedupRule) this.#applyDedupRule(entry.dedupRule, entry.timestamp ?? 0);
-    else if (entry.leases) this.#handOver(entry.leases);
-    else if (entry.epochStart) this.#takeOverLeases();
-    else if (entry.inboxDefined) {
-      this.#applied(entry.inboxDefined.catalogApplied);
-      this.inboxes.define(entry.inboxDefined);
-    } else this.#applyOther(offset, entry);
-  }
-
   #applyDedupRule(rule: IDedupRule, at: number): void {
     this.packedIds ??= new PackedDedupIds(rule, this.#dirty);
     for (const known of this.dedup.encode()) this.packedIds.record(known, at);
@@ -134,15 +132,14 @@ export class GroupFold implements Fold {
     this.packedIds.expire(at);
   }
 
-  #applyOther(offset: number, entry: IEntry): void {
-    const { movedAgain, leaderConfirmed, runSkipped, scheduleRemoved, scheduleDefined, timestamp } = entry;
-    if (movedAgain) this.lastMove = offset;
-    else if (runSkipped) this.schedules.ran(runSkipped, offset, timestamp ?? 0);
-    else if (scheduleRemoved) this.#remove(scheduleRemoved);
-    else if (scheduleDefined) {
-      this.#applied(scheduleDefined.catalogApplied);
-      this.schedules.define(scheduleOf(scheduleDefined));
-    } else assert(Boolean(leaderConfirmed), `entry ${offset} is of a kind this program does not know`);
+  #defineInbox(definition: NonNullable<IEntry['inboxDefined']>): void {
+    this.#applied(definition.catalogApplied);
+    this.inboxes.define(definition);
+  }
+
+  #defineSchedule(definition: NonNullable<IEntry['scheduleDefined']>): void {
+    this.#applied(definition.catalogApplied);
+    this.schedules.define(scheduleOf(definition));
   }
 
   /** Whether an unknown queue, topic or subscription was deleted. If not, its definition may still arrive. */

@@ -17,9 +17,9 @@ import { readStorageId } from './offline/stopped-store.ts';
 import { loadPlugins, reportPluginCrashes } from './plugins/load-plugins.ts';
 import type { GrpcPeerOptions } from './replication/grpc-peer-network.ts';
 import { NodeRouter } from './router/node-router.ts';
+import { keepCharts } from './runtime/charts/keep-charts.ts';
 import { openEventLog } from './runtime/events/event-file.ts';
 import { queueFigures } from './runtime/figures/queue-figures.ts';
-import { keepHistory } from './runtime/history/keep-history.ts';
 import { NodeRuntime, type RuntimeOptions } from './runtime/node-runtime.ts';
 import { RecordsDistrusted } from './runtime/recovery/admission.ts';
 import { prepareDataFolder, removeNodeFiles, writeNodeFile } from './runtime/store/data-folder.ts';
@@ -120,7 +120,7 @@ async function runOnce(
     node.certificates.close();
     await recordFailure(node.guard, node.clock, error);
     await Promise.all([node.runtime.close(), node.waitingPages.close(), node.eventsSaved()]);
-    await node.history.close();
+    await node.charts.close();
     node.stopWatching();
     throw error;
   }
@@ -157,7 +157,7 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
   const startedAt = clock.now();
   const about = {
     clusterId: () => runtime.membership.clusterIdentity?.id,
-    historyId: () => runtime.membership.admission?.history.id ?? '',
+    timelineId: () => runtime.membership.admission?.timeline.id ?? '',
     freeBytes: () => runtime.freeBytes,
     reach: () => runtime.reach.told,
   };
@@ -186,8 +186,8 @@ async function assembleNode(settings: NodeSettings, storage: StorageAdapter | un
     newCluster: () => ({ id: randomUUID(), partitions: initialPartitions(settings), leaseSecret: randomBytes(16) }),
     onFailure,
   });
-  const history = await keepHistory(runtime, clock, settings.data);
-  const services = { clock, log, guard, runtime, metrics, certificates, waitingPages, history };
+  const charts = await keepCharts(runtime, clock, settings.data);
+  const services = { clock, log, guard, runtime, metrics, certificates, waitingPages, charts };
   const watches = startWatches(settings, services);
   return { ...services, ...watches, settings, files, loadListeners, failed, version, addresses, eventsSaved };
 }
@@ -222,7 +222,7 @@ interface Tools {
   readonly log: Logger;
   readonly clock: NodeClock;
   readonly onFailure: (error: Error) => void;
-  readonly about: Pick<GrpcPeerOptions, 'clusterId' | 'historyId' | 'freeBytes' | 'reach'>;
+  readonly about: Pick<GrpcPeerOptions, 'clusterId' | 'timelineId' | 'freeBytes' | 'reach'>;
   readonly guard: StoreGuard | undefined;
   readonly waitingPages: WaitingPages;
   readonly certificates: CertificateRenewal;
@@ -371,7 +371,7 @@ async function serve(node: NodeParts): Promise<RunningNode> {
       throw error;
     });
     node.stopWatching();
-    await Promise.all([node.eventsSaved(), node.history.close()]);
+    await Promise.all([node.eventsSaved(), node.charts.close()]);
     // The store may have failed during the stop. Waits until that is recorded.
     if (runtime.hasFailed) await failed;
     log.info('stopped');

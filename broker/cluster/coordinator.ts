@@ -1,7 +1,7 @@
-import type { ClusterRecord, History } from '../core/recovery/cluster-history.ts';
 import type { Announcement, CoordinatorView, RecoveryRequest } from '../core/recovery/judge-store.ts';
 import type { RecoveryChange } from '../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../core/recovery/store-report.ts';
+import type { ClusterRecord, Timeline } from '../core/recovery/timeline.ts';
 import type { PartitionRecord, VersionedRecord } from '../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../core/replica/store-identity.ts';
@@ -125,7 +125,7 @@ export interface Coordinator {
     cluster: ClusterRecord,
     records: ReadonlyMap<number, PartitionRecord>,
     answer: OnOutcome,
-    history?: History,
+    history?: Timeline,
   ): void;
 
   /**
@@ -173,7 +173,7 @@ export interface RecoveryCalls {
   readReports(request: RecoveryRequest, answer: (reports: readonly StoreReport[]) => void): void;
   /**
    * Atomically writes a recovery and ends its request. It is refused if the request is gone or a record has changed. It
-   * locks out releases that do not check the history. A recovery of the whole cluster also ends all registrations,
+   * locks out releases that do not check the timeline. A recovery of the whole cluster also ends all registrations,
    * and adds its missing nodes to the absent ones.
    */
   recover(change: RecoveryChange, answer: OnOutcome): void;

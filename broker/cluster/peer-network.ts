@@ -125,6 +125,6 @@ export interface PeerNetwork {
   call(to: string, call: PeerCall, signal?: AbortSignal): Promise<PeerAnswer>;
   /** Fetches a snapshot of a partition. Throws `PeerUnreachable` if the transfer breaks. */
   snapshot(from: string, partition: number): AsyncIterable<SnapshotChunk>;
-  /** Whether another process answers at `address` under this node's name, in the given cluster and history. */
-  hasTwinAt?(address: string, clusterId: string, historyId: string): Promise<boolean>;
+  /** Whether another process answers at `address` under this node's name, in the given cluster and timeline. */
+  hasTwinAt?(address: string, clusterId: string, timelineId: string): Promise<boolean>;
 }

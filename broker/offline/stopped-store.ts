@@ -79,7 +79,7 @@ export interface RenewedStore {
 
 /**
  * Gives a restored store a new id, so that other nodes no longer rely on writes that it may lack. A single node
- * begins a new history on it. The node must be stopped. Rejects with `StorageError`.
+ * begins a new timeline on it. The node must be stopped. Rejects with `StorageError`.
  */
 export function renewStore(url: string): Promise<RenewedStore> {
   return withExistingStore(url, async (storage, identity) => {

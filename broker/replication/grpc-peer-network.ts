@@ -32,8 +32,8 @@ export interface GrpcPeerOptions {
   readonly insecure?: boolean;
   /** Returns the cluster id. No peer is contacted or accepted while it is undefined. */
   readonly clusterId: () => string | undefined;
-  /** Returns the id of the cluster's history. Peers of another history are refused. */
-  readonly historyId?: () => string;
+  /** Returns the id of the cluster's timeline. Peers of another timeline are refused. */
+  readonly timelineId?: () => string;
   /** Free space in this node's store, sent with each heartbeat. */
   readonly freeBytes?: () => number | undefined;
   /** This node's reach, sent with each heartbeat. */
@@ -90,8 +90,8 @@ export class GrpcPeerNetwork implements PeerNetwork {
     const port = await server.listen(wanted);
     const listening = formatPeerAddress({ ...wanted, port });
     const address = advertise ?? listening;
-    const { clusterId, historyId } = options;
-    const identity = { node, address, clusterId, historyId, isSecure: credentials.isSecure };
+    const { clusterId, timelineId } = options;
+    const identity = { node, address, clusterId, timelineId, isSecure: credentials.isSecure };
     return new GrpcPeerNetwork(listening, { ...tools, identity, credentials }, server, options.log);
   }
 
@@ -159,8 +159,8 @@ export class GrpcPeerNetwork implements PeerNetwork {
     return this.#links.get(from)?.snapshot(partition) ?? unreachable(from);
   }
 
-  async hasTwinAt(address: string, clusterId: string, historyId: string): Promise<boolean> {
-    const identity = { ...this.#tools.identity, clusterId: () => clusterId, historyId: () => historyId };
+  async hasTwinAt(address: string, clusterId: string, timelineId: string): Promise<boolean> {
+    const identity = { ...this.#tools.identity, clusterId: () => clusterId, timelineId: () => timelineId };
     // A dead process refuses the connection at once. A busy one gets the whole time.
     const settings = { ...this.#tools.settings, connectMs: twinMs };
     const calls = new OutgoingCalls({ node: identity.node, address }, { ...this.#tools, identity, settings }, () => {});

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { type Caller, checkWelcome, identify, introduce, type PeerIdentity, PeerRefusal } from './peer-identity.ts';
 
 function peer(node: string, history: string): PeerIdentity {
-  return { node, address: `${node}:7001`, clusterId: () => 'c1', historyId: () => history, isSecure: false };
+  return { node, address: `${node}:7001`, clusterId: () => 'c1', timelineId: () => history, isSecure: false };
 }
 
 const isOtherHistory = (error: unknown) =>

@@ -24,19 +24,19 @@ export interface PeerIdentity {
   readonly address: string;
   /** Returns the cluster id. No peer is contacted or accepted while it is undefined. */
   readonly clusterId: () => string | undefined;
-  /** Returns the id of the cluster's history, which a recovery changes. */
-  readonly historyId?: (() => string) | undefined;
+  /** Returns the id of the cluster's timeline, which a recovery changes. */
+  readonly timelineId?: (() => string) | undefined;
   readonly isSecure: boolean;
 }
 
 export type Caller = Pick<ServerUnaryCall<Buffer, Buffer>, 'metadata' | 'getAuthContext' | 'getPeer'>;
 
 /** Builds the metadata of each call, stream and handshake answer: protocol version, cluster, sender and recipient. */
-export function introduce({ node, address, clusterId, historyId }: PeerIdentity, to: string): Metadata {
+export function introduce({ node, address, clusterId, timelineId }: PeerIdentity, to: string): Metadata {
   const metadata = new Metadata();
   metadata.set(keys.protocol, protocolVersion);
   metadata.set(keys.cluster, encodeURIComponent(clusterId() ?? ''));
-  metadata.set(keys.history, encodeURIComponent(historyId?.() ?? ''));
+  metadata.set(keys.history, encodeURIComponent(timelineId?.() ?? ''));
   metadata.set(keys.from, encodeURIComponent(node));
   metadata.set(keys.to, encodeURIComponent(to));
   metadata.set(keys.address, encodeURIComponent(address));
@@ -65,7 +65,7 @@ export function checkWelcome(metadata: Metadata, me: PeerIdentity, expected: str
     throw new PeerRefusal('wrong_node', `Node ${from} answers at the address of node ${expected}.`);
 }
 
-function checkTerms(metadata: Metadata, { node, clusterId, historyId }: PeerIdentity, from: string): void {
+function checkTerms(metadata: Metadata, { node, clusterId, timelineId }: PeerIdentity, from: string): void {
   const protocol = textOf(metadata, keys.protocol);
   if (protocol !== protocolVersion) {
     const theirs = protocol === '' ? 'none' : protocol;
@@ -83,8 +83,8 @@ function checkTerms(metadata: Metadata, { node, clusterId, historyId }: PeerIden
   if (theirs !== mine) {
     throw new PeerRefusal('wrong_cluster', `Node ${from} belongs to cluster ${theirs}, and node ${node} to ${mine}.`);
   }
-  // An older release names no history. It cannot register with a recovered cluster.
-  if (metadata.get(keys.history).length > 0 && textOf(metadata, keys.history) !== (historyId?.() ?? '')) {
+  // An older release names no timeline. It cannot register with a recovered cluster.
+  if (metadata.get(keys.history).length > 0 && textOf(metadata, keys.history) !== (timelineId?.() ?? '')) {
     throw new PeerRefusal('wrong_cluster', `Nodes ${from} and ${node} differ by a recovery of their cluster.`);
   }
   const to = textOf(metadata, keys.to);

@@ -11,7 +11,7 @@ import { isTooSmall } from './terminal/box.ts';
 import { suspend } from './terminal/external-programs.ts';
 import { logOutAction } from './views/contexts/log-out.ts';
 import { openFlow } from './views/flow/flow.ts';
-import { spanAction } from './views/queues/history.ts';
+import { spanAction } from './views/queues/chart-pane.ts';
 
 /** All actions of a page, the most specific first. A key runs the first one that is not refused. */
 export function actionsHere(screen: Screen, page: Page = screen.page): Action[] {

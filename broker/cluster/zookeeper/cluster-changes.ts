@@ -1,4 +1,4 @@
-import type { History } from '../../core/recovery/cluster-history.ts';
+import type { Timeline } from '../../core/recovery/timeline.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal } from '../../core/replica/replica-input.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
@@ -52,7 +52,7 @@ export function clusterChanges(
   paths: ZnodePaths,
   cluster: ClusterRecord,
   records: ReadonlyMap<number, PartitionRecord>,
-  history: History | undefined,
+  history: Timeline | undefined,
 ): readonly ZnodeChange[] {
   return [
     writeChange(paths.cluster, encode(cluster)),

@@ -1,14 +1,14 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { recoveryFeatureLevel } from '../../../proto/feature-level.ts';
-import { firstHistory } from '../../core/recovery/cluster-history.ts';
 import type { Announcement, CoordinatorView, RecoveryRequest } from '../../core/recovery/judge-store.ts';
 import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
+import { firstTimeline } from '../../core/recovery/timeline.ts';
 import type { ProposalOutcome } from '../../core/replica/replica-input.ts';
 import { nothing, placementChange, writeChange } from './cluster-changes.ts';
 import { nothingSaid, readNodes, readRecords, registeredNodes } from './cluster-reads.ts';
 import type { ZnodeChange } from './znode.ts';
-import { decodeAnnouncement, decodeCluster, decodeHistory, decodeRequest, encode } from './znode-contents.ts';
+import { decodeAnnouncement, decodeCluster, decodeRequest, decodeTimeline, encode } from './znode-contents.ts';
 import { isSegment, levelFence, type ZnodePaths } from './znode-paths.ts';
 import type { ZooKeeperSession } from './zookeeper-session.ts';
 
@@ -39,7 +39,7 @@ export class RecoveryZnodes {
     ]);
     return {
       cluster: cluster && decodeCluster(paths.cluster, cluster.data),
-      history: history === undefined ? firstHistory : decodeHistory(paths.history, history.data),
+      history: history === undefined ? firstTimeline : decodeTimeline(paths.history, history.data),
       records,
       nodes: registeredNodes(nodes),
       stores: new Map([...nodes].map(([node, { contents }]) => [node, contents.store])),

@@ -1,6 +1,6 @@
 import { assert } from '../../core/assert.ts';
-import type { CatalogExtension, History, RecoveredStore, Revival } from '../../core/recovery/cluster-history.ts';
 import type { Announcement, RecoveryRequest, WaitReason } from '../../core/recovery/judge-store.ts';
+import type { CatalogExtension, RecoveredStore, Revival, Timeline } from '../../core/recovery/timeline.ts';
 import type { Member, PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { RegisteredStore } from '../../core/replica/store-identity.ts';
 import type { ClusterRecord, ControllerSeat } from '../coordinator.ts';
@@ -21,13 +21,13 @@ export interface LiveContents {
   readonly address: string;
 }
 
-/** Size limit of a znode, far above any real content. The largest is the history of a cluster with many partitions. */
+/** Size limit of a znode, far above any real content. The largest is the timeline of a cluster with many partitions. */
 const contentsBytesMax = 262_144;
 
 type OfCluster = ClusterRecord | PartitionRecord | ControllerSeat | NodeContents | LiveContents;
 
 /** Encodes znode content as JSON, so that operators can read it in ZooKeeper's shell. */
-export function encode(contents: OfCluster | History | RecoveryRequest | Announcement): Buffer {
+export function encode(contents: OfCluster | Timeline | RecoveryRequest | Announcement): Buffer {
   const bytes = Buffer.from(JSON.stringify(contents));
   assert(bytes.length <= contentsBytesMax, `a znode of ${bytes.length} bytes, more than ${contentsBytesMax}`);
   return bytes;
@@ -109,7 +109,7 @@ export const decodeAnnouncement = decoder<Announcement>({
 const removals = list(object<CatalogExtension['removals'][number]>({ kind: text, id: count }));
 const catalog = optional(object<CatalogExtension>({ end: count, leaderEpoch: count, removals }));
 const logs = list(object<Revival['logs'][number]>({ partition: count, lastEpoch: count, end: count }));
-export const decodeHistory = decoder<History>({
+export const decodeTimeline = decoder<Timeline>({
   id: text,
   recoveries: count,
   stores: list(object<RecoveredStore>({ token: text, cuts: list(list(count)), catalog })),

@@ -1,5 +1,5 @@
 import { assert } from '../../core/assert.ts';
-import type { History } from '../../core/recovery/cluster-history.ts';
+import type { Timeline } from '../../core/recovery/timeline.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
@@ -182,7 +182,7 @@ export class ZooKeeperCoordinator implements Coordinator {
     cluster: ClusterRecord,
     records: ReadonlyMap<number, PartitionRecord>,
     answer: OnOutcome,
-    history?: History,
+    history?: Timeline,
   ): void {
     this.#attempt((session) => session.change(clusterChanges(this.#paths, cluster, records, history)), answer);
   }

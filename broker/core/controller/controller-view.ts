@@ -57,7 +57,7 @@ export interface NodeReport {
 }
 
 /** When a partition's leader last changed, and how many changes came in quick succession. Used for backoff. */
-export interface LeadershipHistory {
+export interface LeaderChanges {
   readonly at: number;
   readonly inARow: number;
 }
@@ -75,7 +75,7 @@ export interface ControllerView {
   readonly liveSince: ReadonlyMap<string, number>;
   readonly drainingSince: ReadonlyMap<string, number>;
   readonly reports: ReadonlyMap<string, NodeReport>;
-  readonly leadership: ReadonlyMap<number, LeadershipHistory>;
+  readonly leadership: ReadonlyMap<number, LeaderChanges>;
   /** A unique id for this round of the controller's decisions. The ids of its proposals begin with it. */
   readonly nonce: string;
 }

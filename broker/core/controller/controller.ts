@@ -4,7 +4,7 @@ import {
   type ControllerView,
   controllerSettings,
   type Decision,
-  type LeadershipHistory,
+  type LeaderChanges,
   type NodeReport,
 } from './controller-view.ts';
 import { decide } from './decide.ts';
@@ -27,7 +27,7 @@ export class Controller {
     lastSeen: new Map<string, number>(),
     liveSince: new Map<string, number>(),
     drainingSince: new Map<string, number>(),
-    leadership: new Map<number, LeadershipHistory>(),
+    leadership: new Map<number, LeaderChanges>(),
   };
   #nodes: ControllerView['nodes'] = new Map();
   #rounds = 0;

@@ -165,9 +165,9 @@ function preferredElections(view: ControllerView, now: number): Decision[] {
 }
 
 /** Whether partition `id` has kept its leader long enough to move to the preferred one. The wait has a backoff. */
-function isSettled({ leadership: histories, settings: { preferAfterMs } }: ControllerView, id: number, now: number) {
-  const history = histories.get(id);
-  return history === undefined || now - history.at >= backoffMs(preferAfterMs, history.inARow, 256 * preferAfterMs);
+function isSettled({ leadership, settings: { preferAfterMs } }: ControllerView, id: number, now: number) {
+  const changes = leadership.get(id);
+  return changes === undefined || now - changes.at >= backoffMs(preferAfterMs, changes.inARow, 256 * preferAfterMs);
 }
 
 function decisionOf(partition: number, reason: DecisionReason, proposal: Proposal, handsOver?: string): Decision {

@@ -48,9 +48,9 @@ function isDeadlockedPair(view: ControllerView, partition: number, record: Parti
 
 /** Whether a partition's election backoff is over. Without it, the halves of a split network would lead in turns. */
 function isCalm({ leadership, settings }: ControllerView, partition: number, now: number): boolean {
-  const history = leadership.get(partition);
-  if (history === undefined) return true;
-  return now - history.at >= backoffMs(settings.suspicionBackoffMs, history.inARow, longestBackoffMs);
+  const changes = leadership.get(partition);
+  if (changes === undefined) return true;
+  return now - changes.at >= backoffMs(settings.suspicionBackoffMs, changes.inARow, longestBackoffMs);
 }
 
 function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now: number): [string, NodeReport][] {

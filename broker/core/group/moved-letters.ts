@@ -1,4 +1,4 @@
-import { isRecoveryBetween } from '../recovery/cluster-history.ts';
+import { isRecoveryBetween } from '../recovery/timeline.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
 
 /** Begins the idempotency key of a dead letter's copy. No user name has a `$`, so no sender can use such a key. */

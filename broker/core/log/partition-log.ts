@@ -1,7 +1,7 @@
 import { encodeEntries } from '../../../proto/encode-entries.ts';
 import { Entry, type IEntry, ReplicaState } from '../../../proto/log-messages.ts';
 import { assert, fail } from '../assert.ts';
-import { EpochHistory, type LeaderEpochStart } from './epoch-history.ts';
+import { EpochStarts, type LeaderEpochStart } from './epoch-starts.ts';
 import type { Fold } from './fold.ts';
 import { LogHistory } from './log-history.ts';
 import { endOf, type RowBatch } from './row-batch.ts';
@@ -66,7 +66,7 @@ export class PartitionLog<F extends Fold = Fold> {
   /** The highest leader epoch that this replica has accepted. It may rise before a deposed leader steps down. */
   leaderEpoch: number;
   /** Tells the leader epoch of each log entry that is on disk or being written. */
-  epochs: EpochHistory;
+  epochs: EpochStarts;
   /** History below this offset may be deleted. Set by trim entries. */
   trimmed = 0;
   /** On a leader: the number of disks that hold every committed entry. */
@@ -91,7 +91,7 @@ export class PartitionLog<F extends Fold = Fold> {
     this.logEnd = end;
     this.storedEnd = end;
     this.leaderEpoch = leaderEpoch;
-    this.epochs = new EpochHistory(starts);
+    this.epochs = new EpochStarts(starts);
     this.#disk = { end, leaderEpoch, starts };
   }
 
@@ -201,7 +201,7 @@ export class PartitionLog<F extends Fold = Fold> {
   notWritten(): void {
     // The leader epoch stays: a process must never begin an epoch twice, even one that was not stored.
     this.#pendingWrites = [];
-    this.epochs = new EpochHistory(this.#disk.starts);
+    this.epochs = new EpochStarts(this.#disk.starts);
     this.writeEnd = this.#disk.end;
   }
 

@@ -5,7 +5,7 @@ import { isNonceOf } from '../dispatch/lease-nonce.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import { messageSize } from '../group/group-fold.ts';
 import type { MatchRun } from '../group/known-matches.ts';
-import { isRecoveryBetween } from '../recovery/cluster-history.ts';
+import { isRecoveryBetween } from '../recovery/timeline.ts';
 import { adoptLease } from './handing-over.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';

@@ -3,7 +3,7 @@ import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { Garbage } from '../group/garbage.ts';
 import { decodeGroupState, encodeGroupState } from '../group/group-state.ts';
-import { recoveryEpochAbove } from '../recovery/cluster-history.ts';
+import { recoveryEpochAbove } from '../recovery/timeline.ts';
 import type { ReplyValue, SettleAction } from './partition-input.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 

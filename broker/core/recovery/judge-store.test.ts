@@ -2,7 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type CoordinatorView, type JudgedStore, judgeStore, oldCopiesOf } from './judge-store.ts';
 import { blankNote, type MemberNote } from './member-note.ts';
-import { cluster, copyOf, everywhere, historyOf, noteOf, recordMap, recordOn, viewOf } from './test/reports.ts';
+import { cluster, copyOf, everywhere, noteOf, recordMap, recordOn, timelineOf, viewOf } from './test/reports.ts';
 
 const nodes = ['a', 'b', 'c'];
 const emptyStore: JudgedStore = { storageId: 'new', note: blankNote, clusterId: undefined, logs: [] };
@@ -17,7 +17,7 @@ function liveView(changes: Partial<CoordinatorView> = {}): CoordinatorView {
 
 test('a member and an empty store join a cluster whose records are current', () => {
   assert.is(judgeStore(storeOf(), liveView()), 'join');
-  assert.is(judgeStore(emptyStore, liveView({ history: historyOf('h1') })), 'join');
+  assert.is(judgeStore(emptyStore, liveView({ history: timelineOf('h1') })), 'join');
 });
 
 test('a member joins when the records are newer than its own', () => {
@@ -66,11 +66,11 @@ test('the records are older when a replica has accepted a higher epoch', () => {
 });
 
 test('the records are older when they lack a recovery that the store has adopted', () => {
-  assert.is(judgeStore(storeOf({ history: historyOf('h1') }), liveView()), 'older');
+  assert.is(judgeStore(storeOf({ history: timelineOf('h1') }), liveView()), 'older');
 });
 
 test('a store adopts a recovery only if it reported to it, and joins once it has adopted it', () => {
-  const history = historyOf('h1', { stores: [{ token: 'a-token', cuts: [] }] });
+  const history = timelineOf('h1', { stores: [{ token: 'a-token', cuts: [] }] });
   const view = liveView({ history });
   assert.is(judgeStore(storeOf(), view), 'adopt');
   assert.is(judgeStore(storeOf({ token: 'other' }), view), 'leftOut');
@@ -79,15 +79,15 @@ test('a store adopts a recovery only if it reported to it, and joins once it has
 });
 
 test('a store of another history with as many recoveries is left out', () => {
-  assert.is(judgeStore(storeOf({ history: historyOf('h2') }), liveView({ history: historyOf('h1') })), 'leftOut');
-  assert.is(judgeStore(storeOf({ history: historyOf('alone', { recoveries: 0 }) }), liveView()), 'leftOut');
+  assert.is(judgeStore(storeOf({ history: timelineOf('h2') }), liveView({ history: timelineOf('h1') })), 'leftOut');
+  assert.is(judgeStore(storeOf({ history: timelineOf('alone', { recoveries: 0 }) }), liveView()), 'leftOut');
 });
 
 test('a store that missed a revival keeps a copy aside only if it holds more than the revived copy', () => {
   const revival = { id: 'r', leaderEpoch: 1_000_000, logs: [{ partition: 1, lastEpoch: 1, end: 10 }] };
   const records = recordMap(everywhere(recordOn(nodes, { leaderEpoch: 1_000_001 }, 5)));
   const revivedBy = (...stores: string[]) =>
-    liveView({ records, history: historyOf('', { recoveries: 0, revivals: [{ ...revival, stores }] }) });
+    liveView({ records, history: timelineOf('', { recoveries: 0, revivals: [{ ...revival, stores }] }) });
   const verdictOf = (...logs: ReturnType<typeof copyOf>[]) => judgeStore(storeOf({}, logs), revivedBy('b-store'));
   assert.is(verdictOf(copyOf(1, 11)), 'keepAside');
   assert.is(verdictOf(copyOf(1, 8, { 1: 0, 2: 5 })), 'keepAside');

@@ -2,15 +2,15 @@ import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { compareLogs, type LogReport } from '../controller/elect-leader.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { RegisteredStore } from '../replica/store-identity.ts';
-import type { ClusterRecord, History, Revival } from './cluster-history.ts';
 import { isRestored, type MemberNote } from './member-note.ts';
+import type { ClusterRecord, Revival, Timeline } from './timeline.ts';
 
 /**
  * The reason why a node may not use the coordinator's records.
  * - `missing`: there is no cluster, and the store was a member of one.
  * - `older`: the store has seen newer records.
  * - `foreign`: the records belong to another cluster.
- * - `leftOut`: the store belongs to another history of this cluster, or was restored from before a revival.
+ * - `leftOut`: the store belongs to another timeline of this cluster, or was restored from before a revival.
  * - `othersWait`: there is no cluster, and members of one wait for it.
  * - `recovering`: an operator has asked all nodes to stop and report.
  */
@@ -35,7 +35,7 @@ export interface Announcement {
 /** The coordinator's state, no older than the call that read it. */
 export interface CoordinatorView {
   readonly cluster: ClusterRecord | undefined;
-  readonly history: History;
+  readonly history: Timeline;
   readonly records: ReadonlyMap<number, VersionedRecord>;
   /** The registered processes, by node name. */
   readonly nodes: ReadonlyMap<string, { readonly storageId: string; readonly address: string }>;

@@ -1,5 +1,5 @@
 import type { VersionedRecord } from '../replica/partition-record.ts';
-import { type ClusterRecord, firstHistory, type History } from './cluster-history.ts';
+import { type ClusterRecord, firstTimeline, type Timeline } from './timeline.ts';
 
 /**
  * A store's own copy of what the coordinator knows about its cluster. It shows when the coordinator has lost data, and a
@@ -9,7 +9,7 @@ export interface MemberNote {
   /** The URL of the coordinator at which the store last joined. Undefined if the store is no member of a cluster. */
   readonly place: string | undefined;
   readonly cluster: ClusterRecord | undefined;
-  readonly history: History;
+  readonly history: Timeline;
   /** The node name, storage id and boot sequence with which the store last joined. */
   readonly node: string;
   readonly storageId: string;
@@ -36,7 +36,7 @@ export interface MemberNote {
 export const blankNote: MemberNote = {
   place: undefined,
   cluster: undefined,
-  history: firstHistory,
+  history: firstTimeline,
   node: '',
   storageId: '',
   bootSequence: 0,

@@ -9,12 +9,12 @@ import {
   copyOf,
   emptyReportOf,
   everywhere,
-  historyOf,
   noFacts,
   olderReleaseReportOf,
   recordMap,
   recordOn,
   reportOf,
+  timelineOf,
   viewOf,
 } from './test/reports.ts';
 
@@ -115,7 +115,7 @@ test('the plan after a restore is the same before and after the nodes have regis
 
 test('stores from before the last recovery begin a later history, and no partition is safe', () => {
   const records = recordMap(everywhere(recordOn(['a', 'd'], { leaderEpoch: 2_000_001, minInSync: 2 })));
-  const view = viewOf({ cluster, history: historyOf('h2', { recoveries: 2 }), records });
+  const view = viewOf({ cluster, history: timelineOf('h2', { recoveries: 2 }), records });
   const made = planRecovery(
     { id: 'r' },
     view,
@@ -158,7 +158,7 @@ test('the new epochs are above those of every log, every note and the coordinato
   const noted = reportOf('a', [], { records: { 1: recordOn(nodes, { leaderEpoch: 2_000_003 }) } });
   assert.equal(epochsOf(plan(noted)), new Array(3).fill(3_000_000));
   const view = viewOf({ cluster, records: recordMap({ 1: recordOn(nodes, { leaderEpoch: 3_999_999 }, 7) }) });
-  const made = planRecovery({ id: 'r' }, view, [reportOf('a', [], { history: historyOf('h1') })], noFacts);
+  const made = planRecovery({ id: 'r' }, view, [reportOf('a', [], { history: timelineOf('h1') })], noFacts);
   assert.equal(epochsOf(made), new Array(3).fill(4_000_000));
   assert.equal(
     [...made.change.records.values()].map(({ version }) => version),
@@ -167,7 +167,7 @@ test('the new epochs are above those of every log, every note and the coordinato
 });
 
 test('a recovery begins a new history that counts one more recovery', () => {
-  const { history } = plan(reportOf('a', [], { history: historyOf('h2', { recoveries: 2 }) })).change;
+  const { history } = plan(reportOf('a', [], { history: timelineOf('h2', { recoveries: 2 }) })).change;
   assert.equal([history.id, history.recoveries, history.revivals], ['r', 3, []]);
 });
 

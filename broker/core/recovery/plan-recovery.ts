@@ -2,7 +2,6 @@ import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { placedOf } from '../controller/wanted-replicas.ts';
 import { isMember, type PartitionRecord, type VersionedRecord } from '../replica/partition-record.ts';
 import { commonEnd, hasAllCommitted, rankCopies } from './choose-copy.ts';
-import { type CatalogExtension, type ClusterRecord, type History, recoveryEpochAbove } from './cluster-history.ts';
 import { type CoordinatorView, isLost, type RecoveryRequest } from './judge-store.ts';
 import { isRestored } from './member-note.ts';
 import type { CopyReport, ReportedDefinition, StoreReport } from './store-report.ts';
@@ -13,6 +12,7 @@ import {
   type StoreSurvey,
   surveyStores,
 } from './survey-stores.ts';
+import { type CatalogExtension, type ClusterRecord, recoveryEpochAbove, type Timeline } from './timeline.ts';
 
 /** The decision for one partition. */
 export interface PartitionPlan {
@@ -31,7 +31,7 @@ export interface PartitionPlan {
 export interface RecoveryChange {
   readonly request: RecoveryRequest;
   readonly cluster: ClusterRecord;
-  readonly history: History;
+  readonly history: Timeline;
   /** The new records, each with the version that it replaces. */
   readonly records: ReadonlyMap<number, VersionedRecord>;
   /** The nodes that the cluster goes on expecting, also if no new record names them. */
@@ -97,7 +97,7 @@ export function planRecovery(
     }),
   );
   const history = isWhole
-    ? newHistory(request.id, view, survey, choices, leaderEpoch)
+    ? newTimeline(request.id, view, survey, choices, leaderEpoch)
     : { ...before, revivals: [...before.revivals, revivalOf(request.id, survey, choices, leaderEpoch)] };
   const lacking = isWhole ? newerThanCatalog(choices) : [];
   const answered = stores.map(({ node }) => node);
@@ -184,13 +184,13 @@ function recordOf({ partition, replicas }: Choice, { cluster, records }: StoreSu
   return record;
 }
 
-function newHistory(
+function newTimeline(
   id: string,
   view: CoordinatorView,
   survey: StoreSurvey,
   choices: readonly Choice[],
   leaderEpoch: number,
-): History {
+): Timeline {
   const stores = survey.stores.flatMap((store) => {
     const cuts = choices.flatMap(({ partition, copies, winner }) => {
       const own = copies.find((copy) => copy.store === store);

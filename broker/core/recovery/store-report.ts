@@ -1,4 +1,4 @@
-import type { LeaderEpochStart } from '../log/epoch-history.ts';
+import type { LeaderEpochStart } from '../log/epoch-starts.ts';
 import type { StoredLogEnd } from './judge-store.ts';
 import type { MemberNote } from './member-note.ts';
 

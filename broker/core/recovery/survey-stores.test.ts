@@ -1,20 +1,20 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { aloneHistory } from './cluster-history.ts';
 import type { StoreReport } from './store-report.ts';
 import { surveyStores } from './survey-stores.ts';
 import {
   cluster,
   copyOf,
   emptyReportOf,
-  historyOf,
   noFacts,
   olderReleaseReportOf,
   recordMap,
   recordOn,
   reportOf,
+  timelineOf,
   viewOf,
 } from './test/reports.ts';
+import { aloneTimeline } from './timeline.ts';
 
 const survey = (...reports: StoreReport[]) => surveyStores(viewOf(), reports, noFacts);
 const namesOf = (stores: readonly StoreReport[]) => stores.map(({ node }) => node);
@@ -59,7 +59,7 @@ test('a store counts as restored when another node has seen a later start of it'
 });
 
 test('the history with the most recoveries wins, even against more stores and the coordinator', () => {
-  const reports = [reportOf('a'), reportOf('b'), reportOf('c', [], { history: historyOf('h1') })];
+  const reports = [reportOf('a'), reportOf('b'), reportOf('c', [], { history: timelineOf('h1') })];
   const found = surveyStores(viewOf({ cluster }), reports, noFacts);
   assert.is(found.history.id, 'h1');
   assert.equal(found.missing, [
@@ -69,15 +69,15 @@ test('the history with the most recoveries wins, even against more stores and th
 });
 
 test("among histories with as many recoveries, the coordinator's wins, then the one with most stores", () => {
-  const h1 = { history: historyOf('h1') };
-  const h2 = { history: historyOf('h2') };
+  const h1 = { history: timelineOf('h1') };
+  const h2 = { history: timelineOf('h2') };
   const reports = [reportOf('a', [], h1), reportOf('b', [], h2), reportOf('c', [], h2)];
   assert.is(surveyStores(viewOf({ cluster, ...h1 }), reports, noFacts).history.id, 'h1');
   assert.is(survey(...reports).history.id, 'h2');
 });
 
 test('a store that has not adopted the last recovery yet takes part in the next', () => {
-  const history = historyOf('h1', { stores: [{ token: 'b-token', cuts: [] }] });
+  const history = timelineOf('h1', { stores: [{ token: 'b-token', cuts: [] }] });
   const found = survey(reportOf('a', [], { history }), reportOf('b'), reportOf('c'));
   assert.equal(namesOf(found.stores), ['a', 'b']);
   assert.equal(found.missing, [{ node: 'c', why: 'belongs to another history' }]);
@@ -86,7 +86,7 @@ test('a store that has not adopted the last recovery yet takes part in the next'
 test('a store that missed a revival takes part without its old copy', () => {
   const logs = [{ partition: 1, lastEpoch: 1, end: 10 }];
   const revivals = [{ id: 'r', leaderEpoch: 1_000_000, stores: ['a-store'], logs }];
-  const history = historyOf('', { recoveries: 0, revivals });
+  const history = timelineOf('', { recoveries: 0, revivals });
   const continued = reportOf('a', [copyOf(1, 12, { 1: 0, 1000001: 10 })], { history });
   const found = survey(reportOf('c', [copyOf(1, 11)]), reportOf('b'), continued);
   assert.equal([found.missing, found.unfinished], [[], revivals]);
@@ -107,7 +107,7 @@ test('the operator must name the nodes of stores of an older release', () => {
 });
 
 test('a recovery is refused when no store of the cluster has reported, and names what each node has', () => {
-  const alone = reportOf('b', [], { place: undefined, history: aloneHistory });
+  const alone = reportOf('b', [], { place: undefined, history: aloneTimeline });
   const reports = [emptyReportOf('a'), alone, { ...reportOf('c'), cluster: { id: 'c2', partitions: 2 } }];
   assert.throws(
     () => surveyStores(viewOf({ cluster }), reports, noFacts),
@@ -116,7 +116,7 @@ test('a recovery is refused when no store of the cluster has reported, and names
 });
 
 test('a revival never takes stores of another history', () => {
-  const view = viewOf({ cluster, history: historyOf('h1'), request: { id: 'r', partitions: [1] } });
+  const view = viewOf({ cluster, history: timelineOf('h1'), request: { id: 'r', partitions: [1] } });
   assert.throws(() => surveyStores(view, [reportOf('a')], noFacts), /a belongs to another timeline/);
 });
 

@@ -1,8 +1,8 @@
 import type { VersionedRecord } from '../replica/partition-record.ts';
-import type { ClusterRecord, History, Revival } from './cluster-history.ts';
 import { type CoordinatorView, oldCopiesOf } from './judge-store.ts';
 import { isRestored, newestRecords } from './member-note.ts';
 import type { StoreReport } from './store-report.ts';
+import type { ClusterRecord, Revival, Timeline } from './timeline.ts';
 
 /** A recovery cannot go ahead. The message tells the operator why, and what to do. */
 export class RecoveryRefusal extends Error {
@@ -26,11 +26,11 @@ export interface MissingNode {
 /** The stores that can take part in a recovery, and their combined knowledge of the cluster. */
 export interface StoreSurvey {
   readonly cluster: ClusterRecord;
-  /** The newest history of which a store has reported. */
-  readonly history: History;
-  /** Whether the coordinator has a later history, of which no store has reported. */
+  /** The newest timeline of which a store has reported. */
+  readonly history: Timeline;
+  /** Whether the coordinator has a later timeline, of which no store has reported. */
   readonly goesBack: boolean;
-  /** The reports of that history, by node name. Restored stores are among them, although they count as missing. */
+  /** The reports of that timeline, by node name. Restored stores are among them, although they count as missing. */
   readonly stores: readonly StoreReport[];
   /** The revivals for which a store must still keep old copies aside. `stores` leaves these copies out. */
   readonly unfinished: readonly Revival[];
@@ -46,8 +46,8 @@ export function surveyStores(
   given: OperatorFacts,
 ): StoreSurvey {
   const ofCluster = reportsOfCluster(view, reports);
-  const history = newestHistory(view, ofCluster);
-  const isOfHistory = ({ note }: StoreReport) => note.history.id === history.id;
+  const history = newestTimeline(view, ofCluster);
+  const isOfTimeline = ({ note }: StoreReport) => note.history.id === history.id;
   const goesBack =
     view.cluster !== undefined && history.id !== view.history.id && history.recoveries <= view.history.recoveries;
   const taking = ofCluster.filter((store) => takesPart(store, history)).sort((a, b) => (a.node < b.node ? -1 : 1));
@@ -58,7 +58,7 @@ export function surveyStores(
     const old = oldIn(store, unfinished);
     return { ...store, copies: store.copies.filter(({ partition }) => !old.includes(partition)) };
   });
-  const ofNotes = stores.filter(isOfHistory).map(({ note }) => Object.entries(note.records));
+  const ofNotes = stores.filter(isOfTimeline).map(({ note }) => Object.entries(note.records));
   const records = newestRecords([...ofNotes, view.history.id === history.id ? view.records : []]);
   if (records.size === 0 && given.nodes.length === 0) {
     throw new RecoveryRefusal('These stores do not list the nodes of their cluster. Name them all: --nodes n1,n2,n3.');
@@ -76,8 +76,8 @@ export function surveyStores(
   return { cluster: { id, partitions, copies, minInSync }, history, goesBack, stores, unfinished, records, missing };
 }
 
-/** A store that reported to a history's recovery, but has not adopted it yet, is unchanged since and takes part too. */
-function takesPart({ note }: StoreReport, history: History): boolean {
+/** A store that reported to a timeline's recovery, but has not adopted it yet, is unchanged since and takes part too. */
+function takesPart({ note }: StoreReport, history: Timeline): boolean {
   return note.history.id === history.id || history.stores.some(({ token }) => token === note.token);
 }
 
@@ -122,13 +122,13 @@ function reportsOfCluster(view: CoordinatorView, reports: readonly StoreReport[]
 }
 
 /**
- * The history with the most recoveries. Among equals, the coordinator's comes first, then the one with most stores. A
- * recovery of the whole cluster passes over the coordinator's history if no store of it has reported.
+ * The timeline with the most recoveries. Among equals, the coordinator's comes first, then the one with most stores. A
+ * recovery of the whole cluster passes over the coordinator's timeline if no store of it has reported.
  */
-function newestHistory(view: CoordinatorView, reports: readonly StoreReport[]): History {
+function newestTimeline(view: CoordinatorView, reports: readonly StoreReport[]): Timeline {
   const ofMembers = reports.filter(({ note }) => note.place !== undefined).map(({ note }) => note.history);
-  const isCurrent = ({ id }: History) => Number(view.cluster !== undefined && id === view.history.id);
-  const stores = ({ id }: History) => ofMembers.filter((history) => history.id === id).length;
+  const isCurrent = ({ id }: Timeline) => Number(view.cluster !== undefined && id === view.history.id);
+  const stores = ({ id }: Timeline) => ofMembers.filter((history) => history.id === id).length;
   const isLeft = isWhole(view) && !reports.some((store) => takesPart(store, view.history));
   const sorted = [...(view.cluster === undefined || isLeft ? [] : [view.history]), ...ofMembers].sort(
     (a, b) =>

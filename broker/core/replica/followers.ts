@@ -1,5 +1,5 @@
 import { assert } from '../assert.ts';
-import { EpochHistory } from '../log/epoch-history.ts';
+import { EpochStarts } from '../log/epoch-starts.ts';
 import { bytesOf, endOf, type RowBatch } from '../log/row-batch.ts';
 import type { Member } from './partition-record.ts';
 import type { PeerMessage } from './peer-message.ts';
@@ -64,7 +64,7 @@ export class Followers {
     const { log, now, settings } = this.#context;
     const { attempt, storageId, incarnation } = hello;
     const { leaderEpoch } = log;
-    const end = log.epochs.matchEnd(log.writeEnd, new EpochHistory(hello.starts), hello.end);
+    const end = log.epochs.matchEnd(log.writeEnd, new EpochStarts(hello.starts), hello.end);
     const known = this.#peerOf({ node: from, storageId });
     const hadMore = end < (known?.acked ?? 0);
     if (hadMore || (end < log.committed && isMember)) {

@@ -1,4 +1,4 @@
-import type { LeaderEpochStart } from '../log/epoch-history.ts';
+import type { LeaderEpochStart } from '../log/epoch-starts.ts';
 import type { RowBatch } from '../log/row-batch.ts';
 
 /** The messages between the replicas of one partition (docs/replication.md, rules 10 to 13). */

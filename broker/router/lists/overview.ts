@@ -11,7 +11,7 @@ import { isAllowed, mayShare } from '../../core/catalog/resource-access.ts';
 import type { Directory, Kind } from '../directory.ts';
 import { explainFailures, mayCompare } from '../failures/explain-failures.ts';
 import { invalidField } from '../input-checks.ts';
-import { historyCall, type ReadEvents } from './gather-history.ts';
+import { chartCall, type ReadEvents } from './gather-charts.ts';
 import { LeaderSurvey } from './leader-survey.ts';
 import type { ListPage, ListRequest, OverviewCalls } from './list-types.ts';
 import { listPage } from './listing.ts';
@@ -24,7 +24,7 @@ export class Overview implements OverviewCalls {
 
   constructor(directory: Directory, events: ReadEvents) {
     this.#directory = directory;
-    this.history = historyCall(directory, events);
+    this.history = chartCall(directory, events);
   }
 
   why(actor: Actor, kind: GroupRecord['kind'], name: string, query: WhyQuery = {}): Promise<readonly Reason[]> {

@@ -2,7 +2,7 @@ import { fullQuotaText } from '../../../proto/verdict.ts';
 import type { GroupRecord, QueueRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';
-import { deletedId } from '../../runtime/history/partition-history.ts';
+import { deletedId } from '../../runtime/charts/partition-charts.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
 import { formatCursor, parseNumberCursor } from '../cursor.ts';
 import type { Directory } from '../directory.ts';

@@ -10,7 +10,7 @@ import {
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ReadablePart } from '../../core/catalog/readers.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
-import { isRecoveryBetween } from '../../core/recovery/cluster-history.ts';
+import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
 import type { NodeRuntime } from '../../runtime/node-runtime.ts';
 import type { Answers } from '../../runtime/queries/partition-query.ts';

@@ -1,7 +1,7 @@
 import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { ClusterRecord, Coordinator, RegistrationOutcome } from '../../cluster/coordinator.ts';
 import type { ControllerSettings } from '../../core/controller/controller-view.ts';
-import type { History } from '../../core/recovery/cluster-history.ts';
+import type { Timeline } from '../../core/recovery/timeline.ts';
 import type { PartitionRecord } from '../../core/replica/partition-record.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
 import type { EventLog } from '../events/event-log.ts';
@@ -99,7 +99,7 @@ export async function enterCluster(
   { expectNodes, newCluster, given }: ClusterOptions,
 ): Promise<ClusterRecord> {
   const { name, store, admission, coordinator, events, liveNodes, news } = entry;
-  const create = async (cluster: ClusterRecord, records: Map<number, PartitionRecord>, history?: History) => {
+  const create = async (cluster: ClusterRecord, records: Map<number, PartitionRecord>, history?: Timeline) => {
     const outcome = await new Promise((resolve) => coordinator.createCluster(cluster, records, resolve, history));
     if (outcome === 'done') events.note('cluster_founded', { source: history ? 'its own store' : 'empty stores' });
   };
@@ -117,7 +117,7 @@ export async function enterCluster(
     if (store.replicas.length > 0 && store.cluster !== undefined) {
       const adopted = { ...newCluster(), id: store.cluster.id, partitions: store.cluster.partitions };
       const identity = { storageId: store.storageId, partitions: store.replicas };
-      await create(adopted, adoptedRecords(adopted, name, identity), await admission.beginHistory());
+      await create(adopted, adoptedRecords(adopted, name, identity), await admission.beginTimeline());
     } else if (liveNodes() >= expectNodes) await create(newCluster(), new Map());
     else await news();
   }

@@ -1,5 +1,5 @@
 import type { Coordinator } from '../../cluster/coordinator.ts';
-import { isRecoveryBetween } from '../../core/recovery/cluster-history.ts';
+import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 
 /** Minimum time between two lookups of a partition's leader at the coordinator. Callers in between share the answer. */

@@ -1,14 +1,14 @@
 import { crc32 } from 'node:zlib';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
-import { aloneHistory, recoveryEpochAbove } from '../../core/recovery/cluster-history.ts';
 import { blankNote } from '../../core/recovery/member-note.ts';
+import { aloneTimeline, recoveryEpochAbove } from '../../core/recovery/timeline.ts';
 import { replicasOf, StoreNote } from '../store/store-notes.ts';
 import type { NodeBasics } from './enter-cluster.ts';
 
 /**
  * Prepares a store for a single node, and returns its identity after that. A store that may have gone back in time
- * begins a new history.
+ * begins a new timeline.
  */
 export async function prepareToRunAlone(identity: StorageIdentity, basics: NodeBasics): Promise<StorageIdentity> {
   refuseUnfinishedCopy(identity);
@@ -16,13 +16,13 @@ export async function prepareToRunAlone(identity: StorageIdentity, basics: NodeB
   const goingBack = StoreNote.ofGoingBack(basics.storage);
   const isMarked = (await goingBack.read(identity)) === true;
   if (!wasMember && !isMarked && !basics.isStoreAccepted) return identity;
-  const renewed = await beginHistory(basics.storage, identity);
+  const renewed = await beginTimeline(basics.storage, identity);
   if (isMarked) await goingBack.write(false);
   return renewed;
 }
 
 /** Raises the epochs of all partitions as a recovery does, so that leaders recognise positions from before. */
-async function beginHistory(storage: StorageAdapter, identity: StorageIdentity): Promise<StorageIdentity> {
+async function beginTimeline(storage: StorageAdapter, identity: StorageIdentity): Promise<StorageIdentity> {
   const replicas = replicasOf(identity);
   if (replicas.length === 0) return identity;
   const leaderEpoch = recoveryEpochAbove(Math.max(...replicas.map(({ currentEpoch }) => currentEpoch)));
@@ -46,7 +46,7 @@ async function leaveCluster(identity: StorageIdentity, { storage, acceptAlone }:
   const cluster = note.place === '' ? 'a cluster' : `the cluster at ${note.place}`;
   const reason = `This store is a member of ${cluster}, and cannot return there once it has run alone`;
   if (!note.isBackup) acceptAlone?.(reason, code);
-  await stored.write({ ...blankNote, history: aloneHistory });
+  await stored.write({ ...blankNote, history: aloneTimeline });
   return true;
 }
 

@@ -15,7 +15,7 @@ import { QueuePartition } from '../../core/partition/queue-partition.ts';
 import type { MayShrink } from '../../core/reach/link-watch.ts';
 import type { ReplicaInput } from '../../core/replica/replica-input.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
-import { RecordingFold } from '../history/partition-history.ts';
+import { RecordingFold } from '../charts/partition-charts.ts';
 import type { Maintenance } from '../store/maintenance.ts';
 import { ReadAhead } from '../store/read-ahead.ts';
 import { RowCache } from '../store/row-cache.ts';

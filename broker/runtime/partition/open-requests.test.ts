@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EpochHistory } from '../../core/log/epoch-history.ts';
+import { EpochStarts } from '../../core/log/epoch-starts.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 import { OpenRequests } from './open-requests.ts';
 
@@ -17,7 +17,7 @@ function decide(highWatermark: number, starts: Record<number, number>, now = 0):
     answer = value;
   });
   requests.addUndecided({ type: 'undecided', id, leaderEpoch: 3, first: 10, last: 11, committed, lost, unknown }, 0);
-  const epochs = new EpochHistory(
+  const epochs = new EpochStarts(
     Object.entries(starts).map(([leaderEpoch, startOffset]) => ({ leaderEpoch: Number(leaderEpoch), startOffset })),
   );
   requests.decide({ epochs, highWatermark }, now);

@@ -1,7 +1,7 @@
 import { streamOfEntry } from '../../../proto/encode-entries.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { TopicStream } from '../../core/group/topic-stream.ts';
-import { isRecoveryBetween } from '../../core/recovery/cluster-history.ts';
+import { isRecoveryBetween } from '../../core/recovery/timeline.ts';
 import type { Answers, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 

@@ -1,6 +1,6 @@
 import type { GroupDispatcher } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
-import { copyOfHistory, historyPart, trafficOf } from '../history/read-history.ts';
+import { chartPart, copyOfCharts, trafficOf } from '../charts/read-charts.ts';
 import { waitingInOrder } from './find-matches.ts';
 import { isCalm, loadFailures, partitionSymptoms, symptomsOf } from './group-health.ts';
 import type {
@@ -122,8 +122,8 @@ export function partitionTotals(source: QuerySource, query: QueryOf<'totals'>): 
     outPerSecond: rates.out,
     redeliveredPerSecond: redelivered.rate(now),
     ...(span && { traffic: trafficOf(source, span, { hidden }) }),
-    ...(history && { history: historyPart(log.fold, history, now) }),
-    ...(copy && { copy: copyOfHistory(log.fold) }),
+    ...(history && { history: chartPart(log.fold, history, now) }),
+    ...(copy && { copy: copyOfCharts(log.fold) }),
   };
 }
 

@@ -7,7 +7,7 @@ import type { WorkerReport } from '../../core/diagnosis/worker-counts.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { MessageResult } from '../../core/partition/partition-input.ts';
 import type { InboxCounts } from '../../core/session/inbox.ts';
-import type { HistoryPart, HistoryRead } from '../history/read-history.ts';
+import type { ChartPart, ChartRead } from '../charts/read-charts.ts';
 import type { SchedulePart } from '../schedules/schedule-parts.ts';
 import type { AddressAnswers, AddressQuery } from './address-queries.ts';
 import type { ErrorCounts } from './error-counts.ts';
@@ -113,9 +113,9 @@ export type PartitionQuery =
       readonly type: 'totals';
       readonly hidden?: readonly number[];
       readonly span?: TrafficSpan | undefined;
-      /** Asks for a history too. It is no query of its own, because an older release would fail on that. */
-      readonly history?: HistoryRead;
-      /** Asks for the partition's whole history, for another replica. */
+      /** Asks for chart data too. It is no query of its own, because an older release would fail on that. */
+      readonly history?: ChartRead;
+      /** Asks for all of the partition's chart data, for another replica. */
       readonly copy?: true;
     }
   | { readonly type: 'storedBytes'; readonly inParts?: true }
@@ -189,7 +189,7 @@ export type PartitionQuery =
       readonly type: 'live';
       readonly topics: ReadonlySet<string> | undefined;
       readonly from: number | undefined;
-      /** The epoch of the leader that gave `from`. After a revival, the read starts where the new history begins. */
+      /** The epoch of the leader that gave `from`. After a revival, the read starts where the new timeline begins. */
       readonly leaderEpoch?: number | undefined;
       readonly waitMs: number;
     }
@@ -428,7 +428,7 @@ export interface Answers extends AddressAnswers {
     /** Deliveries of messages that had been delivered before. */
     readonly redeliveredPerSecond: number;
     readonly traffic?: TrafficPart;
-    readonly history?: HistoryPart | undefined;
+    readonly history?: ChartPart | undefined;
     readonly copy?: Uint8Array | undefined;
   };
   /** The bytes that count for quotas, by owner or by the id of an automatic topic. Older leaders ignore `inParts`. */

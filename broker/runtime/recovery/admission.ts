@@ -2,7 +2,6 @@ import { catalogPartition } from '../../../proto/partition-hash.ts';
 import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import type { CoordinatorEvent, RecoveryCalls, RegisteredNode, RegisteredNodes } from '../../cluster/coordinator.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
-import { aloneHistory, firstHistory, type History } from '../../core/recovery/cluster-history.ts';
 import {
   type Announcement,
   type CoordinatorView,
@@ -15,6 +14,7 @@ import {
 } from '../../core/recovery/judge-store.ts';
 import { isRestored, type MemberNote, newestRecords } from '../../core/recovery/member-note.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
+import { aloneTimeline, firstTimeline, type Timeline } from '../../core/recovery/timeline.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import { reasonForNewStorageId } from '../../core/replica/store-identity.ts';
 import { CoalescedTask } from '../coalesced-task.ts';
@@ -93,7 +93,7 @@ export class Admission {
     this.#store = tools.store;
   }
 
-  get history(): History {
+  get timeline(): Timeline {
     return this.#store.note.history;
   }
 
@@ -129,9 +129,9 @@ export class Admission {
     }
   }
 
-  /** Gives the store's data a history of its own before it founds a cluster, so that no copy of the store can join. */
-  async beginHistory(): Promise<History> {
-    const history = { ...firstHistory, id: this.#tools.identity.boots.at(-1)! };
+  /** Gives the store's data a timeline of its own before it founds a cluster, so that no copy of the store can join. */
+  async beginTimeline(): Promise<Timeline> {
+    const history = { ...firstTimeline, id: this.#tools.identity.boots.at(-1)! };
     await this.#store.save({ history });
     return history;
   }
@@ -220,7 +220,7 @@ export class Admission {
     const { boot = '', bootSequence = 0 } = stores.get(name) ?? {};
     // This release notes its boot sequence before it registers.
     const isOvertaken =
-      identity.boots.includes(boot) && bootSequence > note.bootSequence && note.history.id !== aloneHistory.id;
+      identity.boots.includes(boot) && bootSequence > note.bootSequence && note.history.id !== aloneTimeline.id;
     if (isOvertaken) this.#store.note = { ...note, history, stamp: 0, records: {} };
   }
 
@@ -326,7 +326,7 @@ export class Admission {
     const view = await this.#inspect();
     if (judgeStore(judged, view) !== 'join') throw new RecordsDistrusted();
     if (this.#stage !== 'joined') return;
-    for (const { id, logs } of view.history.revivals.slice(this.history.revivals.length)) {
+    for (const { id, logs } of view.history.revivals.slice(this.timeline.revivals.length)) {
       this.#tools.events.note('partitions_revived', { partitions: logs.map((log) => log.partition).join(', ') }, id);
     }
     this.#store.note = { ...this.#store.note, history: view.history };

@@ -8,12 +8,12 @@ import {
   contentOf,
   copyOf,
   everywhere,
-  historyOf,
   noFacts,
   noteOf,
   recordMap,
   recordOn,
   reportOf,
+  timelineOf,
   viewOf,
 } from '../../core/recovery/test/reports.ts';
 import { refuseUnfinishedCopy } from '../membership/start-alone.ts';
@@ -34,7 +34,7 @@ test('a partition is not safe when a node of an older release has founded the cl
 });
 
 test('a partition is not safe when left-out nodes have served it from outdated records', () => {
-  const note = { history: historyOf('h1'), records: everywhere(recordOn(nodes, { leaderEpoch: 1_000_001 })) };
+  const note = { history: timelineOf('h1'), records: everywhere(recordOn(nodes, { leaderEpoch: 1_000_001 })) };
   const served = everywhere(recordOn(['d', 'e'], { leaderEpoch: 2 }, 3));
   const theirs = [copyOf(1, 50, { 1: 0, 2: 10 }, { committed: 50 })];
   const reports = [

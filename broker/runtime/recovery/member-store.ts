@@ -8,10 +8,10 @@ import {
   StorageError,
   type StorageIdentity,
 } from '../../../storage-adapters/storage-adapter.ts';
-import { EpochHistory } from '../../core/log/epoch-history.ts';
-import type { CatalogExtension, RecoveredStore } from '../../core/recovery/cluster-history.ts';
+import { EpochStarts } from '../../core/log/epoch-starts.ts';
 import type { StoredLogEnd } from '../../core/recovery/judge-store.ts';
 import { blankNote, type MemberNote } from '../../core/recovery/member-note.ts';
+import type { CatalogExtension, RecoveredStore } from '../../core/recovery/timeline.ts';
 import { storedCluster } from '../membership/stored-cluster.ts';
 import { type CommitNote, replicasOf, StoreNote } from '../store/store-notes.ts';
 
@@ -52,7 +52,7 @@ export class MemberStore {
   /** The stored commit position of a replica, or 0 if its log has been replaced since. */
   committed({ partition, end, epochs }: PartitionState): number {
     const [committed = 0, leaderEpoch] = this.commits[partition] ?? [];
-    return committed <= end && new EpochHistory(epochs).at(committed - 1) === leaderEpoch ? committed : 0;
+    return committed <= end && new EpochStarts(epochs).at(committed - 1) === leaderEpoch ? committed : 0;
   }
 
   /** Changes the note at once, and resolves when it is stored. */

@@ -117,7 +117,7 @@ export async function markAsBackup(storage: StorageAdapter, identity: StorageIde
   if (note.place !== undefined) await stored.write({ ...note, isBackup: true, backupAt, token: undefined });
 }
 
-/** Marks a store that was put back from a copy. A single node then begins a new history on it. */
+/** Marks a store that was put back from a copy. A single node then begins a new timeline on it. */
 export async function markAsGoneBack(storage: StorageAdapter, identity: StorageIdentity): Promise<void> {
   const stored = StoreNote.ofGoingBack(storage);
   if (replicasOf(identity).length > 0 && !(await stored.read(identity))) await stored.write(true);

@@ -241,7 +241,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: 'replica: a follower truncates at the commit position',
-    find: 'log.epochs.matchEnd(log.writeEnd, new EpochHistory(hello.starts), hello.end)',
+    find: 'log.epochs.matchEnd(log.writeEnd, new EpochStarts(hello.starts), hello.end)',
     replace: 'Math.min(hello.end, log.committed)',
     killer: { simulator: 'replicas' },
   },

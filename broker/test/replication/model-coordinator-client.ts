@@ -6,7 +6,7 @@ import type {
   RecoveryCalls,
   RegistrationOutcome,
 } from '../../cluster/coordinator.ts';
-import type { History } from '../../core/recovery/cluster-history.ts';
+import type { Timeline } from '../../core/recovery/timeline.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal, ProposalOutcome } from '../../core/replica/replica-input.ts';
 import type { StoreIdentity } from '../../core/replica/store-identity.ts';
@@ -199,7 +199,7 @@ export class ModelCoordinatorClient implements Coordinator {
     cluster: ClusterRecord,
     records: ReadonlyMap<number, PartitionRecord>,
     answer: (outcome: ProposalOutcome) => void,
-    history?: History,
+    history?: Timeline,
   ): void {
     this.#attempt(() => this.#shared.createCluster(cluster, records, history), answer);
   }

@@ -5,10 +5,10 @@ import type {
   RegisteredNodes,
   RegistrationOutcome,
 } from '../../cluster/coordinator.ts';
-import { firstHistory, type History } from '../../core/recovery/cluster-history.ts';
 import type { Announcement, CoordinatorView, RecoveryRequest } from '../../core/recovery/judge-store.ts';
 import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';
+import { firstTimeline, type Timeline } from '../../core/recovery/timeline.ts';
 import type { PartitionRecord, VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { Proposal } from '../../core/replica/replica-input.ts';
 import {
@@ -41,7 +41,7 @@ export interface CoordinatorState {
   readonly draining: ReadonlySet<string>;
   readonly seat: ControllerSeat | undefined;
   readonly controllerEpoch: number;
-  readonly history: History;
+  readonly history: Timeline;
   readonly stamps: ReadonlyMap<string, number>;
 }
 
@@ -96,7 +96,7 @@ export class ModelCoordinator {
         draining: new Set(),
         seat: undefined,
         controllerEpoch: 0,
-        history: firstHistory,
+        history: firstTimeline,
         stamps: new Map(),
         ...initial,
       },
@@ -186,7 +186,7 @@ export class ModelCoordinator {
   createCluster(
     cluster: ClusterRecord,
     records: ReadonlyMap<number, PartitionRecord>,
-    history = firstHistory,
+    history = firstTimeline,
   ): 'done' | 'refused' {
     if (this.now.cluster !== undefined) return 'refused';
     this.#change({ cluster, history }, []);

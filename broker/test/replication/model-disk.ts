@@ -1,4 +1,4 @@
-import { EpochHistory } from '../../core/log/epoch-history.ts';
+import { EpochStarts } from '../../core/log/epoch-starts.ts';
 import type { StoredLog, Write } from '../../core/log/partition-log.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
 
@@ -87,7 +87,7 @@ export class ModelDisk {
 
   perform(write: Write, highWatermark: number): void {
     const rows = new Map(this.state.rows);
-    const epochs = new EpochHistory(this.state.starts);
+    const epochs = new EpochStarts(this.state.starts);
     let { end } = this.state;
     if (write.type === 'truncate') {
       for (let offset = write.end; offset < end; offset++) rows.delete(offset);

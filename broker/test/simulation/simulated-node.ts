@@ -254,7 +254,7 @@ export class SimulatedNode {
             freeBytes: this.#boot?.runtime.freeBytes,
             reach: this.#boot?.runtime.reach.told,
           }),
-          () => this.#boot?.runtime.membership.admission?.history.id ?? '',
+          () => this.#boot?.runtime.membership.admission?.timeline.id ?? '',
         ),
         address: this.name,
         place: this.path,

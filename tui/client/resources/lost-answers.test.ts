@@ -99,7 +99,7 @@ function repeatableCalls(admin: Chasqui, direct: Chasqui, url: string): Record<s
     settings: () => admin.updateClusterSettings({ closed: true }),
     readQueue: () => Promise.all([queues.list(), jobs.info(), jobs.why(), jobs.browse(), jobs.consumers()]),
     readTopic: () => Promise.all([topics.list(), topics.read('sales'), topics.addresses(), subscriptions.list()]),
-    readHistory: () => Promise.all([admin.history(), queues.history('jobs'), topics.history('sales'), admin.stats()]),
+    readChart: () => Promise.all([admin.history(), queues.history('jobs'), topics.history('sales'), admin.stats()]),
     readAccess: () =>
       Promise.all([users.list(), users.info('eve'), users.rights(), grants.list(), admin.tokens.list()]),
     readCluster: () =>

@@ -7,7 +7,7 @@ import { type Area, splitRows } from '../terminal/box.ts';
 import { rateLine } from '../terminal/charts.ts';
 import { type Line, span, spread } from '../terminal/line.ts';
 import { type Message, messageMatcher, toMessage } from './message.ts';
-import { preciseTime } from './message-history.ts';
+import { preciseTime } from './message-events.ts';
 import { MessageList, messageColumns, skippedText } from './message-list.ts';
 import { editAction } from './repair-actions.ts';
 

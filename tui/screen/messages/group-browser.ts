@@ -9,7 +9,7 @@ import { feedAction } from './feed-page.ts';
 import { FlowingMessages, isFlowing } from './flowing-messages.ts';
 import { type Leases, leasesOf } from './leases.ts';
 import { delayedIn, type GroupName, groupClient, isLeaderless, type Message } from './message.ts';
-import { preciseTime } from './message-history.ts';
+import { preciseTime } from './message-events.ts';
 import { MessageList, messageColumns, messageTabs, type ParentList } from './message-list.ts';
 import { MessageLoader } from './message-loader.ts';
 import {

@@ -11,7 +11,7 @@ import { type Box, type Size, splitColumns } from '../terminal/box.ts';
 import { factLines } from '../terminal/facts.ts';
 import { type Line, span } from '../terminal/line.ts';
 import { keyOrderText, type Message } from './message.ts';
-import { historyLines } from './message-history.ts';
+import { lifeLines } from './message-events.ts';
 import { formatsOf, payloadLines } from './payload.ts';
 
 /** Builds the actions on some messages of a list. An action that may have removed them calls `onDone`. */
@@ -40,7 +40,7 @@ export function headLines(screen: Screen, message: Message, width: number, forma
     Headers: Object.entries(headers).map(([name, value]) => `${name}: ${value}`),
     Payload: `${contentType}, ${bytesText(bytes.length)}, shown as ${format}`,
   };
-  return [...historyLines(screen, message, width), [], ...factLines(facts, width), []];
+  return [...lifeLines(screen, message, width), [], ...factLines(facts, width), []];
 }
 
 /** Opens the selected message of a list in full. A wide screen keeps the list beside it. */

@@ -20,7 +20,7 @@ import type { Token } from '../terminal/theme.ts';
 import { ColumnChoice } from './column-choice.ts';
 import { headLines, type MessageActions, openInspector, payloadActions } from './inspector.ts';
 import { attemptsOf, errorOf, keyOrderText, type Message } from './message.ts';
-import { historyLines } from './message-history.ts';
+import { lifeLines } from './message-events.ts';
 import type { MessageLoader } from './message-loader.ts';
 import { previewLines } from './payload.ts';
 import { type MessageColumn, PayloadColumns } from './payload-columns.ts';
@@ -158,7 +158,7 @@ export class MessageList extends List<Message> {
     const lines = [
       ...Array.from({ length: listHeight }, (_, row) => box.lines[row] ?? []),
       [span(` ${`── ${message.id} `.padEnd(width - 2, '─')}`, 'border')],
-      ...this.#details(message, { width, height: height - listHeight - 1 }, historyLines),
+      ...this.#details(message, { width, height: height - listHeight - 1 }, lifeLines),
     ];
     return { ...box, foot, lines };
   }

@@ -1,16 +1,16 @@
 import type { PartitionRecord, VersionedRecord } from '../../replica/partition-record.ts';
 import { member, record } from '../../replica/test/replica-rig.ts';
-import { type ClusterRecord, firstHistory, type History } from '../cluster-history.ts';
 import type { CoordinatorView } from '../judge-store.ts';
 import { blankNote, type MemberNote } from '../member-note.ts';
 import type { CopyContent, CopyReport, StoreReport } from '../store-report.ts';
 import type { OperatorFacts } from '../survey-stores.ts';
+import { type ClusterRecord, firstTimeline, type Timeline } from '../timeline.ts';
 
 export const cluster: ClusterRecord = { id: 'c1', partitions: 2, copies: 3, minInSync: 2 };
 export const noFacts: OperatorFacts = { nodes: [], copies: 3, minInSync: 2 };
 
-export const historyOf = (id: string, changes: Partial<History> = {}): History => ({
-  ...firstHistory,
+export const timelineOf = (id: string, changes: Partial<Timeline> = {}): Timeline => ({
+  ...firstTimeline,
   id,
   recoveries: 1,
   ...changes,
@@ -30,7 +30,7 @@ export const recordMap = (records: MemberNote['records']) =>
 /** The view of a coordinator that has no data, apart from `changes`. */
 export const viewOf = (changes: Partial<CoordinatorView> = {}): CoordinatorView => ({
   cluster: undefined,
-  history: firstHistory,
+  history: firstTimeline,
   records: new Map(),
   nodes: new Map(),
   stores: new Map(),

@@ -112,7 +112,7 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
       folder,
       ...rest,
     };
-    if (keeps) keepHistory(cluster.folder, report);
+    if (keeps) keepCharts(cluster.folder, report);
     return report;
   } finally {
     await cluster.close(keeps);
@@ -248,7 +248,7 @@ function anyOf({ faults }: Lane, random: Random): Fault {
   return faults[random.weighted(weights)]![0];
 }
 
-function keepHistory(folder: string, { history, faults, anomalies }: FaultReport): void {
+function keepCharts(folder: string, { history, faults, anomalies }: FaultReport): void {
   const { sends, deliveries, settlements, failedReceives, finalCounts, ends, schedules } = history;
   const parts = { anomalies, faults, sends, deliveries, settlements, failedReceives, finalCounts, ends, schedules };
   for (const [name, rows] of Object.entries(parts)) {

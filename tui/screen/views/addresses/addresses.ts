@@ -8,7 +8,7 @@ import { type Column, nothing, plainTable } from '../../lists/columns.ts';
 import { List, type RowsQuery } from '../../lists/list.ts';
 import { TextPane } from '../../lists/text-pane.ts';
 import { feedAction } from '../../messages/feed-page.ts';
-import { historyLines } from '../../messages/message-history.ts';
+import { lifeLines } from '../../messages/message-events.ts';
 import { summaryLine, summaryOf } from '../../messages/payload.ts';
 import type { Action, Page, Placed } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';
@@ -17,7 +17,7 @@ import type { Screen } from '../../screen.ts';
 import { type Area, type Box, type Size, splitColumns, splitRows } from '../../terminal/box.ts';
 import { type Line, span } from '../../terminal/line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
-import { historyPane } from '../queues/history.ts';
+import { chartPane } from '../queues/chart-pane.ts';
 import { explainAction } from '../topics/explain.ts';
 import { silenceText, valueLines, valuesOf } from './address-values.ts';
 import { rhythmMessages } from './value-plots.ts';
@@ -159,7 +159,7 @@ export class AddressesPage implements Page {
         : splitRows(area, Math.min(Math.max(5, this.answer!.total + 3), Math.ceil(area.height * 0.55)));
     // A branch has no values of its own, so it shows the chart of its topic.
     const { address, values } = this.list.selected;
-    const chart = historyPane(this.#screen, { kind: 'topic', name: topicOfName(address) });
+    const chart = chartPane(this.#screen, { kind: 'topic', name: topicOfName(address) });
     return [
       [this.list, first],
       [values.length === 0 ? chart : this.#details, second],
@@ -243,7 +243,7 @@ export class AddressesPage implements Page {
     ];
     const rows = readRows(screen, { under, limit: 1, values: limits.addressValuesMax });
     const known = valuesOf(rows[0]?.address === under && rows[0].values.length > 0 ? rows[0] : listed);
-    const life = historyLines(screen, known[0]!, width, true);
+    const life = lifeLines(screen, known[0]!, width, true);
     const lines = valueLines(known, { width, height: height - life.length }, now);
     return { title, lines: [...life, ...lines] };
   }

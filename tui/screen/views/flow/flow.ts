@@ -8,7 +8,7 @@ import type { Reading } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';
 import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { type Line, paragraph, span } from '../../terminal/line.ts';
-import { historyPane } from '../queues/history.ts';
+import { chartPane } from '../queues/chart-pane.ts';
 import { groupActions, nounOf } from '../queues/queues.ts';
 import { knownText, lookOf, reasonText } from '../queues/verdict.ts';
 import { type Noun, showResource, words } from '../resource-page.ts';
@@ -40,7 +40,7 @@ const mapPages = new WeakSet<object>();
 export function openFlow(screen: Screen): void {
   if (mapPages.has(screen.page)) return;
   const map = new FlowMap(screen);
-  const chartOf = ({ noun, name }: Lane) => historyPane(screen, { kind: words[noun], name });
+  const chartOf = ({ noun, name }: Lane) => chartPane(screen, { kind: words[noun], name });
   screen.open({
     layout: (area) => withSpare([[map, area]], map.rowsWanted, map.selected && chartOf(map.selected), 12),
   });

@@ -17,7 +17,7 @@ import { keyLabel } from '../../terminal/input.ts';
 import { type Line, lineWidth, paragraph, span } from '../../terminal/line.ts';
 import { textWidth, truncateText } from '../../terminal/text-width.ts';
 import { safetyOf } from '../cluster/safety.ts';
-import { readHistory } from '../queues/history.ts';
+import { readChart } from '../queues/chart-pane.ts';
 import { readComparison } from '../queues/queues.ts';
 import { severityLooks } from '../queues/verdict.ts';
 import { groupNameOf, openAction, readWorstGroup, repairsOf } from './cause-actions.ts';
@@ -56,9 +56,9 @@ function detailLines(screen: Screen, cause: BrokerCause, { width, height }: Size
   const isMany = cause.queues + cause.subscriptions > 1;
   const why = readWorstGroup(screen, cause)?.value?.why;
   const reason = why?.find((each) => each.cause === worst!.problem);
-  const history = worst && readHistory(screen, undefined, worst);
+  const chart = worst && readChart(screen, undefined, worst);
   const isOwn = ({ error }: { error: string }) => causeIdOf(error) === cause.id || errorWords(error) === cause.title;
-  const since = (isError && history?.errors.find(isOwn)?.firstAt) || reason?.since;
+  const since = (isError && chart?.errors.find(isOwn)?.firstAt) || reason?.since;
   const findings = isError ? findingsOf(screen, cause) : [];
   const where = isMany ? `In ${worst!.name}: ` : '';
   const parts: Part[] = [
@@ -73,8 +73,8 @@ function detailLines(screen: Screen, cause: BrokerCause, { width, height }: Size
     },
     { need: 5, lines: worst ? exampleLines(screen, cause, worst, width) : [] },
   ];
-  const series = history?.series.filter(({ name }) => isCharted(name, cause, height >= roomyHeight));
-  return arranged(parts, history && { ...history, series: series! }, worst?.name ?? '', { width, height });
+  const series = chart?.series.filter(({ name }) => isCharted(name, cause, height >= roomyHeight));
+  return arranged(parts, chart && { ...chart, series: series! }, worst?.name ?? '', { width, height });
 }
 
 /** Arranges the parts above the curve of the queue `name`. A small pane has one row for the curve. */

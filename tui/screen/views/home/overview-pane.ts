@@ -4,7 +4,7 @@ import type { Pane } from '../../page.ts';
 import type { Screen } from '../../screen.ts';
 import { chartLines, sparkLine } from '../../terminal/charts.ts';
 import { joinFacts, type Line, lineWidth, span } from '../../terminal/line.ts';
-import { readHistory, spanTabs } from '../queues/history.ts';
+import { readChart, spanTabs } from '../queues/chart-pane.ts';
 
 /** The totals and the chart of the whole broker. */
 export function overviewPane(screen: Screen, title: Line = [span('Broker', 'title')]): Pane {
@@ -23,7 +23,7 @@ export function overviewPane(screen: Screen, title: Line = [span('Broker', 'titl
         `redelivered ${shortRateText(totals.redeliveredPerSecond)}/s`,
         ...(stored === undefined ? [] : [`store ${bytesText(stored)}`]),
       ].map((fact) => [span(fact)]);
-      const chart = readHistory(screen, totals.traffic);
+      const chart = readChart(screen, totals.traffic);
       return {
         title: [...title, span('  '), ...joinFacts(facts, width - 4 - lineWidth(title))],
         lines: height < 4 ? [[span(' '), ...sparkLine(chart, width - 2)]] : chartLines(chart, { width, height }),

@@ -4,7 +4,7 @@ import { type Box, clamp, type Size } from '../../terminal/box.ts';
 import { chartLines, sparkLine } from '../../terminal/charts.ts';
 import { joinFacts, type Line, span, wrapFacts } from '../../terminal/line.ts';
 import { truncateName } from '../../terminal/text-width.ts';
-import { errorLines, readHistory, spanTabs } from './history.ts';
+import { errorLines, readChart, spanTabs } from './chart-pane.ts';
 
 /** The details of the selected queue, subscription or topic. */
 export interface Details {
@@ -20,7 +20,7 @@ export interface Details {
 export function detailsBox(screen: Screen, row: Listed[keyof Listed], details: Details, { width, height }: Size): Box {
   const { verdict, counts, facts, table } = details;
   const kind = 'filter' in row ? 'subscription' : 'counts' in row ? 'queue' : 'topic';
-  const chart = readHistory(screen, row.traffic, { kind, name: row.name });
+  const chart = readChart(screen, row.traffic, { kind, name: row.name });
   const title = [span(truncateName(row.name, width - 2), 'accent')];
   const factLines = facts.map((fact) => [span(fact, 'muted')]);
   if (height < 7) {

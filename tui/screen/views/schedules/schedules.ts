@@ -8,7 +8,7 @@ import type { Action } from '../../page.ts';
 import { verbAction } from '../../run-verb.ts';
 import type { Screen, ScreenView } from '../../screen.ts';
 import { span } from '../../terminal/line.ts';
-import { historyPane } from '../queues/history.ts';
+import { chartPane } from '../queues/chart-pane.ts';
 
 export const schedulesView: ScreenView = {
   name: 'schedules',
@@ -17,7 +17,7 @@ export const schedulesView: ScreenView = {
     return detailsPage(screen, {
       list: scheduleList(screen, timeText),
       details: (_, schedule) => ({ title: [span(schedule.name, 'title')], facts: factsOf(screen, schedule, timeText) }),
-      spare: (_, { queue }) => historyPane(screen, { kind: 'queue', name: queue }),
+      spare: (_, { queue }) => chartPane(screen, { kind: 'queue', name: queue }),
       actions: scheduleActions,
     });
   },

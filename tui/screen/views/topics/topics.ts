@@ -8,7 +8,7 @@ import { allPages } from '../../lists/all-pages.ts';
 import { type Column, countColumn, countText, nameColumn, plainTable, rateColumn } from '../../lists/columns.ts';
 import { List } from '../../lists/list.ts';
 import { openFeed } from '../../messages/feed-page.ts';
-import { mqttReceivers } from '../../messages/message-history.ts';
+import { mqttReceivers } from '../../messages/message-events.ts';
 import { TopicBrowser } from '../../messages/topic-browser.ts';
 import type { Action, Page } from '../../page.ts';
 import type { PollCall } from '../../polls.ts';

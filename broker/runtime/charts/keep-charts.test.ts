@@ -5,14 +5,14 @@ import * as assert from 'uvu/assert';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { withTemporaryFolder } from '../../test/rig/temporary-folder.ts';
 import { TestClock, withRuntime } from '../test/with-runtime.ts';
-import { historyFetcher, keepHistory } from './keep-history.ts';
+import { chartsFetcher, keepCharts } from './keep-charts.ts';
 
 const ann = { user: 'ann', admin: false };
 const blank = { payload: Buffer.from('x'), contentType: 'text/plain', headers: [], dueAt: 0, sequence: undefined };
 
 /** Starts a node, sends a message, and stops two seconds later. Returns the backlog of the last `seconds`. */
 async function run(folder: string, node: { storage: MemoryStorageAdapter; clock: TestClock }, seconds: number) {
-  let keeper: Awaited<ReturnType<typeof keepHistory>> | undefined;
+  let keeper: Awaited<ReturnType<typeof keepCharts>> | undefined;
   const backlog = await withRuntime(
     async ({ router }) => {
       await router.createQueue(ann, 'q', {}).catch(() => {});
@@ -23,7 +23,7 @@ async function run(folder: string, node: { storage: MemoryStorageAdapter; clock:
     {
       ...node,
       beforeStart: async (runtime) => {
-        keeper = await keepHistory(runtime, node.clock, folder);
+        keeper = await keepCharts(runtime, node.clock, folder);
       },
     },
   );
@@ -75,8 +75,8 @@ test('the replicas of a lane ask their leaders for the history one at a time, on
   const leaderless = new Set([2]);
   const leaders = { of: (partition: number) => (leaderless.delete(partition) ? undefined : 'n2') };
   const runtime = { runner: () => ({ log: { fold } }), membership: { calls: { askLeader }, leaders }, after };
-  const fetchHistory = historyFetcher(runtime as never, new AbortController().signal, 1);
-  await Promise.all([1, 2, 3].map((partition) => fetchHistory(partition, fold as never)));
+  const fetchCharts = chartsFetcher(runtime as never, new AbortController().signal, 1);
+  await Promise.all([1, 2, 3].map((partition) => fetchCharts(partition, fold as never)));
   assert.equal([asked, open.most], [[1, 3, 1, 2], 1]);
 });
 

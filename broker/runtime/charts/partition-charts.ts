@@ -11,14 +11,14 @@ export const deletedId = 0;
 const gapsMax = 50;
 /** A timestamp that lies so many seconds before the previous one means that the clock was set back. */
 const setBackSeconds = 60;
-/** Part of a copy's checksum. Raise it when the shape of the history changes: other copies are then ignored. */
+/** Part of a copy's checksum. Raise it when the shape of the chart data changes: other copies are then ignored. */
 const formatVersion = 1;
 
 /**
  * The counts of a partition over the last day. Every replica derives them from the committed entries and their
  * timestamps, so a new leader has them too. They are not part of the log or of a checkpoint. Times are ms since 1970.
  */
-export interface PartitionHistory {
+export interface PartitionCharts {
   /** The offset after the last counted entry. */
   end: number;
   /** The time of the first counted entry. Nothing is known before it. */
@@ -31,24 +31,24 @@ export interface PartitionHistory {
   readonly byId: Map<number, Series>;
 }
 
-function newHistory(end: number, since: number): PartitionHistory {
+function newCharts(end: number, since: number): PartitionCharts {
   return { end, since, stoppedAt: undefined, gaps: [], total: newSeries(0), byId: new Map() };
 }
 
-export function encodeHistory(history: PartitionHistory): Uint8Array {
-  const bytes = Buffer.concat([Buffer.alloc(4), serialize(history)]);
+export function encodeCharts(charts: PartitionCharts): Uint8Array {
+  const bytes = Buffer.concat([Buffer.alloc(4), serialize(charts)]);
   bytes.writeUInt32LE(crc32(bytes.subarray(4), formatVersion));
   return bytes;
 }
 
-/** Reads a copy of a history. Undefined if it is damaged or has another format. */
-export function decodeHistory(bytes: Uint8Array): PartitionHistory | undefined {
+/** Reads a copy of chart data. Undefined if it is damaged or has another format. */
+export function decodeCharts(bytes: Uint8Array): PartitionCharts | undefined {
   try {
     if (Buffer.from(bytes.subarray(0, 4)).readUInt32LE() !== crc32(bytes.subarray(4), formatVersion)) return undefined;
-    const history: PartitionHistory = deserialize(bytes.subarray(4));
+    const charts: PartitionCharts = deserialize(bytes.subarray(4));
     // A view would keep all of `bytes` in memory.
-    for (const series of [history.total, ...history.byId.values()]) series.packed = new Uint8Array(series.packed);
-    return history;
+    for (const series of [charts.total, ...charts.byId.values()]) series.packed = new Uint8Array(series.packed);
+    return charts;
   } catch {
     return undefined;
   }
@@ -64,10 +64,10 @@ interface Change {
 }
 type Applied = [offset: number, entry: IEntry, reached: readonly DeliveryGroup[], change: Change | undefined];
 
-/** A partition's state that also keeps its history. */
+/** A partition's state that also keeps its chart data. */
 export class RecordingFold extends GroupFold {
-  history = newHistory(0, Number.POSITIVE_INFINITY);
-  /** The entries that were applied while a copy of the history is on its way here. */
+  charts = newCharts(0, Number.POSITIVE_INFINITY);
+  /** The entries that were applied while a copy of the chart data is on its way here. */
   #meanwhile: Applied[] | undefined;
 
   override apply(offset: number, entry: IEntry): void {
@@ -86,13 +86,13 @@ export class RecordingFold extends GroupFold {
     this.#record(offset, entry, this.reached, change);
   }
 
-  /** Takes over the leader's history, unless this one reaches further back. `end` is the next offset to apply. */
+  /** Takes over the leader's chart data, unless this one reaches further back. `end` is the next offset to apply. */
   async adopt(end: number, fetch: () => Promise<Uint8Array | undefined>): Promise<void> {
     this.#meanwhile = [];
     try {
-      const copy = decodeHistory((await fetch()) ?? new Uint8Array());
-      if (copy === undefined || copy.since > this.history.since || copy.end < end) return;
-      this.history = copy;
+      const copy = decodeCharts((await fetch()) ?? new Uint8Array());
+      if (copy === undefined || copy.since > this.charts.since || copy.end < end) return;
+      this.charts = copy;
       for (const applied of this.#meanwhile) this.#record(...applied);
     } finally {
       this.#meanwhile = undefined;
@@ -100,13 +100,13 @@ export class RecordingFold extends GroupFold {
   }
 
   /** Frees the series that have not changed for a day. */
-  trimHistory(now: number): void {
-    const { byId } = this.history;
+  trimCharts(now: number): void {
+    const { byId } = this.charts;
     for (const [id, { second }] of byId) if (now / 1000 - second > keptSeconds) byId.delete(id);
   }
 
   #record(offset: number, entry: IEntry, reached: readonly DeliveryGroup[], change?: Change): void {
-    if (offset < this.history.end) return;
+    if (offset < this.charts.end) return;
     const at = entry.timestamp ?? 0;
     const total = this.#moveTo(offset, at);
     if (change !== undefined) {
@@ -124,22 +124,22 @@ export class RecordingFold extends GroupFold {
     }
   }
 
-  /** Moves the history to an entry, and returns the partition's total. Missing entries make it begin anew. */
+  /** Moves the chart data to an entry, and returns the partition's total. Missing entries make it begin anew. */
   #moveTo(offset: number, at: number): Series {
     const second = Math.floor(at / 1000);
-    if (offset > this.history.end || offset === 0 || second < this.history.total.second - setBackSeconds)
-      this.history = newHistory(offset, at);
-    const { history } = this;
-    history.end = offset + 1;
-    if (history.stoppedAt !== undefined) {
-      history.gaps = [...history.gaps.slice(1 - gapsMax), [history.stoppedAt, at]];
-      history.stoppedAt = undefined;
+    if (offset > this.charts.end || offset === 0 || second < this.charts.total.second - setBackSeconds)
+      this.charts = newCharts(offset, at);
+    const { charts } = this;
+    charts.end = offset + 1;
+    if (charts.stoppedAt !== undefined) {
+      charts.gaps = [...charts.gaps.slice(1 - gapsMax), [charts.stoppedAt, at]];
+      charts.stoppedAt = undefined;
     }
-    return advance(history.total, Math.max(second, history.total.second));
+    return advance(charts.total, Math.max(second, charts.total.second));
   }
 
   #recordChange(entry: IEntry, { id, isSubscription, accepted, growth, mark }: Change, at: number): void {
-    const { total, byId } = this.history;
+    const { total, byId } = this.charts;
     const done = entry.settled?.outcome === Outcome.ACKED ? (entry.settled.count ?? 0) : 0;
     const failures = failedTries(entry.returned?.messages ?? entry.settled?.dead);
     if (mark || accepted || growth || done || failures.length > 0) {
@@ -160,7 +160,7 @@ export class RecordingFold extends GroupFold {
   }
 
   #series(id: number): Series {
-    const { total, byId } = this.history;
+    const { total, byId } = this.charts;
     const series = byId.get(id) ?? byId.set(id, newSeries(total.second)).get(id)!;
     return advance(series, total.second);
   }

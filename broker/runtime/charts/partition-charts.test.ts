@@ -1,11 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { historySpans } from '../../../proto/history-spans.ts';
+import { chartSpans } from '../../../proto/chart-spans.ts';
 import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
-import { shortenLargest } from './keep-history.ts';
-import { decodeHistory, encodeHistory, RecordingFold } from './partition-history.ts';
-import { historyPart } from './read-history.ts';
+import { shortenLargest } from './keep-charts.ts';
+import { decodeCharts, encodeCharts, RecordingFold } from './partition-charts.ts';
+import { chartPart } from './read-charts.ts';
 
 const start = 1_800_000_000;
 
@@ -32,7 +32,7 @@ class Log {
 }
 
 const read = (fold: RecordingFold, seconds: number) =>
-  historyPart(fold, { id: 1, from: start + 1, until: start + 1 + seconds, stepSeconds: 1 }, Number.POSITIVE_INFINITY)!;
+  chartPart(fold, { id: 1, from: start + 1, until: start + 1 + seconds, stepSeconds: 1 }, Number.POSITIVE_INFINITY)!;
 
 test('after two days of random traffic, every step of every period has the exact counts, in a few kilobytes', () => {
   const log = new Log();
@@ -45,7 +45,7 @@ test('after two days of random traffic, every step of every period has the exact
     events.push({ second, isSend });
   }
   const fold = log.applyTo(new RecordingFold());
-  for (const { steps, stepSeconds } of Object.values(historySpans)) {
+  for (const { steps, stepSeconds } of Object.values(chartSpans)) {
     const from = (Math.ceil(until / stepSeconds) - steps) * stepSeconds;
     const before = (second: number, isSend: boolean) =>
       events.filter((one) => one.second < second && one.isSend === isSend).length;
@@ -56,11 +56,11 @@ test('after two days of random traffic, every step of every period has the exact
       done: starts.map((at) => before(at + stepSeconds, false) - before(at, false)),
     };
     for (const id of [1, undefined]) {
-      const { backlog, done, in: sent } = historyPart(fold, { id, from, until, stepSeconds }, until * 1000)!;
+      const { backlog, done, in: sent } = chartPart(fold, { id, from, until, stepSeconds }, until * 1000)!;
       assert.equal({ backlog, in: sent, done }, expected);
     }
   }
-  assert.ok(fold.history.byId.get(1)!.packed.length < 3_000);
+  assert.ok(fold.charts.byId.get(1)!.packed.length < 3_000);
 });
 
 test('a queue that has not changed for a day stores nothing, and its backlog is still drawn', () => {
@@ -68,9 +68,9 @@ test('a queue that has not changed for a day stores nothing, and its backlog is 
   log.send(start);
   const fold = log.applyTo(new RecordingFold());
   const until = start + 90_000;
-  fold.trimHistory(until * 1000);
-  assert.is(fold.history.byId.size, 0);
-  assert.equal(historyPart(fold, { id: 1, from: until - 2, until, stepSeconds: 1 }, until * 1000)!.backlog, [1, 1]);
+  fold.trimCharts(until * 1000);
+  assert.is(fold.charts.byId.size, 0);
+  assert.equal(chartPart(fold, { id: 1, from: until - 2, until, stepSeconds: 1 }, until * 1000)!.backlog, [1, 1]);
 });
 
 test('a history that is too large loses its oldest time as a gap, and its sums still hide other queues exactly', () => {
@@ -79,22 +79,22 @@ test('a history that is too large loses its oldest time as a gap, and its sums s
   for (let second = start; second < until - 77; second += until - second < 300 ? 1 : 29) log.send(second);
   const fold = log.applyTo(new RecordingFold());
   const parts = (selection: object) =>
-    Object.values(historySpans).map(({ steps, stepSeconds }) => {
+    Object.values(chartSpans).map(({ steps, stepSeconds }) => {
       const period = { from: until - steps * stepSeconds, until, stepSeconds };
-      return historyPart(fold, { ...selection, ...period }, until * 1000)!;
+      return chartPart(fold, { ...selection, ...period }, until * 1000)!;
     });
   const whole = parts({ id: 1 });
-  assert.not.ok(shortenLargest([fold.history], 10_000));
-  for (let round = 1; shortenLargest([fold.history], 0); round++) {
+  assert.not.ok(shortenLargest([fold.charts], 10_000));
+  for (let round = 1; shortenLargest([fold.charts], 0); round++) {
     assert.is(parts({ id: 1 })[2]!.in[0], null);
-    // After four rounds, the history begins inside a step of the day.
+    // After four rounds, the chart data begins inside a step of the day.
     for (const name of round <= 4 ? (['backlog', 'in'] as const) : (['backlog'] as const))
       for (const [span, part] of parts({ id: 1 }).entries())
         assert.ok(part[name].every((count, step) => count === null || count === whole[span]![name][step]));
     if (round <= 4) assert.equal(parts({ id: 1 })[1], whole[1]);
     assert.not.ok(parts({ hidden: [1] }).some((part) => part.in.some(Boolean)));
   }
-  assert.is(fold.history.byId.size, 0);
+  assert.is(fold.charts.byId.size, 0);
 });
 
 test("a replica that takes over the leader's history counts each entry once, whether it is ahead or behind", async () => {
@@ -102,13 +102,13 @@ test("a replica that takes over the leader's history counts each entry once, whe
   for (let second = 1; second <= 6; second++) log.send(start + second);
   for (const appliedMeanwhile of [4, 5, 7]) {
     const replica = log.applyTo(new RecordingFold(), 0, 3);
-    // The history is lost, as after a crash.
-    replica.history = new RecordingFold().history;
+    // The chart data is lost, as after a crash.
+    replica.charts = new RecordingFold().charts;
     log.applyTo(replica, 3, 4);
     assert.equal(read(replica, 3).in, [null, null, 1]);
     await replica.adopt(4, async () => {
       log.applyTo(replica, 4, appliedMeanwhile);
-      return encodeHistory(log.applyTo(new RecordingFold(), 0, 5 + Number(appliedMeanwhile === 4)).history);
+      return encodeCharts(log.applyTo(new RecordingFold(), 0, 5 + Number(appliedMeanwhile === 4)).charts);
     });
     log.applyTo(replica, appliedMeanwhile);
     assert.equal(read(replica, 6).in, [1, 1, 1, 1, 1, 1]);
@@ -121,17 +121,17 @@ test('a clock that is set back far begins a new history, and a little counts int
   for (const second of [2, 1]) log.send(start + second);
   assert.equal(read(log.applyTo(new RecordingFold()), 2).in, [0, 2]);
   log.send(start - 3_600);
-  assert.is(log.applyTo(new RecordingFold()).history.since, (start - 3_600) * 1000);
+  assert.is(log.applyTo(new RecordingFold()).charts.since, (start - 3_600) * 1000);
 });
 
 test('a copy with any damaged byte is ignored', () => {
   const log = new Log();
   log.send(start);
-  const bytes = encodeHistory(log.applyTo(new RecordingFold()).history);
-  assert.ok(decodeHistory(bytes));
+  const bytes = encodeCharts(log.applyTo(new RecordingFold()).charts);
+  assert.ok(decodeCharts(bytes));
   for (const index of bytes.keys()) {
-    assert.not.ok(decodeHistory(bytes.with(index, bytes[index]! ^ 4)));
-    assert.not.ok(decodeHistory(bytes.subarray(0, index)));
+    assert.not.ok(decodeCharts(bytes.with(index, bytes[index]! ^ 4)));
+    assert.not.ok(decodeCharts(bytes.subarray(0, index)));
   }
 });
 

@@ -9,7 +9,7 @@ export interface LeaderEpochStart {
  * The offsets at which the leader epochs of a log begin. Two logs with the same epoch at an offset are equal up to
  * there, so their common prefix is found without reading entries (Kafka's KIP-101 and KIP-279).
  */
-export class EpochHistory {
+export class EpochStarts {
   /** The first offset of each leader epoch. Replaced on each change, so callers can keep it as a snapshot. */
   #starts: readonly LeaderEpochStart[] = [];
 
@@ -50,7 +50,7 @@ export class EpochHistory {
   }
 
   /** The offset up to which two replicas' logs are equal, judged by their leader epochs and end offsets. */
-  matchEnd(end: number, other: EpochHistory, otherEnd: number): number {
+  matchEnd(end: number, other: EpochStarts, otherEnd: number): number {
     let match = Math.min(end, otherEnd);
     while (match > 0) {
       const mine = this.#startBefore(match - 1);

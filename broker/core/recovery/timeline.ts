@@ -15,17 +15,18 @@ export interface ClusterRecord {
 }
 
 /**
- * The line of logs that a cluster continues. A recovery begins a new history. Two histories may use one epoch number for
+ * The line of logs that a cluster continues. A recovery begins a new timeline. Two timelines may use one epoch number for
  * different entries, so their stores must never replicate with each other (docs/replication.md, rule 37).
+ * The fields that hold one are named `history`, as they are in stores, in ZooKeeper and between nodes.
  */
-export interface History {
+export interface Timeline {
   /** A random id. It is empty for a cluster that was founded from empty stores and never recovered. */
   readonly id: string;
-  /** The number of recoveries that led to this history. */
+  /** The number of recoveries that led to this timeline. */
   readonly recoveries: number;
-  /** The stores that took part in the recovery that began this history. */
+  /** The stores that took part in the recovery that began this timeline. */
   readonly stores: readonly RecoveredStore[];
-  /** The revivals within this history, and earlier ones that a store of the recovery had missed. Oldest first. */
+  /** The revivals within this timeline, and earlier ones that a store of the recovery had missed. Oldest first. */
   readonly revivals: readonly Revival[];
 }
 
@@ -59,10 +60,10 @@ export interface Revival {
   readonly logs: readonly (LogReport & { readonly partition: number })[];
 }
 
-export const firstHistory: History = { id: '', recoveries: 0, stores: [], revivals: [] };
+export const firstTimeline: Timeline = { id: '', recoveries: 0, stores: [], revivals: [] };
 
-/** The history of a member's store that has since run as a single node. No cluster has it. */
-export const aloneHistory: History = { ...firstHistory, id: 'alone' };
+/** The timeline of a member's store that has since run as a single node. No cluster has it. */
+export const aloneTimeline: Timeline = { ...firstTimeline, id: 'alone' };
 
 /**
  * A recovery continues at the next multiple of this epoch number. That is also above the epochs of the missing stores,

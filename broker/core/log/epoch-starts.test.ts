@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EpochHistory } from './epoch-history.ts';
+import { EpochStarts } from './epoch-starts.ts';
 
 /** Two logs with a common prefix, each given as the leader epochs of its entries. */
 const forkedLogs = fc
@@ -27,8 +27,8 @@ const forkedLogs = fc
     ] as const;
   });
 
-function historyOf(log: readonly number[]): EpochHistory {
-  const history = new EpochHistory();
+function historyOf(log: readonly number[]): EpochStarts {
+  const history = new EpochStarts();
   for (const [offset, leaderEpoch] of log.entries()) history.append(leaderEpoch, offset);
   return history;
 }

@@ -1,5 +1,5 @@
-// The history of a queue, subscription, topic or the whole broker, as its pane shows it.
-import { type HistorySpan, measures, spanNames } from '../../../../proto/history-spans.ts';
+// The chart data of a queue, subscription, topic or the whole broker, as its pane shows it.
+import { type ChartSpan, measures, spanNames } from '../../../../proto/chart-spans.ts';
 import type { History, Traffic } from '../../../client/client.ts';
 import { hasCode } from '../../../operations/has-code.ts';
 import { shortText, timeOfDayText } from '../../../text/numbers.ts';
@@ -9,7 +9,7 @@ import type { Screen } from '../../screen.ts';
 import { type Chart, chartLines } from '../../terminal/charts.ts';
 import { type Line, lineWidth, paragraph, span, spread } from '../../terminal/line.ts';
 
-const chosen = () => ({ span: '2m' as HistorySpan });
+const chosen = () => ({ span: '2m' as ChartSpan });
 const spanWords = { '2m': '2 minutes', '1h': 'hour', '1d': 'day' };
 
 /** Switches all charts to the next longer period. */
@@ -32,16 +32,16 @@ export function spanTabs(screen: Screen): Line {
   return [span('H ', 'key'), ...tabs];
 }
 
-interface HistorySubject {
+interface ChartSubject {
   readonly kind: 'queue' | 'subscription' | 'topic';
   readonly name: string;
 }
 
-/** Reads the chart and the errors. The seconds of `traffic` stand in if the node has no history or refuses it. */
-export function readHistory(
+/** Reads the chart and the errors. The seconds of `traffic` stand in if the node has no chart data or refuses it. */
+export function readChart(
   screen: Screen,
   traffic: Traffic | undefined,
-  of?: HistorySubject,
+  of?: ChartSubject,
 ): Chart & Pick<History, 'errors'> {
   const query = { ...screen.keep(chosen) };
   const key = `history ${query.span} ${of?.kind} ${of?.name}`;
@@ -80,10 +80,10 @@ export function readHistory(
 }
 
 /** A pane with the chart of a queue or topic, for a view that is about something else. */
-export const historyPane = (screen: Screen, of: HistorySubject): Pane => ({
+export const chartPane = (screen: Screen, of: ChartSubject): Pane => ({
   draw: (size) => ({
     title: [span(`${of.kind[0]!.toUpperCase()}${of.kind.slice(1)} `, 'title'), span(of.name, 'accent')],
-    lines: chartLines(readHistory(screen, undefined, of), size),
+    lines: chartLines(readChart(screen, undefined, of), size),
     foot: spanTabs(screen),
   }),
 });

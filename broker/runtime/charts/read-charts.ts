@@ -1,6 +1,6 @@
-import type { Measure } from '../../../proto/history-spans.ts';
+import type { Measure } from '../../../proto/chart-spans.ts';
 import type { GroupFold } from '../../core/group/group-fold.ts';
-import { encodeHistory, type PartitionHistory, RecordingFold } from './partition-history.ts';
+import { encodeCharts, type PartitionCharts, RecordingFold } from './partition-charts.ts';
 import { eachRow, type FailureCause, type Series, type StepCounts } from './series.ts';
 
 /** Selects one queue, subscription or topic, or else the whole partition without the `hidden` ones. */
@@ -11,22 +11,22 @@ interface Selection {
 type Period = Readonly<Record<'from' | 'until', number>>;
 
 /** Asks for the steps of the period [from, until), in seconds since 1970. */
-export interface HistoryRead extends Selection, Period {
+export interface ChartRead extends Selection, Period {
   readonly stepSeconds: number;
 }
 
-/** One partition's share of a history. A step about which nothing is known is null. */
-export interface HistoryPart extends Record<Measure, (number | null)[]> {
+/** One partition's share of chart data. A step about which nothing is known is null. */
+export interface ChartPart extends Record<Measure, (number | null)[]> {
   readonly marks: readonly { readonly id: number; readonly at: number; readonly what: string }[];
   readonly causes: readonly FailureCause[];
 }
 
-export const historyOf = (fold: GroupFold | undefined) => (fold instanceof RecordingFold ? fold.history : undefined);
-export const copyOfHistory = (fold: GroupFold) =>
-  fold instanceof RecordingFold ? encodeHistory(fold.history) : undefined;
+export const chartsOf = (fold: GroupFold | undefined) => (fold instanceof RecordingFold ? fold.charts : undefined);
+export const copyOfCharts = (fold: GroupFold) =>
+  fold instanceof RecordingFold ? encodeCharts(fold.charts) : undefined;
 
 /** Sums up the selected rows by step. `growth` has one more element, for everything after the period. */
-function countSteps(fold: GroupFold, { total, byId }: PartitionHistory, read: HistoryRead) {
+function countSteps(fold: GroupFold, { total, byId }: PartitionCharts, read: ChartRead) {
   const { id, hidden = [], from, until, stepSeconds } = read;
   const length = Math.ceil((until - from) / stepSeconds);
   const zeros = () => new Array<number>(length + 1).fill(0);
@@ -47,28 +47,28 @@ function countSteps(fold: GroupFold, { total, byId }: PartitionHistory, read: Hi
   return { ...sums, length };
 }
 
-/** Reads a history from a replica that is complete until the time `knownUntil`. */
-export function historyPart(fold: GroupFold, read: HistoryRead, knownUntil: number): HistoryPart | undefined {
-  const history = historyOf(fold);
-  if (history === undefined) return undefined;
+/** Reads chart data from a replica that is complete until the time `knownUntil`. */
+export function chartPart(fold: GroupFold, read: ChartRead, knownUntil: number): ChartPart | undefined {
+  const charts = chartsOf(fold);
+  if (charts === undefined) return undefined;
   const { id, hidden = [], from, stepSeconds } = read;
-  const { length, growth, ...sums } = countSteps(fold, history, read);
+  const { length, growth, ...sums } = countSteps(fold, charts, read);
   const liveOf = (group: number) => fold.groups.get(group)?.live ?? 0;
   // The backlog is worked out backwards from the present one, so a backlog that never changes needs no rows.
   const backlog = growth.map(() => 0);
   backlog[length] =
     id === undefined ? hidden.reduce((live, other) => live - liveOf(other), fold.liveTotal) : liveOf(id);
   for (let step = length - 1; step >= 0; step--) backlog[step] = backlog[step + 1]! - growth[step + 1]!;
-  const gaps = [[Number.NEGATIVE_INFINITY, history.since], ...history.gaps, [knownUntil, Number.POSITIVE_INFINITY]];
+  const gaps = [[Number.NEGATIVE_INFINITY, charts.since], ...charts.gaps, [knownUntil, Number.POSITIVE_INFINITY]];
   const isKnown = Array.from({ length }, (_, step) => {
     const start = (from + step * stepSeconds) * 1000;
     return !gaps.some(([first, last]) => first! < start && start + stepSeconds * 1000 <= last!);
   });
   const known = (counts: number[]) => isKnown.map((is, step) => (is ? counts[step]! : null));
   const skipped = new Set(hidden);
-  const marks: HistoryPart['marks'][number][] = [];
-  for (const one of id === undefined ? history.byId.keys() : [id])
-    for (const mark of history.byId.get(one)?.marks ?? [])
+  const marks: ChartPart['marks'][number][] = [];
+  for (const one of id === undefined ? charts.byId.keys() : [id])
+    for (const mark of charts.byId.get(one)?.marks ?? [])
       if (mark.at >= from * 1000 && !skipped.has(one)) marks.push({ id: one, ...mark });
   return {
     backlog: known(backlog),
@@ -76,7 +76,7 @@ export function historyPart(fold: GroupFold, read: HistoryRead, knownUntil: numb
     done: known(sums.done),
     failed: known(sums.failed),
     marks: marks.sort((a, b) => a.at - b.at).slice(-marksMax),
-    causes: history.byId.get(id ?? -1)?.causes ?? [],
+    causes: charts.byId.get(id ?? -1)?.causes ?? [],
   };
 }
 
@@ -85,10 +85,10 @@ export const marksMax = 100;
 
 /** The messages in and out of each second, for lists and totals. An empty list stands for zeros. */
 export function trafficOf({ log, now }: { log: { fold: GroupFold }; now: number }, span: Period, of: Selection) {
-  const history = historyOf(log.fold);
-  const since = Math.min(now, history?.gaps.at(-1)?.[1] ?? history?.since ?? now);
+  const charts = chartsOf(log.fold);
+  const since = Math.min(now, charts?.gaps.at(-1)?.[1] ?? charts?.since ?? now);
   const known = { from: Math.ceil(since / 1000), until: Math.floor(now / 1000) };
-  if (history === undefined || (of.id !== undefined && !history.byId.has(of.id))) return { known, in: [], out: [] };
-  const sums = countSteps(log.fold, history, { ...span, ...of, stepSeconds: 1 });
+  if (charts === undefined || (of.id !== undefined && !charts.byId.has(of.id))) return { known, in: [], out: [] };
+  const sums = countSteps(log.fold, charts, { ...span, ...of, stepSeconds: 1 });
   return { known, in: sums.in.slice(0, -1), out: sums.done.slice(0, -1) };
 }

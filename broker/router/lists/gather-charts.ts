@@ -1,12 +1,12 @@
+import { chartSpans, type Measure } from '../../../proto/chart-spans.ts';
 import { mergeErrors } from '../../../proto/error-pattern.ts';
-import { historySpans, type Measure } from '../../../proto/history-spans.ts';
 import type { History } from '../../../proto/http/history.ts';
 import { errorWords } from '../../../proto/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';
-import { type HistoryPart, historyOf, historyPart, marksMax } from '../../runtime/history/read-history.ts';
-import { causesMax, keptSeconds, sameMarkMs } from '../../runtime/history/series.ts';
+import { type ChartPart, chartPart, chartsOf, marksMax } from '../../runtime/charts/read-charts.ts';
+import { causesMax, keptSeconds, sameMarkMs } from '../../runtime/charts/series.ts';
 import type { Directory, Kind, RecordOf } from '../directory.ts';
 import type { EventsView } from '../gather-events.ts';
 import { LeaderSurvey } from './leader-survey.ts';
@@ -25,8 +25,8 @@ const nodeMarks: Record<string, string> = {
 };
 const instant = (ms: number): string => new Date(ms).toISOString();
 
-/** Creates the router's call for histories. It remembers the events of nodes, so that a poll fetches only new ones. */
-export function historyCall(directory: Directory, readEvents: ReadEvents): OverviewCalls['history'] {
+/** Creates the router's call for chart data. It remembers the events of nodes, so that a poll fetches only new ones. */
+export function chartCall(directory: Directory, readEvents: ReadEvents): OverviewCalls['history'] {
   const ofNodes = new Map<string, Mark>();
   let cursor: string | undefined;
   const marksOfNodes = async (actor: Actor): Promise<Mark[]> => {
@@ -47,7 +47,7 @@ export function historyCall(directory: Directory, readEvents: ReadEvents): Overv
         throw new BrokerError('forbidden', {
           detail: 'The chart of a topic counts all its addresses, so it needs a right to the whole topic.',
         });
-      const { steps, stepSeconds } = historySpans[span];
+      const { steps, stepSeconds } = chartSpans[span];
       const until = Math.floor(directory.runtime.now / 1000);
       const from = (Math.ceil(until / stepSeconds) - steps) * stepSeconds;
       const [{ parts, missingPartitions }, nodes] = await Promise.all([
@@ -100,14 +100,14 @@ async function askPartitions(
     const answer = await survey.ask(port, { type: 'totals', history });
     const fold = runtime.runner(port.partition)?.log.fold;
     if (answer?.history || fold === undefined) return answer?.history;
-    // An older leader keeps no history. Without any leader, nothing is known after the newest entry on this node.
-    const newest = Math.max(...runtime.queueRunners.map(({ log }) => historyOf(log.fold)?.total.second ?? 0));
-    return historyPart(fold, history, answer ? runtime.now : newest * 1000);
+    // An older leader keeps no chart data. Without any leader, nothing is known after the newest entry on this node.
+    const newest = Math.max(...runtime.queueRunners.map(({ log }) => chartsOf(log.fold)?.total.second ?? 0));
+    return chartPart(fold, history, answer ? runtime.now : newest * 1000);
   });
   return { parts: await Promise.all(asked), missingPartitions: survey.missing.size };
 }
 
-function mergeMarks({ catalog }: Directory, parts: readonly HistoryPart[], ofNodes: readonly Mark[]): History['marks'] {
+function mergeMarks({ catalog }: Directory, parts: readonly ChartPart[], ofNodes: readonly Mark[]): History['marks'] {
   const ofThings = parts.flatMap(({ marks }) =>
     marks.flatMap(({ id, at, what }) => {
       const record = catalog.groupById(id) ?? catalog.topicById(id);
@@ -121,7 +121,7 @@ function mergeMarks({ catalog }: Directory, parts: readonly HistoryPart[], ofNod
   return all.flatMap((mark) => (repeats.has(mark) ? [] : [{ ...mark, at: instant(mark.at) }])).slice(-marksMax);
 }
 
-function mergeCauses(parts: readonly HistoryPart[], since: number): History['errors'] {
+function mergeCauses(parts: readonly ChartPart[], since: number): History['errors'] {
   const causes = parts.flatMap((part) => part.causes).filter(({ lastAt }) => lastAt >= since);
   const errors = Array.from(Map.groupBy(causes, ({ key }) => key).values(), (same) => ({
     error: errorWords(same.map(({ error }) => error).reduce(mergeErrors)),

@@ -34,13 +34,13 @@ const dayOf = (instant: string): string => new Date(instant).toLocaleDateString(
  * MQTT clients of its address. `isLatest` is for the newest message of an address: it changes often, so its events are
  * not fetched.
  */
-export function historyLines(screen: Screen, message: Message, width: number, isLatest = false): Line[] {
+export function lifeLines(screen: Screen, message: Message, width: number, isLatest = false): Line[] {
   const now = screen.connection.now();
   const day = dayOf(message.publishedAt);
   const zone = zoneSuffix(new Date(message.publishedAt));
   const time = isLatest ? '' : `published ${day} ${preciseTime(message.publishedAt)}${zone}, `;
   const lines = hanging([span(' ● ', 'accent')], time + senderText(message, now), width);
-  const { deliveries, result, error } = isLatest ? readLatest(screen, message) : readHistory(screen, message.id);
+  const { deliveries, result, error } = isLatest ? readLatest(screen, message) : readEvents(screen, message.id);
   const end = span(' └ ', 'muted');
   if (error !== undefined) return [...lines, ...hanging([end], errorText(error), width)];
   const clients = clientTexts(screen, message, isLatest ? 3 : 20);
@@ -106,7 +106,7 @@ const shortened = (text: string): string =>
   text.length <= resultLengthMax ? text : `${text.slice(0, resultLengthMax)}… (chasqui message wait prints all of it)`;
 
 /** Polls a message's state. The node reads its log for the history, so that is fetched only after a change. */
-function readHistory(screen: Screen, id: string) {
+function readEvents(screen: Screen, id: string) {
   const { messages } = screen.client;
   const { value, error } = screen.read(`state ${id}`, async (call) => (await messages.status(id, call)).groups);
   const history =

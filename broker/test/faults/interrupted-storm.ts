@@ -13,6 +13,7 @@ import {
 import { untilOnSocket } from '../rig/until-on-socket.ts';
 import { longPatienceMs, waitUntil } from '../rig/wait-until.ts';
 import { Random } from '../simulation/random.ts';
+import { miscountsIn } from './cluster/check-counts.ts';
 import { payloadOf, StormLedger } from './storm-ledger.ts';
 
 type Client = Awaited<ReturnType<typeof connect>>;
@@ -37,6 +38,8 @@ export interface StormReport {
 export interface Stormed {
   readonly addresses: readonly string[];
   readonly token: string;
+  /** Returns the log of all nodes, across restarts. */
+  log(): string;
   /** Crashes the node or cluster, and resolves when it serves requests again. */
   interrupt(): Promise<void>;
 }
@@ -99,7 +102,7 @@ export async function stormThrough(stormed: Stormed, interruptions: number, seed
     miscounted.push(...(await countAgain(client, queue, ledger)));
   }
   const { confirmedCount, ackedCount } = ledger;
-  const violations = [...ledger.violations(), ...ledger.unsettled(), ...miscounted];
+  const violations = [...ledger.violations(), ...ledger.unsettled(), ...miscounted, ...miscountsIn(stormed.log())];
   return { interruptions, confirmed: confirmedCount, acked: ackedCount, violations, neighbour: figures };
 }
 

@@ -26,7 +26,8 @@ async function stormWithCuts(
   seed: number,
   environment: Environment,
 ): Promise<StormReport> {
-  const place = { addresses: nodes.map(({ address }) => address), token };
+  const log = () => nodes.map((node) => node.token).join('\n');
+  const place = { addresses: nodes.map(({ address }) => address), token, log };
   await prepareStorm(place);
   const random = new Random(seed).fork();
   return withPower(nodes, environment, (powered) =>

@@ -1,3 +1,5 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Anomaly } from './anomaly.ts';
 import { waitingOf } from './check-messages.ts';
 import type { FinalCounts, History } from './history.ts';
@@ -14,6 +16,16 @@ export function* checkCounts({ groups, deliveries, finalCounts }: History): Gene
     const different = new Set(answers.map(({ counts }) => JSON.stringify(counts)));
     if (different.size > 1) yield { kind: 'miscounted', text: `${name} differs: ${answers.map(tell).join('; ')}` };
   }
+}
+
+/** The lines of a log that report a miscount. The final counts miss one that was made good when its queue ran empty. */
+export const miscountsIn = (log: string): string[] => log.match(/^.*"event":"counts_estimated".*$/gm) ?? [];
+
+/** Finds the miscounts in the logs of a cluster's nodes. */
+export function loggedMiscounts(folder: string): Anomaly[] {
+  return globSync(join(folder, 'n*.log'))
+    .flatMap((file) => miscountsIn(readFileSync(file, 'utf8')))
+    .map((text) => ({ kind: 'miscounted', text }));
 }
 
 function* checkAnswer(answer: FinalCounts, messages: number): Generator<Anomaly> {

@@ -1,5 +1,9 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { withTemporaryFolder } from '../../rig/temporary-folder.ts';
+import { loggedMiscounts } from './check-counts.ts';
 import { checkHistory } from './check-history.ts';
 import { type Counts, type Delivery, History, type Send, type Settlement } from './history.ts';
 import { leaseOverlaps } from './lease-overlaps.ts';
@@ -280,5 +284,12 @@ test('a result must be that of the ack that counted, and must not change', () =>
     assert.equal(kinds, ['wrongResult']);
   }
 });
+
+test("a miscount in a node's log is an anomaly", () =>
+  withTemporaryFolder(async (folder) => {
+    const miscount = '{"level":40,"event":"counts_estimated","name":"orders"}';
+    writeFileSync(join(folder, 'n2.log'), `{"level":30,"msg":"serving"}\n${miscount}\n`);
+    assert.equal(loggedMiscounts(folder), [{ kind: 'miscounted', text: miscount }]);
+  }));
 
 test.run();

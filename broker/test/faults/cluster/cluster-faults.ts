@@ -6,6 +6,7 @@ import { longPatienceMs, patienceMs, slowly, waitUntil } from '../../rig/wait-un
 import { Random } from '../../simulation/random.ts';
 import { createResources, Programs } from '../programs/programs.ts';
 import type { Anomaly } from './anomaly.ts';
+import { loggedMiscounts } from './check-counts.ts';
 import { checkHistory } from './check-history.ts';
 import { mqttLogin } from './cluster-client.ts';
 import { FaultCluster } from './fault-cluster.ts';
@@ -96,7 +97,7 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
   try {
     const { storm, history, healing, ...rest } = await weather(cluster, settings, tell);
     const { anomalies: found, judgedOrder } = checkHistory(history);
-    const anomalies = [...found, ...healing];
+    const anomalies = [...found, ...healing, ...loggedMiscounts(cluster.folder)];
     keeps = anomalies.length > 0;
     const outages = outagesOf(storm.faults, history.sends);
     const seconds = (performance.now() - begunAt) / 1000;
@@ -112,7 +113,7 @@ export async function runClusterFaults(settings: FaultSettings): Promise<FaultRe
       folder,
       ...rest,
     };
-    if (keeps) keepCharts(cluster.folder, report);
+    if (keeps) keepHistory(cluster.folder, report);
     return report;
   } finally {
     await cluster.close(keeps);
@@ -248,7 +249,7 @@ function anyOf({ faults }: Lane, random: Random): Fault {
   return faults[random.weighted(weights)]![0];
 }
 
-function keepCharts(folder: string, { history, faults, anomalies }: FaultReport): void {
+function keepHistory(folder: string, { history, faults, anomalies }: FaultReport): void {
   const { sends, deliveries, settlements, failedReceives, finalCounts, ends, schedules } = history;
   const parts = { anomalies, faults, sends, deliveries, settlements, failedReceives, finalCounts, ends, schedules };
   for (const [name, rows] of Object.entries(parts)) {

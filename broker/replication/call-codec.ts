@@ -90,6 +90,7 @@ function toPartitionRequest(partition: number, input: Input): IPartitionRequest 
           token: input.token ?? null,
           hiddenRoutes: input.hiddenRoutes ?? null,
           process: input.process ?? null,
+          hasReserved: input.hasReserved ?? null,
           ...limitOf(input),
         },
       };
@@ -217,7 +218,11 @@ function fromPublish({ messages, producer }: IPublish): InputOf<'publish'> {
 }
 
 function fromReceive(receive: IReceive): InputOf<'receive'> {
-  const fields = { ...scalarsOf(receive), ...(receive.ignoresMaxAttempts && { ignoresMaxAttempts: true }) };
+  const fields = {
+    ...scalarsOf(receive),
+    ...(receive.ignoresMaxAttempts && { ignoresMaxAttempts: true }),
+    ...(receive.hasReserved && { hasReserved: true }),
+  };
   return { type: 'receive', ...fields, leaseMs: receive.leaseMs ?? undefined, token: receive.token || undefined };
 }
 
@@ -390,7 +395,7 @@ function toReply(reply: PeerReply): ICallAnswer {
     case 'published':
       return { published: { outcomes: reply.outcomes.map(unlessRefused), copies: reply.copies } };
     case 'received':
-      return { received: { grants: reply.grants.map(toGrant) } };
+      return { received: { grants: reply.grants.map(toGrant), neededBytes: reply.neededBytes ?? null } };
     case 'settled':
       return { settled: { outcomes: reply.outcomes.map(unlessRefused) } };
     default:
@@ -424,6 +429,7 @@ export function decodeAnswer(bytes: Uint8Array): { readonly value: PeerAnswer } 
 }
 
 function toValue({ plain, published, received, settled }: ICallAnswer): PeerAnswer {
+  if (received?.neededBytes) return { type: 'received', grants: [], neededBytes: numberOf(received.neededBytes) };
   if (received) return { type: 'received', grants: (received.grants ?? []).map(fromGrant) };
   if (settled) return { type: 'settled', outcomes: (settled.outcomes ?? []).map(fromSettled) };
   if (published) {

@@ -5,6 +5,7 @@ import { backoffMs } from '../core/backoff.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import { type After, pause, systemAfter } from '../runtime/time/clock.ts';
+import type { Reservation } from '../runtime/waiting-budget.ts';
 import type { GroupCalls } from './group-types.ts';
 import type { Delivery, ReceiveRequest, SettleRequest, SettleResult } from './messages/message-types.ts';
 
@@ -42,8 +43,8 @@ export class GroupConsumer {
   }
 
   /** Leases messages. If `signal` has aborted when they arrive, releases them and returns none. */
-  async receive(request: ReceiveRequest, signal: AbortSignal): Promise<readonly Delivery[]> {
-    const deliveries = await this.#tools.calls.receive(this.#actor, this.#group, request, signal);
+  async receive(request: ReceiveRequest, signal: AbortSignal, room?: Reservation): Promise<readonly Delivery[]> {
+    const deliveries = await this.#tools.calls.receive(this.#actor, this.#group, request, signal, room);
     if (!signal.aborted) return deliveries;
     await this.release(deliveries);
     return [];

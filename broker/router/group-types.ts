@@ -2,6 +2,7 @@ import type { RetryRequest } from '../../proto/http/messages.ts';
 import type { GroupOptions } from '../../proto/options.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { TakenBack } from '../core/partition/partition-input.ts';
+import type { Reservation } from '../runtime/waiting-budget.ts';
 import type { ListPage, ListRequest, SearchedPage } from './lists/list-types.ts';
 import type { ConsumerView, SubscriptionStart, SubscriptionView, WorkerView } from './lists/view-types.ts';
 import type {
@@ -22,9 +23,16 @@ export interface GroupCalls {
   readonly takesProcess?: boolean;
   /**
    * Leases messages of a queue or subscription, waiting up to `request.waitMs` for one. Returns none if `signal`
-   * aborts. Release messages that you cannot pass on, so that no delivery attempt is counted.
+   * aborts. Release messages that you cannot pass on, so that no delivery attempt is counted. The messages count in
+   * `room` until you dispose it. Without one, they count in the budget `answers` until the call returns.
    */
-  receive(actor: Actor, name: string, request: ReceiveRequest, signal: AbortSignal): Promise<readonly Delivery[]>;
+  receive(
+    actor: Actor,
+    name: string,
+    request: ReceiveRequest,
+    signal: AbortSignal,
+    room?: Reservation,
+  ): Promise<readonly Delivery[]>;
   /** Settles leased messages. Returns one result per lease, in the order ack, nack, reject, extend, release. */
   settle(actor: Actor, name: string, request: SettleRequest): Promise<readonly SettleResult[]>;
   browse(actor: Actor, name: string, query: BrowseMessages): Promise<SearchedPage<BrowsedMessage>>;

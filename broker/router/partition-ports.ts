@@ -30,6 +30,10 @@ export class PartitionPort {
     return this.#runtime.membership.leaders.revivals(this.partition);
   }
 
+  get isLedHere(): boolean {
+    return this.#ledHere() !== undefined;
+  }
+
   /** Whether this node knows of no leader for the partition. */
   get lacksLeader(): boolean {
     return this.#ledHere() === undefined && this.#runtime.membership.leaders.of(this.partition) === undefined;

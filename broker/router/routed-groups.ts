@@ -22,6 +22,7 @@ import type { GroupOptions as LoggedOptions } from '../core/group/group-options.
 import type { SettleAction, SettleItem, TakenBack } from '../core/partition/partition-input.ts';
 import { parseMessageId } from '../core/routing/message-id.ts';
 import { pause } from '../runtime/time/clock.ts';
+import type { Reservation } from '../runtime/waiting-budget.ts';
 import type { Directory, Target } from './directory.ts';
 import { mayCompare } from './failures/explain-failures.ts';
 import { gatherWorkers, withAttempts, workerViews } from './failures/list-workers.ts';
@@ -59,6 +60,7 @@ export class RoutedGroups implements GroupCalls {
   readonly #leaseKey: SipKey;
   /** Counts receive calls, so that each starts at another partition of a subscription. */
   #turn = 0;
+  readonly #steady = () => this.#directory.runtime.steadyNow;
   readonly #ensureRetries = () => this.#directory.runtime.featureLevel.ensure(retryFeatureLevel);
 
   constructor(directory: Directory, kind: GroupKind) {
@@ -71,15 +73,18 @@ export class RoutedGroups implements GroupCalls {
     return this.#directory.catalog.featureLevel >= comparisonFeatureLevel;
   }
 
-  async receive(actor: Actor, name: string, request: ReceiveRequest, signal: AbortSignal) {
+  async receive(actor: Actor, name: string, request: ReceiveRequest, signal: AbortSignal, given?: Reservation) {
     const consumer = { ...checkReceive(request, actor.user), user: actor.user, token: actor.token?.id };
     if (consumer.process && !this.takesProcess) consumer.process = undefined;
     const turn = ++this.#turn;
     const { after, memory } = this.#directory.runtime;
     memory.mustHaveRoom(actor.user, 'receive');
+    using own = given ? undefined : memory.answers.open(actor.user);
+    const room = given ?? own!;
+    const steady = this.#steady;
     return await this.#use(actor, 'receive', name, async (target): Promise<readonly Delivery[]> => {
       const giveBack = (granted: readonly Granted[]) => this.#release(actor, target, granted);
-      const granted = await receiveMessages(target, consumer, { signal, turn, after, giveBack });
+      const granted = await receiveMessages(target, consumer, { signal, turn, after, steady, room, giveBack });
       const lostRight = granted.length === 0 ? undefined : this.#lostRight(actor, name);
       const surplus = granted.splice(signal.aborted || lostRight ? 0 : consumer.max);
       const released = surplus.length > 0 ? giveBack(surplus) : undefined;

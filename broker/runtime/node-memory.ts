@@ -6,6 +6,8 @@ import { payerOf } from '../core/catalog/catalog-record.ts';
 import type { GroupFold } from '../core/group/group-fold.ts';
 import { Budget, Tally } from '../core/memory/budget.ts';
 import type { QueuePartition } from '../core/partition/queue-partition.ts';
+import { type After, systemAfter } from './time/clock.ts';
+import { WaitingBudget } from './waiting-budget.ts';
 
 /** How often the indexes of retained messages are measured. */
 const measureMs = 250;
@@ -38,8 +40,8 @@ export class NodeMemory {
   readonly uploads = partOfHeap('uploads', 0.15, limits.bodiesBytesMax);
   readonly feeds = partOfHeap('feeds', 0.05, limits.feedsBytesMax);
   readonly queued = partOfHeap('queued', 0.07, limits.mqttQueuedBytesMax);
-  readonly outgoing = partOfHeap('outgoing', 0.2, limits.unsentBytesMax);
-  readonly answers = partOfHeap('answers', 0.2, limits.unsentBytesMax);
+  readonly outgoing: WaitingBudget;
+  readonly answers: WaitingBudget;
   readonly uncommitted = partOfHeap('uncommitted', 0.02, limits.mqttUncommittedBytesMax);
   readonly #catalog: (() => CatalogFold) | undefined;
   #retained = new Tally();
@@ -48,13 +50,15 @@ export class NodeMemory {
   /** The users who may not send, or not receive, because they hold too much of a nearly full heap. */
   #overdrawn: Partial<Record<keyof typeof waysOut, string | undefined>> = {};
 
-  constructor(catalog?: () => CatalogFold) {
+  constructor(catalog?: () => CatalogFold, after: After = systemAfter) {
+    const unsentMax = Math.min(getHeapStatistics().heap_size_limit * 0.2, limits.unsentBytesMax);
+    this.outgoing = new WaitingBudget('outgoing', unsentMax, after);
+    this.answers = new WaitingBudget('answers', unsentMax, after);
     this.#catalog = catalog;
   }
 
-  /** Throws `too_many_requests` if the user may not send or receive, having used up `messages` or `answers`. */
+  /** Throws `too_many_requests` if the user may not send or receive, having used up `messages`. */
   mustHaveRoom(user: string, use: keyof typeof waysOut): void {
-    if (use === 'receive' && this.answers.total > 0) this.answers.hold(user, 1, 'too_many_requests')[Symbol.dispose]();
     if (this.#overdrawn[use] !== user) return;
     const detail = `The user's share of the node's memory budget "messages" is used up. ${waysOut[use]}`;
     throw new BrokerError('too_many_requests', { detail, retryAfterMs: 1_000 });
@@ -64,6 +68,7 @@ export class NodeMemory {
   tick(partitions: readonly Partition[], now: number): void {
     if (now < this.#measureAt) return;
     this.#measureAt = now + measureMs;
+    this.answers.tick(now);
     const ownerOf = (topic: number) => payerOf(this.#catalog?.().topicById(topic));
     this.#retained = new Tally();
     for (const { retained } of partitions.map(({ log }) => log.fold)) {

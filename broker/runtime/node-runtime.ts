@@ -73,7 +73,10 @@ export class NodeRuntime {
   readonly sharedCatalog: SharedCatalog = new SharedCatalog(this);
   readonly lostRights = new LostRights(this);
   readonly unusedTopics: UnusedTopics = new UnusedTopics(this);
-  readonly memory: NodeMemory = new NodeMemory(() => this.catalog.log.fold);
+  readonly memory: NodeMemory = new NodeMemory(
+    () => this.catalog.log.fold,
+    (delayMs, callback) => this.after(delayMs, callback),
+  );
   readonly feeds: FeedHub;
   readonly hooks: Readonly<NodeHooks> = {};
   readonly membership: Membership;

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { Entry, type IMessage } from '../../../proto/log-messages.ts';
+import { Entry } from '../../../proto/log-messages.ts';
 import { assert, fail } from '../assert.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { Choice, DeliveryOrder } from '../group/delivery-order.ts';
@@ -8,12 +8,13 @@ import { isSeekStalled } from '../group/group-seek.ts';
 import type { MatchRun } from '../group/known-matches.ts';
 import { type Audience, Audiences } from './audiences.ts';
 import { BacklogReader, scanLimit } from './backlog-reader.ts';
+import { grantLease, type LeaseHost, type Taken } from './grant-lease.ts';
 import { HeadCheck } from './head-check.ts';
 import type { EndingMessage, Grant, Lease, Waiter } from './lease.ts';
-import { leaseNonce } from './lease-nonce.ts';
 import { LeaseTable } from './lease-table.ts';
 import type { Candidate } from './match-window.ts';
 import type { RateLimits } from './rate-limits.ts';
+import { type RoomHost, WaiterRooms } from './waiter-rooms.ts';
 
 export interface ReadRow {
   readonly offset: number;
@@ -21,16 +22,10 @@ export interface ReadRow {
 }
 
 /** The services that a partition's leader provides to the code that delivers messages to consumers. */
-export interface DispatchHost {
-  readonly leaderEpoch: number;
+export interface DispatchHost extends LeaseHost, RoomHost {
   /** A planned leader change is under way, so no leases are granted. */
   readonly isHandingOver: boolean;
-  readonly now: number;
   readonly rateLimits: RateLimits;
-  /** Returns a number that rises with each lease. */
-  countLease(): number;
-  /** Notes a redelivery, and returns how often in a row the message's lease ran out. */
-  readonly lastEnds: { redelivered(lease: Lease): number };
   /** Starts reading up to `limit` message offsets of a group from its stored index. */
   scan(group: number, from: number, limit: number): void;
   /** Starts reading the log entries at these ascending offsets. `inOrder` hints that reading ahead will pay off. */
@@ -42,12 +37,6 @@ export interface DispatchHost {
   forgetPhantom(dispatcher: GroupDispatcher, offset: number): void;
   /** Reports that the oldest messages were checked for expiry. The first remaining one expires at `deadline`. */
   headChecked(dispatcher: GroupDispatcher, deadline: number): void;
-}
-
-interface Taken {
-  readonly candidate: Choice;
-  readonly message: IMessage;
-  readonly publishedAt: number;
 }
 
 /** A running read of the store: a scan for message offsets, or the messages picked for delivery or an expiry check. */
@@ -66,6 +55,7 @@ export class GroupDispatcher {
   /** Offsets of unleased messages whose expiry or removal is appended but not committed. */
   readonly ending = new Set<number>();
   readonly waiters = new Map<number, Waiter>();
+  readonly rooms = new WaiterRooms(this.waiters);
   /** Whether delivery waits for a purge, seek or similar operation on this group to commit. */
   held = false;
   /** Whether delivery waits while tokens of an earlier leader are compared with their messages. */
@@ -136,7 +126,7 @@ export class GroupDispatcher {
       this.#pickWanted(host);
       if (this.#reading !== undefined) return;
       // The reads for other audiences must not prolong the wait of this one.
-      for (const waiter of this.#served()) {
+      for (const waiter of this.#served(host.now)) {
         if (waiter.deadline <= host.now && this.waiters.delete(waiter.id)) host.granted(waiter, []);
       }
     }
@@ -152,8 +142,8 @@ export class GroupDispatcher {
   }
 
   /** The waiting consumers of the present audience. */
-  #served(): Waiter[] {
-    const all = [...this.waiters.values()];
+  #served(now: number): Waiter[] {
+    const all = this.rooms.served(now);
     const audience = this.#audience;
     return audience ? all.filter(({ hiddenRoutes }) => hiddenRoutes === audience.hiddenRoutes) : all;
   }
@@ -189,7 +179,7 @@ export class GroupDispatcher {
     backlog.pickReturned(picked, wanted);
     const isInOrder = picked.length === 0;
     const rest = this.#pickInOrder(picked, wanted, backlog);
-    if (picked.length > 0) this.#read('delivery', picked, isInOrder, host);
+    if (picked.length > 0) this.#readWithRoom(picked, isInOrder, host);
     else if (rest === 'stored') this.#scan(backlog, host);
   }
 
@@ -227,7 +217,18 @@ export class GroupDispatcher {
       },
     });
     for (const candidate of plain) this.#backlog.putBack(candidate);
-    if (picked.length > 0) this.#read('delivery', picked, false, host);
+    if (picked.length > 0) this.#readWithRoom(picked, false, host);
+  }
+
+  /** Starts reading the picked messages for which consumers have room, and puts the others back. */
+  #readWithRoom(picked: Choice[], inOrder: boolean, host: DispatchHost): void {
+    if (!this.rooms.isSmallRead(this.group, picked.length)) {
+      const count = this.rooms.reserveForRead(this.group, this.#served(host.now), picked.length, host);
+      // An audience reads more messages than it takes, to get past those that it may not read.
+      const kept = count > 0 && this.#audience?.backlog ? picked.length : count;
+      for (const candidate of picked.splice(kept)) this.#putBack(candidate);
+    }
+    if (picked.length > 0) this.#read('delivery', picked, inOrder, host);
   }
 
   #read(type: 'delivery' | 'check', picked: readonly Choice[], inOrder: boolean, host: DispatchHost): void {
@@ -296,6 +297,7 @@ export class GroupDispatcher {
     const given = this.#share(fresh, host, now);
     for (const { candidate } of fresh.slice(given)) this.#putBack(candidate);
     for (const candidate of unread) this.#putBack(candidate);
+    this.rooms.endRead();
   }
 
   /** Puts back the messages whose key has got other leases, such as resumed ones, while they were read. */
@@ -334,7 +336,8 @@ export class GroupDispatcher {
 
   #wanted(host: DispatchHost): number {
     let wanted = 0;
-    for (const waiter of this.#audience ? this.#served() : this.waiters.values()) wanted += waiter.max;
+    const areAllServed = this.#audience === undefined && !this.rooms.isKeeping(host.now);
+    for (const waiter of areAllServed ? this.waiters.values() : this.#served(host.now)) wanted += waiter.max;
     return Math.min(wanted, limits.receiveMax, this.#allowance(host));
   }
 
@@ -425,56 +428,14 @@ export class GroupDispatcher {
   /** Shares the messages among the waiting consumers, and returns how many were delivered. */
   #share(taken: readonly Taken[], host: DispatchHost, now: number): number {
     const allowed = Math.min(taken.length, this.#allowance(host));
-    let given = 0;
-    const waiters = this.#served();
-    for (const [at, waiter] of waiters.entries()) {
-      const left = allowed - given;
-      if (left <= 0) break;
-      const count = Math.min(waiter.max, Math.ceil(left / (waiters.length - at)));
-      const grants = taken.slice(given, given + count).map((one) => this.#grant(one, waiter, host, now));
-      given += count;
+    const sizes = taken.slice(0, Math.max(0, allowed)).map(({ message }) => messageSize(message));
+    const given = this.rooms.share(this.#served(now), sizes, host, (waiter, from, to) => {
+      const grants = taken.slice(from, to).map((one) => grantLease(this, one, waiter, host));
       this.waiters.delete(waiter.id);
       host.granted(waiter, grants);
-    }
+    });
     host.rateLimits.delivered(this.group, given, now);
     return given;
-  }
-
-  #grant({ candidate, message, publishedAt }: Taken, waiter: Waiter, host: DispatchHost, now: number): Grant {
-    const { offset, from } = candidate;
-    const returned = this.group.returned.get(offset);
-    const lease: Lease = {
-      group: this.group.id,
-      offset,
-      from,
-      size: messageSize(message),
-      attempt: (returned?.attempts ?? 0) + 1,
-      leaderEpoch: host.leaderEpoch,
-      nonce: leaseNonce(this.group.definition, publishedAt, host.countLease()),
-      consumer: waiter.consumer,
-      process: waiter.process,
-      user: waiter.user,
-      token: waiter.token,
-      outlivesNode: waiter.outlivesNode,
-      ignoresMaxAttempts: waiter.ignoresMaxAttempts,
-      isReturned: returned !== undefined,
-      grantedAt: now,
-      publishedAt,
-      deadline: now + (waiter.leaseMs ?? this.group.definition.leaseMs),
-      settling: undefined,
-    };
-    this.leases.set(offset, lease);
-    this.group.index?.order.delivered(candidate);
-    const isAlone = returned !== undefined && this.#isAlone(lease, host.lastEnds.redelivered(lease));
-    const revivedAt = this.group.revivedAt(offset);
-    if (!isAlone && revivedAt === 0) return { lease, message, publishedAt };
-    return { lease, message, publishedAt, ...(isAlone && { isAlone }), ...(revivedAt > 0 && { revivedAt }) };
-  }
-
-  /** Whether a message may be crashing consumers and must be handled alone. Its lease ran out `times` in a row. */
-  #isAlone(lease: Lease, times: number): boolean {
-    // One expired lease usually means that a machine stopped, so it takes two, or one before the last attempt.
-    return times > 1 || (times === 1 && lease.attempt >= this.group.maxAttemptsOf(lease.offset));
   }
 }
 

@@ -34,6 +34,14 @@ export interface Lease extends LeaseClaim, EndingMessage, LeaseHolder {
   settling: { readonly action: string; readonly entryOffset: number } | undefined;
 }
 
+/** The memory that a consumer's node gives to the answer of one receive. */
+export interface Room {
+  /** The room cannot grow, because the consumer is at another node. */
+  readonly isFixed?: boolean;
+  /** Makes the room this large if the node has the memory, or smaller. Returns its size. */
+  reserve(bytes: number): number;
+}
+
 /** A consumer whose receive waits for messages. */
 export interface Waiter extends LeaseHolder {
   readonly id: number;
@@ -45,6 +53,10 @@ export interface Waiter extends LeaseHolder {
   readonly process?: string | undefined;
   /** The routes of a `$share` group that this member may not read, one on each line. */
   readonly hiddenRoutes?: string | undefined;
+  /** Absent for the consumers at a node of release 0.3.0 or older, which reserves nothing. */
+  readonly room?: Room | undefined;
+  /** The consumer was sent away to reserve room, and has come back with it. */
+  readonly hasReserved?: boolean | undefined;
 }
 
 /** A new lease with its message, as the consumer gets it. */

@@ -13,7 +13,7 @@ interface Slot {
 
 /** Enforces the `rate` option with a sliding window: no period has more deliveries than the rate allows. */
 export class RateLimits {
-  /** Ids of the groups that have hit their rate limit, by the time when delivery may resume. */
+  /** Ids of the groups that have hit their rate limit or keep messages back, by the time when delivery may resume. */
   readonly waiting = new Deadlines<number>(4);
   /** The delivery counts within the rate limit's sliding window, oldest first, by group id. */
   readonly #slots = new Map<number, Slot[]>();

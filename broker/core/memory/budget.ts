@@ -60,10 +60,22 @@ export class Budget extends Tally {
   }
 
   hasRoom(user: string, bytes = 0): boolean {
+    return bytes <= this.roomOf(user);
+  }
+
+  /** The bytes that the user may still take. Negative if the user has more than the share. */
+  roomOf(user: string): number {
     const stored = this.#stored?.();
     const own = this.of(user) + (stored?.of(user) ?? 0);
     const others = this.total + (stored?.total ?? 0) - own;
-    return own + bytes <= (this.bytesMax - others) * userShare;
+    return (this.bytesMax - others) * userShare - own;
+  }
+
+  /** Returns the error for a user without room. */
+  refuse(code: ErrorCode): BrokerError {
+    const budget = `the node's memory budget "${this.name}" (${Math.round(this.bytesMax / 2 ** 20)} MiB)`;
+    const detail = `The user's share of ${budget} is used up. Use less of it, or give the node a larger heap.`;
+    return new BrokerError(code, { detail, retryAfterMs: code === 'limit_reached' ? undefined : 250 });
   }
 
   /** Takes bytes until the result is disposed. @throws BrokerError with this `code` if the user has no room. */
@@ -91,12 +103,7 @@ export class Holding implements Disposable {
 
   /** Takes more bytes. @throws BrokerError with this `code` if the user has no room. */
   take(bytes: number, code: ErrorCode = 'limit_reached'): void {
-    if (bytes > 0 && !this.hasRoom(bytes)) {
-      const { name, bytesMax } = this.#budget;
-      const budget = `the node's memory budget "${name}" (${Math.round(bytesMax / 2 ** 20)} MiB)`;
-      const detail = `The user's share of ${budget} is used up. Use less of it, or give the node a larger heap.`;
-      throw new BrokerError(code, { detail, retryAfterMs: code === 'limit_reached' ? undefined : 250 });
-    }
+    if (bytes > 0 && !this.hasRoom(bytes)) throw this.#budget.refuse(code);
     this.add(bytes);
   }
 

@@ -121,6 +121,15 @@ export class LeaderState implements DispatchHost {
     this.reply(waiter.id, { type: 'received', grants });
   }
 
+  lacksRoom(waiter: Waiter, neededBytes: number): void {
+    this.waiterDeadlines.remove(waiter, waiter.deadline);
+    this.reply(waiter.id, { type: 'received', grants: [], neededBytes });
+  }
+
+  pumpAt(group: number, at: number): void {
+    this.rateLimits.waiting.add(group, at);
+  }
+
   /** Appends the entry that expires the messages, and returns its offset. */
   expire(dispatcher: GroupDispatcher, messages: readonly EndingMessage[]): number {
     const { group } = dispatcher;

@@ -127,7 +127,8 @@ type Variants<ByType, Common = unknown> = {
 interface Requests {
   /** `follows` marks a later part of a large request. It is the last sequence number of the part before. */
   publish: { messages: readonly PublishMessage[]; producer: Producer | undefined; follows?: number };
-  receive: Omit<Waiter, 'id' | 'deadline'> & { waitMs: number };
+  /** Another node sends `bytesMax` instead of a `room`. */
+  receive: Omit<Waiter, 'id' | 'deadline'> & { waitMs: number; bytesMax?: number };
   /** Cancels a consumer's long poll on this group. Sent with the id of that receive request. */
   cancelReceive: { group: number };
   /** Ends or extends leases. With `late`, an ack or extend also counts after its lease ran out (resume-leases.ts). */
@@ -228,7 +229,8 @@ export interface TakenBack {
 
 export type ReplyValue =
   | { readonly type: 'published'; readonly outcomes: readonly PublishOutcome[]; readonly copies: number }
-  | { readonly type: 'received'; readonly grants: readonly Grant[] }
+  /** With `neededBytes` there are no grants: messages are ready, and the consumer must reserve this room first. */
+  | { readonly type: 'received'; readonly grants: readonly Grant[]; readonly neededBytes?: number }
   | { readonly type: 'settled'; readonly outcomes: readonly SettleOutcome[] }
   | { readonly type: 'inboxesChanged'; readonly inboxes: readonly ChangedInbox[] }
   | { readonly type: 'arrivals'; readonly sessions: readonly number[]; readonly end: number }

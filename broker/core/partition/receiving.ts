@@ -1,6 +1,7 @@
 import { limits } from '../../../proto/limits.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { Waiter } from '../dispatch/lease.ts';
+import { fixedRoom } from '../dispatch/waiter-rooms.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -35,10 +36,10 @@ export class Receiving extends PartitionPart {
       return;
     }
     const waiter = this.#waiterOf(input);
-    dispatcher.waiters.set(waiter.id, waiter);
+    dispatcher.rooms.add(waiter);
     dispatcher.pump(this.leader);
     // A request without a wait is answered at once, unless a read is running for it.
-    if (input.waitMs === 0 && !dispatcher.isReading) this.#endWait(waiter, dispatcher);
+    if (input.waitMs === 0 && !this.#mayDeliverSoon(dispatcher)) this.#endWait(waiter, dispatcher);
   }
 
   cancel({ id, group }: InputOf<'cancelReceive'>): void {
@@ -96,9 +97,15 @@ export class Receiving extends PartitionPart {
       ignoresMaxAttempts,
       hiddenRoutes: input.hiddenRoutes,
       process: input.process,
+      room: input.bytesMax === undefined ? input.room : fixedRoom(input.bytesMax),
+      hasReserved: input.hasReserved,
     };
     this.leader.waiterDeadlines.add(waiter, deadline);
     return waiter;
+  }
+
+  #mayDeliverSoon(dispatcher: GroupDispatcher): boolean {
+    return dispatcher.isReading || dispatcher.rooms.isKeeping(this.leader.now);
   }
 
   #endWait(waiter: Waiter, dispatcher: GroupDispatcher): void {
@@ -116,7 +123,7 @@ export class Receiving extends PartitionPart {
       const dispatcher = this.leader.dispatchers.get(waiter.group);
       if (dispatcher === undefined || !dispatcher.waiters.has(waiter.id)) continue;
       // A running read may still bring messages, so the wait is extended.
-      if (dispatcher.isReading) this.leader.waiterDeadlines.add(waiter, this.leader.now + 64);
+      if (this.#mayDeliverSoon(dispatcher)) this.leader.waiterDeadlines.add(waiter, this.leader.now + 64);
       else this.#endWait(waiter, dispatcher);
     }
   }

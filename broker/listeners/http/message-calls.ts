@@ -6,6 +6,7 @@ import type { Identity } from '../../auth/auth.ts';
 import { GroupConsumer, leasesOf } from '../../router/group-consumer.ts';
 import { checkSendIdentity, checkSettle } from '../../router/input-checks.ts';
 import type { SendResult, SettleRequest, SettleResult } from '../../router/messages/message-types.ts';
+import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { RefusedCall } from './error-responses.ts';
 import { withInstants } from './instant.ts';
 import { deliveriesJson, packDeliveries } from './message-json.ts';
@@ -34,6 +35,8 @@ export interface ReceiveCall extends GroupCall<schemas.ReceiveRequest> {
   readonly pollId?: string | undefined;
   /** Whether the answer is packed, with its payloads after its JSON. */
   readonly isPacked?: boolean;
+  /** The memory of the answer. The transport gives it back. */
+  readonly room: Reservation;
   /**
    * Set by `receive`, to end the wait and later to release the leased messages. The transport calls it if the caller
    * leaves without the answer.
@@ -41,7 +44,7 @@ export interface ReceiveCall extends GroupCall<schemas.ReceiveRequest> {
   onLeave?: (() => void) | undefined;
 }
 
-/** The answer to a call that did not fail as a whole. A `Buffer` is already serialised. */
+/** The answer to a call that did not fail as a whole. A `Buffer`, or a list of its pieces, is already serialised. */
 export interface CallResult {
   readonly status: number;
   readonly body: object;
@@ -85,7 +88,8 @@ export async function receive(edge: HttpEdge, call: ReceiveCall): Promise<CallRe
   const source = consumerOf(edge, call.groups, identity, call.name);
   using poll = edge.waiting.open(identity, waitMs, call.pollId);
   call.onLeave = poll.leave;
-  const deliveries = await source.receive({ max, waitMs, leaseMs, consumer, process, outlivesNode: true }, poll.signal);
+  const request = { max, waitMs, leaseMs, consumer, process, outlivesNode: true };
+  const deliveries = await source.receive(request, poll.signal, call.room);
   call.onLeave = deliveries.length === 0 ? undefined : releaser(source, deliveries);
   return { status: 200, body: call.isPacked ? packDeliveries(deliveries) : deliveriesJson(deliveries, payloadText) };
 }

@@ -13,10 +13,16 @@ import { instantFormatter, withInstants } from './instant.ts';
 
 const publishedInstant = instantFormatter();
 const leaseInstant = instantFormatter();
+/** From this size on, it pays to avoid copies of a payload. */
+const largeBytes = 256 * 1024;
 const plainText = /^[\w .:/@+;=-]*$/;
 
 /** Quotes a JSON string. Most need no escaping, and testing for that is cheaper than `JSON.stringify`. */
 const quote = (text: string): string => (plainText.test(text) ? `"${text}"` : JSON.stringify(text));
+
+/** The size of a payload in a response, if it is not asked for as text. */
+const payloadJsonBytes = ({ payload, contentType }: StoredMessage): number =>
+  payload.length < largeBytes || isJsonContent(contentType) ? payload.length : Math.ceil(payload.length / 3) * 4;
 
 /** Builds a JSON response from text and stored payload bytes in one buffer. */
 class JsonChunks {
@@ -26,7 +32,7 @@ class JsonChunks {
 
   /** `messages` are used to estimate the size of the response. */
   constructor(messages: readonly StoredMessage[]) {
-    this.#buffer = Buffer.allocUnsafe(messages.reduce((sum, { payload }) => sum + payload.length + 300, 1024));
+    this.#buffer = Buffer.allocUnsafe(messages.reduce((sum, message) => sum + payloadJsonBytes(message) + 300, 1024));
   }
 
   write(text: string): void {
@@ -37,6 +43,16 @@ class JsonChunks {
     this.#flush(bytes.length);
     this.#buffer.set(bytes, this.#length);
     this.#length += bytes.length;
+  }
+
+  writeBase64(bytes: Uint8Array): void {
+    const text = asBase64(bytes);
+    if (bytes.length < largeBytes) {
+      this.write(text);
+      return;
+    }
+    this.#flush(text.length);
+    this.#length += this.#buffer.write(text, this.#length, 'latin1');
   }
 
   join(): Buffer {
@@ -113,7 +129,9 @@ function writeMessage(out: JsonChunks, message: StoredMessage, asText: AsText, m
   } else if (asText && isUtf8(message.payload)) {
     out.write(`,"payloadText":${JSON.stringify(Buffer.from(message.payload).toString('utf8'))}`);
   } else {
-    out.write(`,"payloadBase64":"${asBase64(message.payload)}"`);
+    out.write(',"payloadBase64":"');
+    out.writeBase64(message.payload);
+    out.write('"');
   }
   out.write(`${more}}`);
 }
@@ -156,13 +174,23 @@ export function deliveriesJson(deliveries: readonly Delivery[], asText?: AsText)
 }
 
 /** Serialises deliveries as `unpackDeliveries` reads them: a line of JSON, and then the payloads as they are stored. */
-export function packDeliveries(deliveries: readonly Delivery[]): Buffer {
+export function packDeliveries(deliveries: readonly Delivery[]): Uint8Array[] {
   const messages = deliveries.map(
     (one) => `${storedFields(one)},"payload":${one.payload.length}${deliveryFields(one)}}`,
   );
   const line = Buffer.from(`{"messages":[${messages.join()}]}\n`);
-  return Buffer.concat([line, ...deliveries.map(({ payload }) => payload)]);
+  const pieces: Uint8Array[] = [];
+  const copied: Uint8Array[] = [line];
+  for (const { payload } of deliveries) {
+    if (isShared(payload)) pieces.push(Buffer.concat(copied.splice(0)), payload);
+    else copied.push(payload);
+  }
+  pieces.push(Buffer.concat(copied));
+  return pieces;
 }
+
+/** Whether answers share a payload's bytes. A small part of a buffer is copied, or it would keep the rest in memory. */
+const isShared = ({ length, buffer }: Uint8Array): boolean => length >= largeBytes && 2 * length > buffer.byteLength;
 
 export function deliveryEvent(delivery: Delivery, asText?: AsText): Buffer {
   return messageEvent(delivery.id, delivery, asText, deliveryFields(delivery));

@@ -6,6 +6,7 @@ import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http
 import { limits } from '../../../proto/limits.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import type { Reservation } from '../../runtime/waiting-budget.ts';
 import { GroupParams } from './describe-route.ts';
 import { checkPart, reportFailure, toProblem } from './error-responses.ts';
 import { HeldAcks } from './held-acks.ts';
@@ -14,7 +15,7 @@ import { readPackedBatch } from './packed-body.ts';
 import { readAny, readBody, readMessages, type Validate } from './request-body.ts';
 import { bearerToken, type HttpEdge, identify, requestIdOf } from './request-handling.ts';
 import { SendHeaders } from './routes/send.ts';
-import { holdAnswer } from './unsent-answers.ts';
+import { UnsentAnswers } from './unsent-answers.ts';
 import { WebSocketEnd } from './web-socket.ts';
 
 /** The number of answers with leased messages that a client can still cancel. */
@@ -43,7 +44,10 @@ interface OpenCall {
   /** The REST route that the call stands for, for metrics and the log. Empty if there is none. */
   readonly route: string;
   readonly begunAt: number;
+  /** The user for whom the answer counts. It is the one who opened the socket, until the call's token is checked. */
+  user: string;
   receive: ReceiveCall | undefined;
+  room: Reservation | undefined;
 }
 
 interface SocketOptions {
@@ -61,6 +65,8 @@ export class SocketCalls {
   readonly #open = new BusyMap<number, OpenCall>();
   /** The latest answered calls that leased messages. A cancellation may have crossed the answer. */
   readonly #cancellable = new Map<number, OpenCall>();
+  readonly #unsent: UnsentAnswers;
+  readonly #user: string;
   readonly #acks = new HeldAcks();
   readonly #usage: { open: number; endedAt: number };
   #callsLeft: number = limits.requestsPerConnectionMax;
@@ -72,6 +78,8 @@ export class SocketCalls {
     this.#edge = edge;
     this.#schemas = schemas;
     this.#token = bearerToken(headers.authorization!);
+    this.#user = upgrade.identity!.user;
+    this.#unsent = UnsentAnswers.of(edge.router.memory.answers, socket);
     this.#usage = edge.programs.keep(upgrade, socket);
     const onMessage = (message: Buffer) => this.#take(decodeFrame(message));
     this.#webSocket = new WebSocketEnd(socket, { idleMs, onMessage, isAwaited: () => this.#open.size > 0 });
@@ -108,7 +116,15 @@ export class SocketCalls {
 
   #addCall({ kind, id, head }: Frame): OpenCall {
     const route = routeOf(kind, head);
-    const call: OpenCall = { id, requestId: head.requestId, route, begunAt: performance.now(), receive: undefined };
+    const call: OpenCall = {
+      id,
+      requestId: head.requestId,
+      route,
+      begunAt: performance.now(),
+      user: this.#user,
+      receive: undefined,
+      room: undefined,
+    };
     if (--this.#callsLeft === 0) this.retire();
     this.#open.set(id, call);
     this.#usage.open += 1;
@@ -132,6 +148,7 @@ export class SocketCalls {
   /** Parses and checks a frame, and makes its call. A frame is so small that its body is parsed in one step. */
   #run(call: OpenCall, { kind, head, body: bytes }: Frame, identity: Identity): void {
     const schemas = this.#schemas;
+    call.user = identity.user;
     const body = parseBody(kind, bytes) as never;
     if (kind === frameKinds.send || kind === frameKinds.sendJson) {
       const { idempotencyKey } = head;
@@ -147,7 +164,9 @@ export class SocketCalls {
     checkPart('body', isReceive(kind) ? schemas.receive : schemas.settle, body);
     if (isReceive(kind)) {
       const isPacked = kind === frameKinds.receive;
-      call.receive = { identity, body, groups, name, pollId: head.requestId, isPacked, onLeave: undefined };
+      const room = this.#edge.router.memory.answers.open(identity.user);
+      call.room = room;
+      call.receive = { identity, body, groups, name, pollId: head.requestId, isPacked, room, onLeave: undefined };
       this.#await(call, receive(this.#edge, call.receive));
       return;
     }
@@ -177,19 +196,47 @@ export class SocketCalls {
   /** Writes an answer, in parts if it is large. */
   #answer(call: OpenCall, { status, body }: CallResult): void {
     const { partBytes } = callSocket;
-    let rest = Buffer.isBuffer(body) ? body : Buffer.from(JSON.stringify(body));
-    const unsent = holdAnswer(this.#edge.router.memory.answers, call.receive?.identity.user ?? '', rest.length, false);
+    const pieces: Uint8Array[] = Array.isArray(body) ? body : [Buffer.isBuffer(body) ? body : toJsonBytes(body)];
+    const bytes = pieces.reduce((sum, { length }) => sum + length, 0);
+    const room = call.room ?? this.#edge.router.memory.answers.open(call.user);
+    this.#unsent.add(room, bytes);
     if (call.receive?.onLeave) this.#acks.delivered();
-    if (this.#open.size > 1 || rest.length > partBytes) this.#webSocket.gatherWrites();
-    for (; rest.length > partBytes; rest = rest.subarray(partBytes))
-      this.#webSocket.write(encodeFrame('node', frameKinds.part, call.id, '', rest.subarray(0, partBytes)));
+    if (this.#open.size > 1 || bytes > partBytes) this.#webSocket.gatherWrites();
+    const last = pieces.pop()!;
+    const restFrom = Math.max(0, Math.ceil(last.length / partBytes) - 1) * partBytes;
+    for (const piece of pieces) this.#writeParts(call.id, piece);
+    if (restFrom > 0) this.#writeParts(call.id, last.subarray(0, restFrom));
     // Other refusals have the request's id in their body.
     const head = status === 207 ? JSON.stringify({ requestId: requestIdOf(call.requestId) }) : '';
-    const frame = encodeFrame('node', frameKinds.answer, call.id, head, rest, status);
+    const frame = encodeFrame(
+      'node',
+      frameKinds.answer,
+      call.id,
+      head,
+      restFrom > 0 ? last.subarray(restFrom) : last,
+      status,
+    );
     this.#webSocket.write(frame, (error) => {
-      unsent?.[Symbol.dispose]();
+      this.#unsent.written(room);
       this.#end(call, status, error);
     });
+  }
+
+  /** Writes bytes of an answer as parts. Full parts are not copied: they all have the same header. */
+  #writeParts(id: number, bytes: Uint8Array): void {
+    const { partBytes } = callSocket;
+    let header: Buffer | undefined;
+    for (let at = 0; at < bytes.length; at += partBytes) {
+      const part = bytes.subarray(at, at + partBytes);
+      if (header !== undefined && part.length === partBytes) {
+        this.#webSocket.write(header);
+        this.#webSocket.write(part);
+        continue;
+      }
+      const frame = encodeFrame('node', frameKinds.part, id, '', part);
+      header = frame.subarray(0, -part.length);
+      this.#webSocket.write(frame);
+    }
   }
 
   #end(call: OpenCall, status: number, error: Error | null | undefined): void {
@@ -205,6 +252,8 @@ export class SocketCalls {
     if (this.#isClosing) this.close();
   }
 }
+
+const toJsonBytes = (body: object): Buffer => Buffer.from(JSON.stringify(body));
 
 function routeOf(kind: number, { queue, subscription }: FrameHead): string {
   if (kind === frameKinds.send || kind === frameKinds.sendJson) return '/v1/messages';

@@ -58,8 +58,8 @@ export class WebSocketEnd {
     this.#watchSilence();
   }
 
-  /** Writes a whole frame. `done` gets the error of a closed socket. */
-  write(frame: Buffer, done?: (error?: Error | null) => void): void {
+  /** Writes a frame, or a piece of one. `done` gets the error of a closed socket. */
+  write(frame: Uint8Array, done?: (error?: Error | null) => void): void {
     if (this.#socket.writable) this.#socket.write(frame, done);
     else done?.(new Error('The socket is closed.'));
   }

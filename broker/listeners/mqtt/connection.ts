@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream';
+import { ReadProgress } from '../read-progress.ts';
 import { inTurns } from './in-turns.ts';
 import { type MqttContext, toMqttError } from './mqtt-context.ts';
 import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
@@ -91,6 +92,7 @@ export class MqttConnection {
   #unsentReplyBytes = 0;
   /** The unsent bytes that `outgoing` counts, and whether its memory was short at that time. */
   #countedBytes = 0;
+  #progress: ReadProgress | undefined;
   #isShort = false;
   /** The bytes of a WebSocket message that is still arriving. */
   #framedBytes = 0;
@@ -190,7 +192,7 @@ export class MqttConnection {
 
   /** Closes the connection if the client has been silent for too long, does not finish a packet, or does not read. */
   checkTimeouts(now: number): void {
-    if (this.outgoing?.isStalled(now, this.#unsentBytes))
+    if (this.outgoing?.isStalled(now, this.#unsentBytes) || this.#keepsOthersWaiting(now))
       this.close(new MqttError('quotaExceeded', `The client does not read. ${shortText}`));
     if (this.#holds > 0) {
       if (this.#hasPeerLeft && this.isAccepted && now - this.#heardAt > mqttLimits.afterCloseMs) this.#cutOff();
@@ -345,6 +347,13 @@ export class MqttConnection {
     if (this.#deferred !== undefined) this.#deferred.bytes += packet.remaining + messageOverheadBytes;
     if (isUrgent) this.handler.onPacket(packet);
     else if (type === 'disconnect') this.holdUntil(work);
+  }
+
+  /** Whether the socket has taken no byte for too long, while other clients wait for the memory. */
+  #keepsOthersWaiting(now: number): boolean {
+    if (this.#countedBytes === 0 || !this.outgoing?.isAwaited) return false;
+    this.#progress ??= new ReadProgress(this.#socket);
+    return this.#progress.isStalled(now, true);
   }
 
   /** Counts unsent bytes in steps, so that most packets cost no work in the budget. */

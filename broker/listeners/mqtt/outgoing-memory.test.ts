@@ -1,10 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Budget } from '../../core/memory/budget.ts';
+import { systemAfter } from '../../runtime/time/clock.ts';
+import { WaitingBudget } from '../../runtime/waiting-budget.ts';
 import { OutgoingMemory } from './outgoing-memory.ts';
 
 test('a client is stalled only if memory is short and it takes nothing, and a large packet gets more time', () => {
-  const memory = new OutgoingMemory(new Budget('outgoing', 1_000_000), 'ana', { noteProblem() {} });
+  const memory = new OutgoingMemory(new WaitingBudget('outgoing', 1_000_000, systemAfter), 'ana', { noteProblem() {} });
   memory.add(500_000);
   assert.equal([memory.isStalled(0, 0), memory.isStalled(60_000, 0)], [false, false]);
   memory.add(500_000);

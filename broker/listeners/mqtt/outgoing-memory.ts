@@ -1,4 +1,5 @@
 import type { Budget, Holding } from '../../core/memory/budget.ts';
+import type { WaitingBudget } from '../../runtime/waiting-budget.ts';
 import type { ClientCounts } from './client-counts.ts';
 import { heapBytes } from './mqtt-limits.ts';
 
@@ -7,6 +8,7 @@ export const smallBytes = 16 * 1024;
 /** The time that a client has to take some of its messages while memory is short. Unsent bytes add to it. */
 const patience = { ms: 10_000, bytesPerMs: 32 };
 export const shortText = `The user's share of the node's memory budget "outgoing" is used up.`;
+export const waitText = `Large messages wait. ${shortText}`;
 
 type Messages = readonly { readonly payload: Uint8Array; readonly headers: readonly Header[] }[];
 type Header = Readonly<Record<'name' | 'value', string>>;
@@ -46,6 +48,7 @@ function wake(line: Set<Waiter>): void {
 
 /** One client's part of the budget `outgoing`. The clients of a user take turns while the user's share is used up. */
 export class OutgoingMemory implements Disposable {
+  readonly #budget: WaitingBudget;
   readonly #holding: Holding;
   readonly #line: Set<Waiter>;
   readonly #counts: Pick<ClientCounts, 'noteProblem'>;
@@ -54,11 +57,17 @@ export class OutgoingMemory implements Disposable {
   #stalledSince: number | undefined;
   #isDisposed = false;
 
-  constructor(budget: Budget, user: string, counts: Pick<ClientCounts, 'noteProblem'>) {
+  constructor(budget: WaitingBudget, user: string, counts: Pick<ClientCounts, 'noteProblem'>) {
+    this.#budget = budget;
     this.#holding = budget.hold(user, 0);
     this.#line = lines.get(budget) ?? new Set();
     lines.set(budget, this.#line);
     this.#counts = counts;
+  }
+
+  /** Whether any client waits for room in the budget. */
+  get isAwaited(): boolean {
+    return this.#line.size > 0 || this.#budget.isAwaited;
   }
 
   get isShort(): boolean {
@@ -76,7 +85,7 @@ export class OutgoingMemory implements Disposable {
   waitFor(messages: Messages): Promise<void> | undefined {
     const bytes = this.isShort ? memoryOf(messages) : 0;
     if (bytes <= smallBytes || this.#isDisposed) return undefined;
-    this.#counts.noteProblem(`Large messages wait. ${shortText}`);
+    this.#counts.noteProblem(waitText);
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#line.add({ bytes, resolve, mayRead: (granted) => this.#isDisposed || this.#holding.hasRoom(granted) });
     if (this.#line.size === 1) setTimeout(wake, wakeMs, this.#line).unref();

@@ -6,7 +6,7 @@ import { pause, systemAfter } from '../../runtime/time/clock.ts';
 import type { ClientState } from './client-state.ts';
 import { toMqttError } from './mqtt-context.ts';
 import type { MessageSupplier } from './outbox.ts';
-import { memoryOf } from './outgoing-memory.ts';
+import { memoryOf, waitText } from './outgoing-memory.ts';
 import type { Qos } from './packets/packet.ts';
 import { Publication } from './publication.ts';
 import { type Match, sendingOf } from './subscriber.ts';
@@ -114,7 +114,9 @@ export class SharedConsumer implements MessageSupplier {
       this.#hiddenRoutes = hiddenRoutes;
       const waitMs = hiddenRoutes ? partialWaitMs : limits.waitMsMax;
       const request = { max, waitMs, leaseMs, hiddenRoutes, consumer: id.slice(0, limits.consumerLengthMax) };
-      await this.#source!.receive(request, signal).then((deliveries) => this.#takeAll(deliveries, max));
+      using room = context.router.memory.outgoing.open(this.#client.actor.user);
+      room.onWait = () => counts.noteProblem(waitText);
+      await this.#source!.receive(request, signal, room).then((deliveries) => this.#takeAll(deliveries, max));
     } catch (error) {
       if (signal.aborted) return;
       this.#mustFind = true;
@@ -135,12 +137,10 @@ export class SharedConsumer implements MessageSupplier {
     this.#mustFind = false;
   }
 
-  /** Keeps the messages of a receive. Without memory, it leaves them to other members, and waits. */
+  /** Keeps the messages of a receive, unless the member has left meanwhile. */
   async #takeAll(deliveries: readonly Delivery[], max: number): Promise<unknown> {
-    const isStopped = this.#stopped.signal.aborted;
-    const wait = isStopped ? undefined : this.#client.outgoing.waitFor(deliveries);
-    this.#batchSize = deliveries.length < max || wait ? 1 : Math.min(this.#batchSize + 1, batchMax);
-    if (isStopped || wait) return Promise.all([this.#settle({ release: deliveries.map(({ lease }) => lease) }), wait]);
+    this.#batchSize = deliveries.length < max ? 1 : Math.min(this.#batchSize + 1, batchMax);
+    if (this.#stopped.signal.aborted) return this.#settle({ release: deliveries.map(({ lease }) => lease) });
     this.#countUnsent(memoryOf(deliveries));
     for (const delivery of deliveries) this.#take(delivery);
     return undefined;

@@ -45,7 +45,7 @@ const receiveMessage: Operation = async (call) => {
   await call.router.sqsDeliveries.returnLetters(identity, queue.name, call.kind);
   const { ignoresMaxAttempts } = queue;
   const request = { max, waitMs: waiting.leftMs, leaseMs, consumer, outlivesNode: true, ignoresMaxAttempts };
-  const deliveries = await groupsOf(call).receive(identity, queue.name, request, waiting.signal);
+  const deliveries = await groupsOf(call).receive(identity, queue.name, request, waiting.signal, call.room);
   if (deliveries.length === 0) return {};
   if ((visibility ?? Number(attributeOf(queue, 'VisibilityTimeout'))) === 0) {
     await groupsOf(call).settle(identity, queue.name, {

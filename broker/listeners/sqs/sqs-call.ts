@@ -2,6 +2,7 @@ import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupKind } from '../../core/catalog/catalog-record.ts';
 import type { QueueDefinition } from '../../router/queue-definitions.ts';
+import type { Reservation } from '../../runtime/waiting-budget.ts';
 import type { ListenerContext } from '../listener.ts';
 import { Fields } from './decode-request.ts';
 import type { Result } from './encode-answer.ts';
@@ -24,6 +25,8 @@ export interface SqsCall extends Pick<ListenerContext, 'router' | 'log'> {
   readonly invocationId: string | undefined;
   /** The request's `X-Amzn-Trace-Id`, if it is fit to be an `AWSTraceHeader`. */
   readonly trace: string | undefined;
+  /** The memory of the messages that the call receives, until its answer is built. */
+  readonly room: Reservation;
   now(): number;
   /** Registers a long poll. Its signal aborts when the client leaves, the key ends or the listener closes. */
   beginWait(waitMs: number): Disposable & { readonly signal: AbortSignal; readonly leftMs: number };

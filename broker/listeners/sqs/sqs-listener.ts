@@ -112,7 +112,8 @@ class Exchange {
     const operation = operations.get(name);
     if (operation === undefined) throw new SqsError('InvalidAction', `SQS has no operation "${name}".`);
     this.#operation = name;
-    const call = this.#callOf(identity, fields);
+    using room = this.#context.router.memory.answers.open(identity.user);
+    const call = this.#callOf(identity, fields, room);
     if (name in changingOperations) this.#audit = auditOf(name, call);
     if (call.kind === 'subscription') mustSuitSubscription(name);
     // After an unknown outcome, a repeated send could double a message, and a purge could delete newer ones.
@@ -145,7 +146,7 @@ class Exchange {
     if (this.#audit) log.info({ ...this.#audit, status, requestId }, 'audit');
   }
 
-  #callOf(identity: Identity, fields: SqsCall['fields']): SqsCall {
+  #callOf(identity: Identity, fields: SqsCall['fields'], room: SqsCall['room']): SqsCall {
     const { router, log, now = Date.now } = this.#context;
     const { headers, protocol, ip, url } = this.#request;
     const queueUrl = fields.text('QueueUrl') ?? url.split('?')[0]!;
@@ -155,6 +156,7 @@ class Exchange {
       now,
       identity,
       fields,
+      room,
       region: this.#region,
       queueName: nameIn(queueUrl),
       kind: kindIn(queueUrl),

@@ -3,6 +3,7 @@ import { runInNewContext } from 'node:vm';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
+import { NodeMemory } from '../../runtime/node-memory.ts';
 import { TestClock } from '../../runtime/test/with-runtime.ts';
 import type { After } from '../../runtime/time/clock.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
@@ -42,9 +43,11 @@ const after: After = (delayMs, callback) => {
 const givenBack: number[] = [];
 const giveBack = (granted: readonly Granted[]) => givenBack.push(...granted.map(({ partition }) => partition));
 
+const tools = () => ({ signal: never, steady: () => clock.steady(), room: new NodeMemory().answers.open('u') });
+
 const receive = async (ports: PartitionPort[], waitMs: number, turn = 0, isDefined = false) => {
   const target = new Target({ id: 1, kind: 'subscription' } as never, ports, () => isDefined);
-  const receiving = { signal: never, turn, after, giveBack };
+  const receiving = { ...tools(), turn, after, giveBack };
   const granted = await receiveMessages(target, { ...request, waitMs }, receiving);
   return granted.map(({ grant }) => grant.lease.offset);
 };
@@ -100,7 +103,7 @@ test('a wait that ends without messages leaks no memory', async () => {
   const waitInVain = async () => {
     const ports = [portTo(1, 'nothing', false), portTo(2, 'nothing', false)];
     const target = new Target({ id: 1, kind: 'subscription' } as never, ports, () => false);
-    const receiving = { signal: never, turn: 0, after: (...asked: Parameters<After>) => after(...asked), giveBack };
+    const receiving = { ...tools(), turn: 0, after: (...asked: Parameters<After>) => after(...asked), giveBack };
     assert.equal(await receiveMessages(target, { ...request, waitMs: 1_000 }, receiving), []);
     return new WeakRef(receiving.after);
   };

@@ -1,6 +1,11 @@
+import { limits } from '../../../proto/limits.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Grant } from '../../core/dispatch/lease.ts';
+import { roomFor } from '../../core/dispatch/waiter-rooms.ts';
+import type { InputOf } from '../../core/partition/partition-input.ts';
+import type { Requests } from '../../runtime/partition/partition-runner.ts';
 import { type After, withinTime } from '../../runtime/time/clock.ts';
+import type { Reservation } from '../../runtime/waiting-budget.ts';
 import type { Target } from '../directory.ts';
 import { expectReply, type PartitionPort } from '../partition-ports.ts';
 import type { ReceiveRequest } from './message-types.ts';
@@ -14,6 +19,7 @@ interface Consumer extends ReceiveRequest {
   readonly user: string;
   /** The id of the service token, if the consumer uses one. */
   readonly token?: string | undefined;
+  readonly hasReserved?: boolean;
 }
 
 interface RunningReceive {
@@ -21,23 +27,74 @@ interface RunningReceive {
   /** A round-robin counter that selects the partition to ask for messages first. */
   readonly turn: number;
   readonly after: After;
+  /** A monotonic clock, in ms. */
+  readonly steady: () => number;
+  /** The room of the answer. It grows by each message that is leased. */
+  readonly room: Reservation;
   /** Releases messages for redelivery if a partition leased them after the receive request had stopped waiting. */
   giveBack(granted: readonly Granted[]): void;
 }
 
+/** A partition's answer that it has messages, which need room first. It is no `Error`, because it needs no stack. */
+class NeededRoom {
+  readonly port: PartitionPort;
+  readonly bytes: number;
+
+  constructor(port: PartitionPort, bytes: number) {
+    this.port = port;
+    this.bytes = bytes;
+  }
+}
+
 /** How long a receive request that has messages waits for more partitions. Short, because their leases are running. */
 const graceMs = 200;
+/** How often a receive reserves room although its wait is over, if other consumers take the messages first. */
+const turnsAfterDeadline = 4;
 
 /**
  * Leases messages from the partitions of a queue or subscription in turn. If none is ready, waits in all partitions
  * until one delivers. Several may deliver at once, so the caller must release messages beyond `consumer.max`.
+ * Rejects with `too_many_requests` if messages are ready, and the node has no room for them in time.
  */
 export function receiveMessages(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
+  const until = call.steady() + consumer.waitMs;
+  return receiveOnce(target, consumer, call).catch((error) => receiveWithRoom(target, consumer, call, until, error));
+}
+
+/** Waits for the room that a partition has asked for, and asks again. If the messages are gone, the poll goes on. */
+async function receiveWithRoom(
+  target: Target,
+  consumer: Consumer,
+  call: RunningReceive,
+  until: number,
+  first: unknown,
+) {
+  const leftMs = () => Math.max(0, Math.ceil(until - call.steady()));
+  let need = first;
+  let bytes = 0;
+  for (let turn = 0; need instanceof NeededRoom; turn++) {
+    if (turn >= turnsAfterDeadline && leftMs() === 0) return [];
+    // The first size may be an estimate. Keeping the largest one ends the asking.
+    bytes = Math.max(bytes, need.bytes);
+    using reserved = call.room.another();
+    const patienceMs = consumer.waitMs === 0 ? undefined : Math.min(leftMs(), limits.waitMsMax);
+    if (!(await reserved.wait(bytes, call.signal, patienceMs))) return [];
+    try {
+      const asked = { ...consumer, waitMs: 0, hasReserved: true };
+      const granted = await receiveIn(target, need.port, asked, call, reserved);
+      if (granted.length > 0) return granted;
+      return await receiveOnce(target, { ...consumer, waitMs: leftMs() }, call);
+    } catch (error) {
+      need = error;
+    }
+  }
+  throw need;
+}
+
+function receiveOnce(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
   const { ports } = target;
   if (ports.length === 0 || call.signal.aborted) return Promise.resolve([]);
-  return ports.length === 1
-    ? receiveIn(target, ports[0]!, consumer, call.signal)
-    : receiveInAny(target, consumer, call);
+  return ports.length === 1 ? receiveIn(target, ports[0]!, consumer, call) : receiveInAny(target, consumer, call);
 }
 
 async function receiveInAny(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
@@ -57,7 +114,7 @@ async function takeReady(target: Target, consumer: Consumer, call: RunningReceiv
     const max = consumer.max - granted.length;
     try {
       const asked = { ...consumer, max, waitMs: 0 };
-      const answer = target.skipUnknown(receiveIn(target, port, asked, call.signal));
+      const answer = target.skipUnknown(receiveIn(target, port, asked, call));
       const more = await (granted.length === 0 ? answer : withinGrace(answer, call));
       isKnown ||= more !== undefined;
       granted.push(...(more ?? []));
@@ -87,12 +144,13 @@ async function waitEverywhere(target: Target, consumer: Consumer, call: RunningR
   const cancelAll = () => enough.abort();
   call.signal.addEventListener('abort', cancelAll, { once: true });
   if (call.signal.aborted) cancelAll();
+  const untilEnough = { signal: enough.signal, room: call.room };
   const granted: Granted[] = [];
   const refusals: unknown[] = [];
   let isOver = false;
   const waits = target.ports.map(async (port) => {
     try {
-      const more = (await target.skipUnknown(receiveIn(target, port, consumer, enough.signal))) ?? [];
+      const more = (await target.skipUnknown(receiveIn(target, port, consumer, untilEnough))) ?? [];
       if (isOver) call.giveBack(more);
       else granted.push(...more);
     } catch (error) {
@@ -116,19 +174,34 @@ async function withinGrace(answer: Promise<Granted[] | undefined>, { after, give
   return undefined;
 }
 
+/** Asks one partition, and gives the room `reserved` back. Rejects with `NeededRoom` if its messages do not fit. */
 async function receiveIn(
   { record }: Target,
   port: PartitionPort,
   consumer: Consumer,
-  signal: AbortSignal,
+  { signal, room }: Pick<RunningReceive, 'signal' | 'room'>,
+  reserved = room.another(),
 ): Promise<Granted[]> {
+  const input: Requests<InputOf<'receive'>> = port.isLedHere
+    ? { type: 'receive', group: record.id, room: reserved, ...consumer }
+    : { type: 'receive', group: record.id, bytesMax: reserved.offer(), ...consumer };
   let cancel = () => {};
-  const value = await port.request({ type: 'receive', group: record.id, ...consumer }, (cancelReceive) => {
+  const value = await port.request(input, (cancelReceive) => {
     cancel = cancelReceive;
     if (signal.aborted) cancel();
     else signal.addEventListener('abort', cancel, { once: true });
   });
   signal.removeEventListener('abort', cancel);
+  if (value.type === 'received') room.resize(room.bytes + roomOfGrants(value.grants));
+  reserved[Symbol.dispose]();
   if (value.type === 'refused' && value.refused === 'shutting_down') return [];
-  return expectReply('received', value).grants.map((grant) => ({ partition: port.partition, grant }));
+  const { grants, neededBytes } = expectReply('received', value);
+  if (neededBytes !== undefined) throw new NeededRoom(port, neededBytes);
+  return grants.map((grant) => ({ partition: port.partition, grant }));
+}
+
+function roomOfGrants(grants: readonly Grant[]): number {
+  let bytes = 0;
+  for (const { lease } of grants) bytes += lease.size;
+  return roomFor(bytes, grants.length);
 }

@@ -11,19 +11,19 @@ interface EncodedGrant extends Omit<Grant, 'message'> {
 /** A partition's reply in the form that is sent to another node: plain data, with received messages encoded. */
 export type PeerReply =
   | Exclude<ReplyValue, { type: 'received' }>
-  | { readonly type: 'received'; readonly grants: readonly EncodedGrant[] };
+  | { readonly type: 'received'; readonly grants: readonly EncodedGrant[]; readonly neededBytes?: number };
 
 export function packReply(value: ReplyValue): PeerReply {
   if (value.type !== 'received') return value;
   const messages = encodeEach(value.grants, ({ message }, writer) => Message.encode(message, writer));
   const grants = value.grants.map((grant, index) => ({ ...grant, message: messages[index]! }));
-  return { type: 'received', grants };
+  return { ...value, grants };
 }
 
 export function unpackReply(value: PeerReply): ReplyValue {
   if (value.type !== 'received') return value;
   return {
-    type: 'received',
+    ...value,
     grants: value.grants.map((grant) => ({ ...grant, message: Message.decode(grant.message) })),
   };
 }

@@ -87,7 +87,7 @@ scenario('a socket that is not read counts for its user, and a neighbour gets th
   await waitUntil('the memory is given back', () => outgoing.total === 0);
 });
 
-scenario('an HTTP answer that is not read counts for its user, whose next large reads are refused', async (node) => {
+scenario('an HTTP answer that is not read counts for its user, whose next large reads wait', async (node) => {
   const { answers } = node.router.memory;
   using _small = replace(answers, 'bytesMax', budgetBytes);
   await node.router.createQueue(admin, 'large', {});
@@ -98,14 +98,14 @@ scenario('an HTTP answer that is not read counts for its user, whose next large 
   const request = `GET /v1/queues/large/messages HTTP/1.1\r\nhost: a\r\nauthorization: Bearer ${token}\r\n\r\n`;
   socket.write(request + request);
   await waitUntil('the answer counts', () => answers.of('admin') > limits.payloadBytesMax);
-  for (const call of [
-    () => node.call('GET', '/queues/large/messages'),
-    () => node.call('POST', '/queues/large/receive', {}),
-  ])
-    assert.match(await call().catch(String), /too_many_requests.*answers/);
+  const refusal = await node.call('POST', '/queues/large/receive', { waitMs: 100 }).catch(String);
+  assert.match(refusal, /too_many_requests.*answers/);
+  assert.is((await node.call('GET', '/queues/large')).counts.leased, 0);
+  const waiting = [node.call('GET', '/queues/large/messages'), node.call('POST', '/queues/large/receive', {})];
+  await waitUntil('a call waits', () => answers.isAwaited);
   socket.destroy();
+  for (const { messages } of await Promise.all(waiting)) assert.ok(messages[0].payloadBase64 === payloadBase64);
   await waitUntil('the memory is given back', () => answers.total === 0);
-  assert.is((await node.call('POST', '/queues/large/receive', {})).messages[0].payloadBase64, payloadBase64);
 });
 
 /** Counts the most calls of a method in one turn of the event loop. */

@@ -25,6 +25,7 @@ const delivery = (n: number): Delivery => ({
 
 /** A fake connection whose backpressure the test controls. */
 class Connection extends EventEmitter {
+  readonly req = { socket: this };
   writableNeedDrain = false;
   writableFinished = false;
   destroyed = false;

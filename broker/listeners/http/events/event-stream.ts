@@ -3,9 +3,10 @@ import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import type { GroupConsumer } from '../../../router/group-consumer.ts';
 import type { Delivery } from '../../../router/messages/message-types.ts';
+import type { Reservation } from '../../../runtime/waiting-budget.ts';
 import type { ListenerContext } from '../../listener.ts';
 import { deliveryEvent } from '../message-json.ts';
-import { holdAnswer } from '../unsent-answers.ts';
+import { UnsentAnswers } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
 import { endEvent, failureOf, heartbeat } from './event-format.ts';
 import type { SentEvent, SentEvents } from './sent-events.ts';
@@ -57,6 +58,9 @@ export class EventStream {
   readonly #signal: AbortSignal;
   /** Whether the consumer has reconnected, and its new connection has taken over the unacked messages. */
   #isHandedOver = false;
+  /** The memory of the messages that are leased and not written yet. */
+  readonly #room: Reservation;
+  readonly #unsent: UnsentAnswers;
   #woken = Promise.withResolvers<void>();
   #wroteAt: number;
   /** When the consumer's socket was last seen without backpressure, to detect a stalled consumer. */
@@ -68,6 +72,8 @@ export class EventStream {
     this.#edge = edge;
     this.#raw = raw;
     this.#signal = signal;
+    this.#room = edge.router.memory.answers.open(options.identity.user);
+    this.#unsent = UnsentAnswers.of(edge.router.memory.answers, raw.req.socket);
     this.#wroteAt = edge.clock.steady();
     this.#drainedAt = edge.clock.steady();
     sent.onEnd = () => this.#wake();
@@ -90,13 +96,18 @@ export class EventStream {
   }
 
   /** Leases as many messages as the consumer's in-flight limit allows, waiting at most `waitMs`. */
-  receive(waitMs: number): Promise<readonly Delivery[]> {
+  async receive(waitMs: number): Promise<Delivery[]> {
     const { source, leaseMs, consumer } = this.options;
-    return source.receive({ max: this.capacity, waitMs, leaseMs, consumer }, this.#signal);
+    return [...(await source.receive({ max: this.capacity, waitMs, leaseMs, consumer }, this.#signal, this.#room))];
   }
 
-  /** Streams messages as server-sent events, starting with `first`. An error becomes the final `end` event. */
-  async run(headers: Record<string, unknown>, first: readonly Delivery[]): Promise<void> {
+  /** Gives back the memory of messages that were leased and never written. */
+  freeRoom(): void {
+    this.#room[Symbol.dispose]();
+  }
+
+  /** Streams messages as server-sent events, and takes the first ones out of `first`. An error ends the stream. */
+  async run(headers: Record<string, unknown>, first: Delivery[]): Promise<void> {
     this.#raw.writeHead(200, headers as Record<string, string>);
     this.#write(opening);
     let reason: unknown;
@@ -124,10 +135,12 @@ export class EventStream {
     return this.#signal.aborted || this.#raw.destroyed || this.#isHandedOver;
   }
 
-  async #pass(first: readonly Delivery[]): Promise<void> {
+  async #pass(first: Delivery[]): Promise<void> {
     let deliveries = first;
     while (!this.#isOver) {
-      await this.#writeAll(deliveries);
+      // The list is emptied, or it would keep the payloads in memory during the next wait.
+      await this.#writeAll(deliveries.splice(0));
+      this.#room.resize(0);
       await this.#awaitCapacity();
       if (this.#isOver) return;
       deliveries = await this.receive(limits.waitMsMax);
@@ -161,9 +174,10 @@ export class EventStream {
   #write(bytes: Buffer | string, whenSent = () => {}): void {
     this.#wroteAt = this.#edge.clock.steady();
     if (this.#raw.destroyed) return;
-    const unsent = holdAnswer(this.#edge.router.memory.answers, this.options.identity.user, bytes.length, false);
+    const room = this.#room.another();
+    this.#unsent.add(room, bytes.length);
     this.#raw.write(bytes, (error) => {
-      unsent?.[Symbol.dispose]();
+      this.#unsent.written(room);
       if (!error) whenSent();
     });
   }

@@ -5,10 +5,10 @@ import type { FastifyReply } from 'fastify';
 import { limits } from '../../../../proto/limits.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
-import type { FeedOf, FeedView } from '../../../router/messages/feed-types.ts';
+import type { FeedMessage, FeedOf, FeedView } from '../../../router/messages/feed-types.ts';
 import { feedEvent } from '../message-json.ts';
 import type { HttpEdge } from '../request-handling.ts';
-import { holdAnswer } from '../unsent-answers.ts';
+import { UnsentAnswers } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
 import { endEvent, failureOf, heartbeat, streamHeaders } from './event-format.ts';
 
@@ -121,11 +121,24 @@ class FeedStream {
     }
     for (let at = seen; at < messages.length; at++) {
       const id = at === messages.length - 1 ? cursor : ids[at]!;
-      const { identity, payloadText } = this.#options;
-      using _unsent = holdAnswer(this.#edge.router.memory.answers, identity.user, messages[at]!.payload.length, true);
-      await this.#write(feedEvent(id, messages[at]!, payloadText));
+      await this.#writeMessage(id, messages[at]!);
     }
     this.#lastId = cursor;
+  }
+
+  /** Waits for room, and then builds and writes the event of a message. */
+  async #writeMessage(id: string, message: FeedMessage): Promise<void> {
+    const { answers } = this.#edge.router.memory;
+    const unsent = UnsentAnswers.of(answers, this.#raw.req.socket);
+    const room = answers.open(this.#options.identity.user);
+    try {
+      if (!(await room.wait(message.payload.length, this.#signal))) throw this.#signal.reason;
+      const event = feedEvent(id, message, this.#options.payloadText);
+      unsent.add(room, event.length);
+      await this.#write(event);
+    } finally {
+      unsent.written(room);
+    }
   }
 
   async #write(bytes: Buffer | string): Promise<void> {

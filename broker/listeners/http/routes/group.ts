@@ -19,6 +19,7 @@ import { messageLimit } from '../list-query.ts';
 import { consumerOf, type ReceiveCall, receive, settle } from '../message-calls.ts';
 import { browsePageJson, finishedPageJson } from '../message-json.ts';
 import type { HttpEdge, RestRoute } from '../request-handling.ts';
+import { answerBytesMax, countReserved, readWithRoom } from '../unsent-answers.ts';
 
 /** The names with which each shared REST route is generated twice: for queues and for subscriptions. */
 const groupKinds = [
@@ -59,10 +60,11 @@ function consumerRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       writes: false,
       handle: async (edge, { identity, params, headers, body }, reply) => {
         const pollId = (headers[pollHeader] ?? headers['x-request-id'])?.toString();
-        const call: ReceiveCall = { identity, body, groups: tag, name: params.name, pollId };
+        using room = edge.router.memory.answers.open(identity.user);
+        const call: ReceiveCall = { identity, body, groups: tag, name: params.name, pollId, room };
         announceProcess(edge.router[tag], reply);
         onUnsent(reply, () => call.onLeave?.());
-        return (await receive(edge, call)).body;
+        return countReserved(edge, identity.user, reply, (await receive(edge, call)).body as Buffer);
       },
     }),
 
@@ -108,9 +110,11 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       querystring: schemas.BrowseQuery,
       answers: { 200: { description: 'A page', schema: schemas.BrowsePage } },
       errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
-      handle: async ({ router }, { identity, params, query: { state = 'ready', limit, payloadText, ...rest } }) => {
+      handle: (edge, { identity, params, query: { state = 'ready', limit, payloadText, ...rest } }, reply) => {
         const query = { ...rest, state, limit: messageLimit(limit), withErrors: true };
-        return browsePageJson(await router[tag].browse(identity, params.name, query), payloadText);
+        const read = async () =>
+          browsePageJson(await edge.router[tag].browse(identity, params.name, query), payloadText);
+        return readWithRoom({ edge, identity, reply }, answerBytesMax.page, read);
       },
     }),
 
@@ -121,9 +125,11 @@ function browseRoutes({ noun, Noun, tag }: GroupKind): RestRoute[] {
       querystring: FinishedQuery,
       answers: { 200: { description: 'A page', schema: FinishedPage } },
       errors: ['invalid_search', 'invalid_cursor', 'upgrade_needed'],
-      handle: async ({ router }, { identity, params, query: { limit, payloadText, ...rest } }) => {
+      handle: (edge, { identity, params, query: { limit, payloadText, ...rest } }, reply) => {
         const query = { ...rest, limit: messageLimit(limit) };
-        return finishedPageJson(await router[tag].finished(identity, params.name, query), payloadText);
+        const read = async () =>
+          finishedPageJson(await edge.router[tag].finished(identity, params.name, query), payloadText);
+        return readWithRoom({ edge, identity, reply }, answerBytesMax.page, read);
       },
     }),
   ];
@@ -259,6 +265,7 @@ async function follow(edge: HttpEdge, reply: FastifyReply, options: StreamOption
     reply.hijack();
     await stream.run({ ...reply.getHeaders(), ...streamHeaders }, first);
   } finally {
+    stream.freeRoom();
     streams.end(stream);
   }
 }

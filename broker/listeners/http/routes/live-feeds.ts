@@ -21,7 +21,7 @@ import { streamFeed } from '../events/feed-stream.ts';
 import { withInstants } from '../instant.ts';
 import { feedPageJson, latestMessagesJson } from '../message-json.ts';
 import type { HttpEdge } from '../request-handling.ts';
-import { countAnswer } from '../unsent-answers.ts';
+import { answerBytesMax, pollWithRoom, readWithRoom } from '../unsent-answers.ts';
 
 const route = routesOf('messages');
 const keptSeconds = limits.feedKeepMs / 1000;
@@ -60,11 +60,15 @@ export const feedRoutes = [
       // messages.
       const waitMs = cursor === undefined ? 0 : (requestedMs ?? 0);
       using call = edge.waiting.begin(reply, identity, waitMs);
-      const page = await edge.router.feed(identity, { ...feed, cursor, waitMs }, call.signal);
-      // One message can end many polls at once. They must not all build their answers before the first one counts.
-      const bytes = page.messages.reduce((sum, { payload }) => sum + payload.length, 0);
-      countAnswer(edge.router.memory.answers, identity.user, reply, bytes);
-      return feedPageJson(page, payloadText);
+      return await pollWithRoom(
+        { edge, identity, reply },
+        {
+          waitMs,
+          poll: (ms) => edge.router.feed(identity, { ...feed, cursor, waitMs: ms }, call.signal),
+          bytesOf: ({ messages }) => messages.reduce((sum, { payload }) => sum + payload.length, 0),
+          toJson: (page) => feedPageJson(page, payloadText),
+        },
+      );
     },
   }),
 
@@ -77,11 +81,13 @@ export const feedRoutes = [
     querystring: LatestQuery,
     answers: { 200: { description: 'The latest messages', schema: LatestMessages } },
     errors: ['invalid_name', 'upgrade_needed', ...notFound],
-    handle: async ({ router }, { identity, query: { since, limit = 20, payloadText, ...of } }) => {
+    handle: (edge, { identity, query: { since, limit = 20, payloadText, ...of } }, reply) => {
       if (Object.keys(of).length > 1) throw invalidField('/query', 'takes only one of queue, subscription and topic');
       const from = since === undefined ? 0 : parseTime(since);
       if (Number.isNaN(from)) throw invalidField('/query/since', 'is not a valid time');
-      return latestMessagesJson(await router.latest(identity, { ...of, since: from, limit }), payloadText);
+      const read = async () =>
+        latestMessagesJson(await edge.router.latest(identity, { ...of, since: from, limit }), payloadText);
+      return readWithRoom({ edge, identity, reply }, answerBytesMax.message, read);
     },
   }),
 

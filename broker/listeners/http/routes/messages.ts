@@ -6,6 +6,7 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import { MessageId, messageIdPattern, routesOf } from '../describe-route.ts';
 import { messageStatusJson } from '../message-json.ts';
 import { endJson, endsJson } from '../result-json.ts';
+import { answerBytesMax, pollWithRoom, readWithRoom } from '../unsent-answers.ts';
 
 const route = routesOf('messages');
 const resultReaders = 'the sender of the message, or a user who may read the messages of its queue';
@@ -23,8 +24,10 @@ export const messageRoutes = [
     querystring: MessageStatusQuery,
     answers: { 200: { description: 'The message', schema: MessageStatus } },
     errors: ['invalid_message_id', 'message_not_found', 'message_gone'],
-    handle: async ({ router }, { identity, params, query: { history = false, payloadText } }) =>
-      messageStatusJson(await router.messageStatus(identity, params.id, { history }), payloadText),
+    handle: (edge, { identity, params, query: { history = false, payloadText } }, reply) =>
+      readWithRoom({ edge, identity, reply }, answerBytesMax.message, async () =>
+        messageStatusJson(await edge.router.messageStatus(identity, params.id, { history }), payloadText),
+      ),
   }),
 
   route('GET /v1/messages/:id/end', 'waitForMessage', {
@@ -54,9 +57,17 @@ export const messageRoutes = [
     answers: { 200: { description: 'The messages that have ended', schema: MessageEnds } },
     errors: ['invalid_message_id', 'limit_reached', 'upgrade_needed'],
     writes: false,
-    handle: async ({ router, waiting }, { identity, body: { base64, ...query } }, reply) => {
-      using call = waiting.begin(reply, identity, query.waitMs ?? 0);
-      return Buffer.from(endsJson(await router.messageEnds(identity, query, call.signal), base64));
+    handle: async (edge, { identity, body: { base64, waitMs = 0, ...query } }, reply) => {
+      using call = edge.waiting.begin(reply, identity, waitMs);
+      return await pollWithRoom(
+        { edge, identity, reply },
+        {
+          waitMs,
+          poll: (ms) => edge.router.messageEnds(identity, { ...query, waitMs: ms }, call.signal),
+          bytesOf: ({ ends }) => ends.reduce((sum, { result }) => sum + (result?.payload.length ?? 0), 0),
+          toJson: (ends) => Buffer.from(endsJson(ends, base64)),
+        },
+      );
     },
   }),
 

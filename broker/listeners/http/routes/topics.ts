@@ -9,6 +9,7 @@ import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { messageLimit, toListJson, toListQuery } from '../list-query.ts';
 import { topicMessagesJson } from '../message-json.ts';
+import { answerBytesMax, readWithRoom } from '../unsent-answers.ts';
 
 const route = routesOf('topics');
 const owner = 'the owner of the topic or an admin';
@@ -76,8 +77,10 @@ export const topicRoutes = [
     querystring: schemas.ReadTopicQuery,
     answers: { 200: { description: 'A page', schema: schemas.TopicMessages } },
     errors: ['invalid_filter', 'invalid_search', 'invalid_cursor'],
-    handle: async ({ router }, { identity, params, query }) =>
-      topicMessagesJson(await router.topics.read(identity, params.name, toReadTopic(query)), query.payloadText),
+    handle: (edge, { identity, params, query }, reply) =>
+      readWithRoom({ edge, identity, reply }, answerBytesMax.page, async () =>
+        topicMessagesJson(await edge.router.topics.read(identity, params.name, toReadTopic(query)), query.payloadText),
+      ),
   }),
 
   route('GET /v1/retained', 'readRetained', {
@@ -86,10 +89,11 @@ export const topicRoutes = [
     querystring: schemas.RetainedQuery,
     answers: { 200: { description: 'A page', schema: schemas.TopicMessages } },
     errors: ['invalid_filter', 'invalid_cursor', 'topic_not_found', 'upgrade_needed'],
-    async handle({ router }, { identity, query: { payloadText, ...query } }) {
-      const page = await router.topics.latest(identity, { ...query, limit: messageLimit(query.limit) });
-      return topicMessagesJson({ ...page, looked: undefined }, payloadText);
-    },
+    handle: (edge, { identity, query: { payloadText, ...query } }, reply) =>
+      readWithRoom({ edge, identity, reply }, answerBytesMax.page, async () => {
+        const page = await edge.router.topics.latest(identity, { ...query, limit: messageLimit(query.limit) });
+        return topicMessagesJson({ ...page, looked: undefined }, payloadText);
+      }),
   }),
 
   route('GET /v1/addresses', 'listAddresses', {

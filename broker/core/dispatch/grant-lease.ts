@@ -1,0 +1,68 @@
+import type { IMessage } from '../../../proto/log-messages.ts';
+import type { DeliveryGroup } from '../group/delivery-group.ts';
+import type { Choice } from '../group/delivery-order.ts';
+import { messageSize } from '../group/group-fold.ts';
+import type { Grant, Lease, Waiter } from './lease.ts';
+import { leaseNonce } from './lease-nonce.ts';
+import type { LeaseTable } from './lease-table.ts';
+
+/** A message that was picked for delivery and read. */
+export interface Taken {
+  readonly candidate: Choice;
+  readonly message: IMessage;
+  readonly publishedAt: number;
+}
+
+export interface LeaseHost {
+  readonly leaderEpoch: number;
+  readonly now: number;
+  /** Returns a number that rises with each lease. */
+  countLease(): number;
+  /** Notes a redelivery, and returns how often in a row the message's lease ran out. */
+  readonly lastEnds: { redelivered(lease: Lease): number };
+}
+
+interface LeasedGroup {
+  readonly group: DeliveryGroup;
+  readonly leases: LeaseTable;
+}
+
+/** Starts the lease of a message for a consumer. */
+export function grantLease({ group, leases }: LeasedGroup, taken: Taken, waiter: Waiter, host: LeaseHost): Grant {
+  const { candidate, message, publishedAt } = taken;
+  const { now } = host;
+  const { offset, from } = candidate;
+  const returned = group.returned.get(offset);
+  const lease: Lease = {
+    group: group.id,
+    offset,
+    from,
+    size: messageSize(message),
+    attempt: (returned?.attempts ?? 0) + 1,
+    leaderEpoch: host.leaderEpoch,
+    nonce: leaseNonce(group.definition, publishedAt, host.countLease()),
+    consumer: waiter.consumer,
+    process: waiter.process,
+    user: waiter.user,
+    token: waiter.token,
+    outlivesNode: waiter.outlivesNode,
+    ignoresMaxAttempts: waiter.ignoresMaxAttempts,
+    isReturned: returned !== undefined,
+    grantedAt: now,
+    publishedAt,
+    deadline: now + (waiter.leaseMs ?? group.definition.leaseMs),
+    settling: undefined,
+  };
+  leases.set(offset, lease);
+  group.index?.order.delivered(candidate);
+  const isAlone = returned !== undefined && mustBeAlone(group, lease, host.lastEnds.redelivered(lease));
+  const revivedAt = group.revivedAt(offset);
+  if (!isAlone && revivedAt === 0) return { lease, message, publishedAt };
+  return { lease, message, publishedAt, ...(isAlone && { isAlone }), ...(revivedAt > 0 && { revivedAt }) };
+}
+
+/** Whether a message may be crashing consumers and must be handled alone. Its lease ran out `times` in a row. */
+function mustBeAlone(group: DeliveryGroup, lease: Lease, times: number): boolean {
+  // One expired lease usually means that a machine stopped, so it takes two, or one before the last attempt.
+  return times > 1 || (times === 1 && lease.attempt >= group.maxAttemptsOf(lease.offset));
+}

@@ -1,0 +1,164 @@
+import type { Room } from '../core/dispatch/lease.ts';
+import { Budget } from '../core/memory/budget.ts';
+import { type After, withinTime } from './time/clock.ts';
+
+/** Small answers may exceed a user's share by `reserve`, so that they pass large ones that wait. */
+const small = { bytes: 64 * 1024, reserve: 32 * 1024 * 1024 };
+/** How long a call waits for room if it has no wait of its own. */
+const roomWaitMs = 25_000;
+
+/** A connection on which answers are written. */
+export interface AnswerReader {
+  /** Closes the connection if it has answers to read, and has read nothing for too long. */
+  closeIfStalled(now: number): void;
+}
+
+interface Wait {
+  readonly bytes: number;
+  admit(): void;
+}
+
+/** A budget for bytes that are on their way to clients. Calls wait for its room in turn, each user in a line. */
+export class WaitingBudget extends Budget {
+  readonly readers = new Set<AnswerReader>();
+  /** The number of receives that wait at other nodes. */
+  forwarded = 0;
+  readonly #lines = new Map<string, Set<Wait>>();
+  readonly #after: After;
+
+  constructor(name: string, bytesMax: number, after: After) {
+    super(name, bytesMax);
+    this.#after = after;
+  }
+
+  /** Whether any call waits for room. */
+  get isAwaited(): boolean {
+    return this.#lines.size > 0;
+  }
+
+  /** Begins an empty reservation. */
+  open(user: string): Reservation {
+    return new Reservation(this, user);
+  }
+
+  /** Whether the user may take more bytes. Any room is enough, so that an answer larger than the share gets through. */
+  admits(user: string, bytes: number): boolean {
+    return bytes <= small.bytes ? !this.isOverdrawn(user) : this.hasRoom(user, 1);
+  }
+
+  /** Whether the user has no room even for small answers. */
+  isOverdrawn(user: string): boolean {
+    return !this.hasRoom(user, -small.reserve);
+  }
+
+  override add(user: string, bytes: number): void {
+    super.add(user, bytes);
+    if (bytes < 0 && this.isAwaited) this.#admitWaiting();
+  }
+
+  /** Calls `wait.admit` when it is the turn of the wait. Resolves with undefined if the time is up or `signal` aborts. */
+  inLine(user: string, wait: Wait, waitMs: number, signal: AbortSignal): Promise<true | undefined> {
+    const join = (answer: (isAdmitted: true) => void) => {
+      const admit = () => {
+        answer(true);
+        wait.admit();
+      };
+      const place = { bytes: wait.bytes, admit };
+      const line = this.#lines.get(user) ?? new Set();
+      this.#lines.set(user, line.add(place));
+      return () => line.delete(place) && line.size === 0 && this.#lines.delete(user);
+    };
+    return withinTime(this.#after, waitMs, join, signal);
+  }
+
+  /** Closes the connections that read nothing, while calls wait for their memory. */
+  tick(now: number): void {
+    if (this.isAwaited) for (const reader of this.readers) reader.closeIfStalled(now);
+  }
+
+  #admitWaiting(): void {
+    for (const [user, line] of this.#lines) {
+      for (const wait of line) {
+        if (!this.admits(user, wait.bytes)) break;
+        wait.admit();
+      }
+    }
+  }
+}
+
+/** The room of one call in a `WaitingBudget`. Disposing gives it back, and ends the counting. */
+export class Reservation implements Room, Disposable {
+  /** Called when the call begins to wait for room. */
+  onWait: (() => void) | undefined;
+  readonly #budget: WaitingBudget;
+  readonly #user: string;
+  #bytes = 0;
+  /** The bytes that were waited for. `reserve` does not give them back. */
+  #awaited = 0;
+  #isDisposed = false;
+  #isForwarded = false;
+
+  constructor(budget: WaitingBudget, user: string) {
+    this.#budget = budget;
+    this.#user = user;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Begins another reservation for the same call. */
+  another(): Reservation {
+    const other = new Reservation(this.#budget, this.#user);
+    other.onWait = this.onWait;
+    return other;
+  }
+
+  reserve(bytes: number): number {
+    const more = bytes - this.#bytes;
+    if (more <= 0 || this.#budget.admits(this.#user, more)) this.resize(Math.max(bytes, this.#awaited));
+    return this.#bytes;
+  }
+
+  /** Sets the size without a check, for bytes that exist already. */
+  resize(bytes: number): void {
+    const more = bytes - this.#bytes;
+    if (more === 0 || this.#isDisposed) return;
+    this.#bytes = bytes;
+    this.#budget.add(this.#user, more);
+  }
+
+  /**
+   * Reserves bytes, and waits for them up to `waitMs` if necessary. Resolves with false if `signal` aborts first.
+   * Rejects with `too_many_requests` when the time is up.
+   */
+  async wait(bytes: number, signal: AbortSignal, waitMs = roomWaitMs): Promise<boolean> {
+    const admit = () => {
+      this.#awaited = bytes;
+      this.resize(bytes);
+    };
+    if (this.reserve(bytes) >= bytes) admit();
+    else {
+      this.onWait?.();
+      const isAdmitted = await this.#budget.inLine(this.#user, { bytes, admit }, waitMs, signal);
+      if (!isAdmitted && !signal.aborted) throw this.#budget.refuse('too_many_requests');
+    }
+    return !signal.aborted;
+  }
+
+  /**
+   * Returns the bytes that the leader on another node may send. An idle poll reserves nothing, so it gets a part of the
+   * free room. The parts shrink so that messages of one size, sent to all polls at once, fit together.
+   */
+  offer(): number {
+    this.#isForwarded = true;
+    this.#budget.forwarded += 1;
+    return this.#bytes + Math.max(0, Math.floor(this.#budget.roomOf(this.#user) / this.#budget.forwarded));
+  }
+
+  [Symbol.dispose](): void {
+    this.resize(0);
+    if (this.#isForwarded && !this.#isDisposed) this.#budget.forwarded -= 1;
+    this.#isDisposed = true;
+  }
+}

@@ -1,0 +1,203 @@
+// 200 clients ask a node with a heap of 512 MB for 4 MiB at once, on every protocol.
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { type IncomingMessage, request } from 'node:http';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import * as assert from 'uvu/assert';
+import { limits } from '../../../proto/limits.ts';
+import { numbers } from '../mqtt/mqtt-node.ts';
+import { PacketClient } from '../mqtt/packet-client.ts';
+import { askPatiently } from '../rig/ask-patiently.ts';
+import { watchLoad } from '../rig/load-watch.ts';
+import { openSocket } from '../rig/open-socket.ts';
+import { SharedServer } from '../rig/shared-server.ts';
+import { lacksLinux, missingPackage, testUnless } from '../rig/test-unless.ts';
+import { slowly, waitUntil } from '../rig/wait-until.ts';
+import { withCluster } from '../rig/with-cluster.ts';
+import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
+import { zookeeperPackages } from '../rig/with-zookeeper.ts';
+
+process.env.NODE_OPTIONS = '--max-old-space-size=512';
+
+const test = testUnless(lacksLinux('the memory of a process') ?? missingPackage(...zookeeperPackages));
+const clients = numbers(200);
+const size = limits.payloadBytesMax;
+const firmware = { messages: [{ payloadBase64: Buffer.alloc(size, 'x').toString('base64'), path: 'new' }] };
+const waitMs = limits.waitMsMax;
+
+type Node = Pick<NodeProcess, 'address' | 'token' | 'pid' | 'data'>;
+
+async function call({ address, token }: Node, method: string, path: string, body?: object) {
+  const answer = await askPatiently(method, `${address}/v1${path}`, body, token);
+  assert.ok(answer.status < 300, JSON.stringify(answer.body));
+  return answer.body;
+}
+
+/** Resolves when a stream has brought a whole message, and keeps none of it. */
+function readMessage(stream: Readable): Promise<void> {
+  let bytes = 0;
+  return new Promise((resolve, reject) => {
+    stream.on('data', (chunk: Buffer) => {
+      bytes += chunk.length;
+      if (bytes >= size) resolve();
+    });
+    stream.on('error', reject).on('close', () => reject(new Error(`the answer ended after ${bytes} bytes`)));
+  });
+}
+
+/** Makes a request on a connection of its own. A call that gets no room in time is repeated, as clients do. */
+async function open(url: string, headers: Record<string, string>, body?: object): Promise<IncomingMessage> {
+  const all = { ...(body && { 'content-type': 'application/json' }), ...headers };
+  const asked = request(url, { method: body ? 'POST' : 'GET', headers: all, agent: false });
+  const [response] = (await once(asked.end(body && JSON.stringify(body)), 'response')) as [IncomingMessage];
+  if (response.statusCode !== 429) return response;
+  refusals += 1;
+  response.resume();
+  return open(url, headers, body);
+}
+let refusals = 0;
+
+const openRest = ({ address, token }: Node, path: string, body?: object, headers = {}) =>
+  open(`${address}/v1${path}`, { authorization: `Bearer ${token}`, ...headers }, body);
+
+function addressOf({ data }: Node, scheme: string): string {
+  const { addresses } = JSON.parse(readFileSync(join(data, 'node.json'), 'utf8')) as { addresses: string[] };
+  return addresses.find((address) => address.startsWith(scheme))!;
+}
+
+async function subscribeAll(node: Node): Promise<void> {
+  await call(node, 'POST', '/topics', { name: 'firmware', partitions: 1 });
+  const subscription = { filter: 'firmware/#', leaseMs: 3_600_000 };
+  await Promise.all(clients.map((n) => call(node, 'PUT', `/subscriptions/s${n}`, subscription)));
+}
+
+const publish = (node: Node) => call(node, 'POST', '/topics/firmware/messages', firmware);
+
+/** Publishes one message when all subscriptions have a waiting consumer. */
+async function publishToWaiting(node: Node): Promise<void> {
+  for (const n of clients) {
+    const consumers = async () => (await call(node, 'GET', `/subscriptions/s${n}/consumers`)).consumers;
+    await waitUntil('a consumer waits', async () =>
+      (await consumers()).some((one: { waiting: number }) => one.waiting),
+    );
+  }
+  await publish(node);
+}
+
+async function expectCalm(name: string, node: Node, work: () => Promise<unknown>): Promise<void> {
+  refusals = 0;
+  const load = await watchLoad(node, work);
+  if (process.env.SHOW_LOAD) console.log(name, JSON.stringify({ ...load, refusals }));
+  assert.ok(load.peakMb < 1_000 && load.healthCpuMs < 1_000, JSON.stringify(load));
+}
+
+const receiveWaiting = (node: Node) =>
+  Promise.all([
+    ...clients.map((n) => openRest(node, `/subscriptions/s${n}/receive`, { waitMs }).then(readMessage)),
+    publishToWaiting(node),
+  ]);
+
+async function readStreams(node: Node, pathOf: (n: string) => string): Promise<void> {
+  const streams = await Promise.all(clients.map((n) => openRest(node, pathOf(n), undefined, sse)));
+  await Promise.all([...streams.map(readMessage), publish(node)]);
+  for (const stream of streams) stream.destroy();
+}
+const sse = { accept: 'text/event-stream' };
+
+async function readMqtt(node: Node, filterOf: (n: string) => string): Promise<void> {
+  const logIn = { username: 'any', password: Buffer.from(node.token), keepalive: 0 };
+  const devices = await Promise.all(clients.map(() => new PacketClient(addressOf(node, 'mqtt')).connect(logIn)));
+  for (const [n, device] of devices.entries()) await device.subscribe(filterOf(String(n)), { qos: 0 });
+  const arrivals = devices.map(({ socket }) => readMessage(socket.removeAllListeners('data')));
+  await Promise.all([...arrivals, publish(node)]);
+  for (const { socket } of devices) socket.destroy();
+}
+
+function receiveBySqs(node: Node, n: string): Promise<void> {
+  const time = new Date().toISOString().replace(/[-:]|\.\d+/g, '');
+  const signed = `SignedHeaders=host;x-amz-target, Signature=${'0'.repeat(64)}`;
+  const headers = {
+    authorization: `AWS4-HMAC-SHA256 Credential=any/${time.slice(0, 8)}/local/sqs/aws4_request, ${signed}`,
+    'x-amz-date': time,
+    'x-amz-target': 'AmazonSQS.ReceiveMessage',
+  };
+  const endpoint = addressOf(node, 'sqs').replace('sqs', 'http');
+  return open(endpoint, headers, { QueueUrl: `${endpoint}/subscriptions/s${n}` }).then(readMessage);
+}
+
+const browse = (node: Node) => openRest(node, '/queues/images/messages').then(readMessage);
+
+const loads: Record<string, (node: Node) => Promise<unknown>> = {
+  'waiting REST receives': receiveWaiting,
+  browses: (node) => Promise.all(clients.map(() => browse(node))),
+  async 'receives from the disk'(node) {
+    await publish(node);
+    // Later messages push this one out of the cache.
+    for (const _ of numbers(5)) await sendImage(node);
+    await Promise.all(clients.map((n) => openRest(node, `/subscriptions/s${n}/receive`, {}).then(readMessage)));
+  },
+  async "receives on the SDK's sockets"(node) {
+    const sockets = await Promise.all(numbers(20).map(() => openSocket(node)));
+    const receive = async (n: string, at: number) => {
+      const { body } = await sockets[at % 20]!.call('receive', { subscription: `s${n}` }, JSON.stringify({ waitMs }));
+      assert.ok(body.subarray(body.indexOf('\n') + 1).equals(payload));
+    };
+    const payload = Buffer.alloc(size, 'x');
+    await Promise.all([...clients.map(receive), publishToWaiting(node)]);
+    for (const { socket } of sockets) socket.terminate();
+  },
+  async 'SQS receives'(node) {
+    await publish(node);
+    await Promise.all(clients.map((n) => receiveBySqs(node, n)));
+  },
+  'event streams': (node) => readStreams(node, (n) => `/subscriptions/s${n}/events`),
+  'feed streams': (node) => readStreams(node, () => '/feed?topic=firmware'),
+  'MQTT subscribers': (node) => readMqtt(node, () => 'firmware/#'),
+  'members of $share groups': (node) => readMqtt(node, (n) => `$share/g${n}/firmware/#`),
+};
+
+const sendImage = (node: Node) =>
+  call(node, 'POST', '/queues/images/messages', { messages: [{ payloadBase64: firmware.messages[0]!.payloadBase64 }] });
+
+const listen = ['http://127.0.0.1:0', 'mqtt://127.0.0.1:0', 'sqs://127.0.0.1:0'];
+const shared = new SharedServer<NodeProcess>((use) =>
+  withNodeProcess({ listen, sqsAnonymousUser: 'ana' }, async (node) => {
+    await subscribeAll(node);
+    await call(node, 'POST', '/queues', { name: 'images' });
+    for (const _ of numbers(3)) await sendImage(node);
+    await use(node);
+  }),
+);
+test.after(() => shared.end());
+
+for (const [name, load] of Object.entries(loads)) {
+  test(`200 ${name} of 4 MiB are all answered within 1 GB, and the node stays responsive`, async () => {
+    const node = await shared.get();
+    await expectCalm(name, node, () => load(node));
+  });
+}
+
+test('connections that read nothing are closed while others wait, and sends go on meanwhile', async () => {
+  const node = await shared.get();
+  const asked = `GET /v1/queues/images/messages HTTP/1.1\r\nhost: a\r\nauthorization: Bearer ${node.token}\r\n\r\n`;
+  const deaf = numbers(10).map(() => connect(Number(new URL(node.address).port), '127.0.0.1').on('error', () => {}));
+  for (const socket of deaf) socket.write(asked);
+  await waitUntil('answers begin', () => deaf.filter(({ readableLength }) => readableLength > 0).length > 4, slowly);
+  await call(node, 'POST', '/queues/images/messages', { messages: [{ payload: 1 }] });
+  await browse(node);
+  for (const socket of deaf) socket.resume();
+  await waitUntil('a connection was closed', () => deaf.some(({ closed }) => closed));
+  for (const socket of deaf) socket.destroy();
+});
+
+test('200 waiting receives of 4 MiB stay within 1 GB at each node of a cluster, whichever leads', () =>
+  withCluster(async ({ nodes, token }) => {
+    const all = Array.from(nodes.values(), ({ address, pid, data }): Node => ({ address, pid, data, token }));
+    await subscribeAll(all[0]!);
+    // At least one of two nodes forwards the receives.
+    for (const node of all.slice(0, 2)) await expectCalm('cluster', node, () => receiveWaiting(node));
+  }));
+
+test.run();

@@ -125,6 +125,8 @@ export const limits = {
   producersMax: 10_000,
   oneShotKeysMax: 20_000,
   runsPerProducerMax: 64,
+  /** The bytes of a partition's senders, and of its keys of each kind. More than `partitions` share the same sum. */
+  senderBytes: { producers: 2.5 * 1024 * 1024, keys: 5 * 1024 * 1024, partitions: 32 },
   /** Unanswered send requests of one producer. */
   openRequestsMax: 8,
   /** How long a send request waits for an earlier one of its producer, and how many may wait in one partition. */

@@ -35,6 +35,7 @@ export type IRun = chasqui.v1.IRun;
 export type IScheduleDefined = chasqui.v1.IScheduleDefined;
 export type IScheduleState = chasqui.v1.IScheduleState;
 export type IDedupRule = chasqui.v1.IDedupRule;
+export type ISenderRule = chasqui.v1.ISenderRule;
 export type IProducerState = chasqui.v1.IProducerState;
 export type IWill = chasqui.v1.IWill;
 export type ISessionFilter = chasqui.v1.ISessionFilter;

@@ -107,6 +107,7 @@ export class GroupFold implements Fold {
     else if (entry.topicTrimmed) this.#trimTopic(entry.topicTrimmed, entry.timestamp ?? 0);
     else if (entry.trimmed) this.#trim(entry.trimmed.below ?? 0);
     else if (entry.dedupRule) this.#applyDedupRule(entry.dedupRule, entry.timestamp ?? 0);
+    else if (entry.senderRule) this.senders.applyRule(entry.senderRule);
     else if (entry.leases) this.#handOver(entry.leases);
     else if (entry.epochStart) this.#takeOverLeases();
     else if (entry.inboxDefined) this.#defineInbox(entry.inboxDefined);

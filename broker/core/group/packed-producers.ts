@@ -27,7 +27,7 @@ const removed = -1;
 
 /** The byte positions within a record. The ranges follow, and then the id's characters. */
 const fields = { hash: 0, decidedBelow: 8, fingerprint: 16, runCount: 20, idLength: 22, charBytes: 24, runs: 25 };
-const runBytes = 24;
+export const runBytes = 24;
 
 /** Producers in the order in which they were added, in one buffer outside the heap. */
 export class PackedProducers {
@@ -60,10 +60,10 @@ export class PackedProducers {
     return at === undefined ? undefined : this.#remove(at);
   }
 
-  /** Removes the producer that was added first, and returns it. */
-  takeOldest(): Producer | undefined {
+  /** Removes the producer that was added first, and returns it with its id. */
+  takeOldest(): [string, Producer] | undefined {
     while (this.#start < this.#end && this.#hashAt(this.#start) === removed) this.#start += this.#bytesAt(this.#start);
-    return this.#start < this.#end ? this.#remove(this.#start) : undefined;
+    return this.#start < this.#end ? [this.#idAt(this.#start), this.#remove(this.#start)] : undefined;
   }
 
   /** Packs many producers at once, oldest first. */
@@ -73,16 +73,6 @@ export class PackedProducers {
     for (const [id, producer] of producers) packed.#append(id, producer);
     packed.#buildIndex();
     return packed;
-  }
-
-  copy(): PackedProducers {
-    const copy = new PackedProducers();
-    copy.#view = new DataView(this.#view.buffer.slice(0));
-    copy.#start = this.#start;
-    copy.#end = this.#end;
-    copy.#liveBytes = this.#liveBytes;
-    copy.#index.load(indexesBelow(this.size), this.#index.column(0), this.#index.column(1));
-    return copy;
   }
 
   /** Adds a producer that is not here yet. */
@@ -142,10 +132,10 @@ export class PackedProducers {
     return this.#producerAt(at);
   }
 
-  /** Copies the live records into a new buffer, with room for `bytes` and for half as much again. */
+  /** Copies the live records into a new buffer, with room for `bytes` and for a quarter more. */
   #rebuild(bytes: number): void {
     const source = new Uint8Array(this.#view.buffer);
-    const target = new Uint8Array(Math.ceil((this.#liveBytes + bytes) * 1.5));
+    const target = new Uint8Array(Math.ceil((this.#liveBytes + bytes) * 1.25));
     let end = 0;
     for (const at of this.#positions()) {
       target.set(source.subarray(at, at + this.#bytesAt(at)), end);
@@ -214,7 +204,7 @@ export class PackedProducers {
 const charBytesOf = (id: string): number => (/[\u0100-\uffff]/.test(id) ? 2 : 1);
 
 /** The size of a producer's record. */
-const bytesOf = (id: string, { runs }: Producer): number =>
+export const bytesOf = (id: string, { runs }: Producer): number =>
   fields.runs + runs.length * runBytes + id.length * charBytesOf(id);
 
 const indexesBelow = (count: number): Uint32Array => new Uint32Array(count).map((_, index) => index);

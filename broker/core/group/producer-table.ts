@@ -1,24 +1,24 @@
 import { limits } from '../../../proto/limits.ts';
 import type { IMessage, IProducerState } from '../../../proto/log-messages.ts';
-import { PackedProducers, type Producer, type Run } from './packed-producers.ts';
+import {
+  addSequence,
+  allDecided,
+  KnownProducers,
+  newProducer,
+  openRunsMax,
+  recentMaxDefault,
+} from './known-producers.ts';
+import { bytesOf, PackedProducers, type Producer, type Run, runBytes } from './packed-producers.ts';
 
-/** The value of `decidedBelow` for a producer that sends none. */
-const allDecided = Number.POSITIVE_INFINITY;
-/** The most ranges that the open requests of one producer can have: one per message. */
-const openRunsMax = limits.openRequestsMax * limits.batchMessagesMax;
-/** The most producers that stay unpacked. Packing takes time, and a busy producer changes with each message. */
-const recentMaxDefault = 128;
-
-export type SequenceVerdict =
-  | { readonly kind: 'new' | 'stale' | 'unknown' }
-  | { readonly kind: 'duplicate'; readonly offset: number };
+/** Under a limit in bytes, a producer that says which numbers it will not repeat keeps so many of their ranges. */
+const decidedRunsKept = 4;
 
 /**
- * Maps each producer's recent sequence numbers to offsets, to detect retried publishes. Its size is limited, and the
- * oldest data is evicted first. It is part of the replicated state, so all replicas evict the same. Only the most
- * recent producers take heap. The others are packed, which changes no answer and no checkpoint.
+ * The producers of a partition's committed messages. The size is limited, and the oldest producer is evicted first. The
+ * table is part of the replicated state, so all replicas evict the same. Only the most recent producers take heap. The
+ * others are packed, which changes no answer and no checkpoint.
  */
-export class ProducerTable {
+export class ProducerTable extends KnownProducers {
   /** The producers that wrote last, in the order of their last write. */
   readonly #recent = new Map<string, Producer>();
   /** The other producers, in the same order. All of them are older than the recent ones. */
@@ -29,8 +29,12 @@ export class ProducerTable {
   readonly #recentMax: number;
   /** The number of ranges of all producers. */
   #runs = 0;
+  /** The size that all producers would have if they were packed. It is the same on every replica. */
+  #bytes = 0;
+  #bytesMax: number | undefined;
 
   constructor(max: number, recentMax = recentMaxDefault) {
+    super();
     this.#max = max;
     this.#recentMax = recentMax;
   }
@@ -44,46 +48,38 @@ export class ProducerTable {
     return this.#packed.memoryBytes;
   }
 
-  #get(producer: string): Producer | undefined {
-    return this.#recent.get(producer) ?? this.#packed.get(producer);
+  get bytes(): number {
+    return this.#bytes;
   }
 
-  fingerprint(producer: string): number | undefined {
-    return this.#get(producer)?.fingerprint;
+  /** Limits `bytes` from now on, and evicts the oldest producers beyond it. */
+  limitBytes(bytesMax: number): void {
+    this.#bytesMax = bytesMax;
+    this.#evict();
   }
 
-  /** The number after the producer's last stored one, or 0 for an unknown producer. */
-  nextSequence(producer: string): number {
-    return (this.#get(producer)?.runs.at(-1)?.lastSequence ?? -1) + 1;
+  get(id: string): Producer | undefined {
+    return this.#recent.get(id) ?? this.#packed.get(id);
   }
 
-  /**
-   * Classifies a sequence number as new, duplicate or stale. `unknown` means that the producer is not in the table and
-   * does not start at 0.
-   */
-  judge(producer: string, sequence: number): SequenceVerdict {
-    const known = this.#get(producer);
-    if (known === undefined) return { kind: sequence === 0 ? 'new' : 'unknown' };
-    if (sequence > known.runs.at(-1)!.lastSequence) return { kind: 'new' };
-    const run = known.runs.findLast((one) => sequence >= one.firstSequence && sequence <= one.lastSequence);
-    return run ? { kind: 'duplicate', offset: run.firstOffset + sequence - run.firstSequence } : { kind: 'stale' };
-  }
-
-  /** Remembers the offset of a stored message that has a producer. */
-  record(offset: number, { producer: id, sequence, fingerprint, decidedBelow }: IMessage): void {
-    let known = id === this.#newestId ? this.#newest : (this.#recent.get(id!) ?? this.#packed.take(id!));
-    known ??= { fingerprint: fingerprint ?? 0, runs: [], decidedBelow: allDecided };
-    if (known !== this.#newest) {
-      this.#makeNewest(id!, known);
-      this.#newest = known;
-      this.#newestId = id!;
+  record(offset: number, message: IMessage): void {
+    const id = message.producer!;
+    let known = id === this.#newestId ? this.#newest : (this.#recent.get(id) ?? this.#packed.take(id));
+    if (known === undefined) {
+      known = newProducer(message);
+      this.#bytes += bytesOf(id, known);
     }
-    if (decidedBelow) known.decidedBelow = decidedBelow - 1;
-    const last = known.runs.at(-1);
-    const number = sequence ?? 0;
-    if (last?.lastSequence === number - 1 && offset === last.firstOffset + (number - last.firstSequence)) {
-      last.lastSequence = number;
-    } else this.#addRun(known, { firstSequence: number, lastSequence: number, firstOffset: offset });
+    if (known !== this.#newest) {
+      this.#makeNewest(id, known);
+      this.#newest = known;
+      this.#newestId = id;
+    }
+    const before = known.runs.length;
+    const decidedKept = this.#bytesMax === undefined ? limits.runsPerProducerMax : decidedRunsKept;
+    if (!addSequence(known, offset, message, decidedKept)) return;
+    this.#runs += known.runs.length - before;
+    this.#bytes += (known.runs.length - before) * runBytes;
+    this.#evict();
   }
 
   /** Puts a producer at the end of the recent ones, and packs the oldest of them if there are too many. */
@@ -99,15 +95,13 @@ export class ProducerTable {
     return oldest;
   }
 
-  #addRun({ runs, decidedBelow }: Producer, run: Run): void {
-    runs.push(run);
-    this.#runs += 1;
-    const mayForget = () => runs[0]!.lastSequence < decidedBelow || runs.length > openRunsMax;
-    for (; runs.length > limits.runsPerProducerMax && mayForget(); this.#runs -= 1) runs.shift();
+  #evict(): void {
     const runsMax = Math.max(this.#max * limits.runsPerProducerMax, openRunsMax);
-    while (this.size > this.#max || this.#runs > runsMax) {
-      const oldest = this.#packed.takeOldest() ?? this.#takeOldestRecent()[1];
+    const bytesMax = this.#bytesMax ?? Number.POSITIVE_INFINITY;
+    while (this.size > this.#max || this.#runs > runsMax || (this.#bytes > bytesMax && this.size > 1)) {
+      const [id, oldest] = this.#packed.takeOldest() ?? this.#takeOldestRecent();
       this.#runs -= oldest.runs.length;
+      this.#bytes -= bytesOf(id, oldest);
     }
   }
 
@@ -123,26 +117,14 @@ export class ProducerTable {
 
   restore(states: readonly IProducerState[]): void {
     const producers = states.map((state): [string, Producer] => [state.producer ?? '', producerOf(state)]);
+    this.#runs = producers.reduce((sum, [, { runs }]) => sum + runs.length, 0);
+    this.#bytes = producers.reduce((sum, [id, producer]) => sum + bytesOf(id, producer), 0);
     const recent = producers.splice(Math.max(0, producers.length - this.#recentMax));
-    const runs = states.reduce((sum, state) => sum + (state.runs?.length ?? 0) / 3, 0);
-    this.#load(PackedProducers.of(producers), recent, runs);
-  }
-
-  /** Replaces the contents with a copy of another table's. This is much faster than `encode` and `restore`. */
-  copyFrom(other: ProducerTable): void {
-    const recent = Array.from(other.#recent, ([id, one]): [string, Producer] => {
-      return [id, { ...one, runs: one.runs.map((run) => ({ ...run })) }];
-    });
-    this.#load(other.#packed.copy(), recent, other.#runs);
-  }
-
-  #load(packed: PackedProducers, recent: readonly [string, Producer][], runs: number): void {
-    this.#packed = packed;
+    this.#packed = PackedProducers.of(producers);
     this.#recent.clear();
     for (const [id, producer] of recent) this.#recent.set(id, producer);
     this.#newest = undefined;
     this.#newestId = '';
-    this.#runs = runs;
   }
 }
 

@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import { type IDedupRule, type IEntry, Outcome } from '../../../proto/log-messages.ts';
+import { type IDedupRule, type IEntry, type ISenderRule, Outcome } from '../../../proto/log-messages.ts';
 import { WorkerCounts } from '../diagnosis/worker-counts.ts';
 import { Deadlines } from '../dispatch/deadlines.ts';
 import { type DispatchHost, GroupDispatcher } from '../dispatch/group-dispatcher.ts';
@@ -22,6 +22,8 @@ export interface PartitionSizes {
   readonly sliceMax: number;
   /** Returns the entry that switches to packed dedup ids, if a partition with this many should switch now. */
   readonly dedupRule?: (ids: number) => IDedupRule | undefined;
+  /** Returns the limits in bytes for the tables of senders, if the cluster's feature level has them. */
+  readonly senderRule?: () => ISenderRule | undefined;
   /** Returns a new random mark for messages, or 0 if the cluster's feature level has no marks. */
   readonly drawMark?: () => number;
   /** Returns the size of the largest payload that the cluster's feature level allows. */
@@ -54,6 +56,7 @@ export class LeaderState implements DispatchHost {
    */
   sliceBudget: number;
   readonly dedupRule: NonNullable<PartitionSizes['dedupRule']>;
+  readonly senderRule: PartitionSizes['senderRule'];
   readonly drawMark: () => number;
   readonly payloadBytesMax: PartitionSizes['payloadBytesMax'];
   readonly limited: LimitedGroups;
@@ -84,12 +87,13 @@ export class LeaderState implements DispatchHost {
 
   constructor(
     log: PartitionLog<GroupFold>,
-    { deadMax, sliceMax, dedupRule = () => undefined, drawMark = () => 0, payloadBytesMax }: PartitionSizes,
+    { deadMax, sliceMax, dedupRule = () => undefined, senderRule, drawMark = () => 0, payloadBytesMax }: PartitionSizes,
   ) {
     this.log = log;
     this.leaderEpoch = log.leaderEpoch;
     this.limited = new LimitedGroups(log);
     this.dedupRule = dedupRule;
+    this.senderRule = senderRule;
     this.drawMark = drawMark;
     this.payloadBytesMax = payloadBytesMax;
     this.#deadMax = deadMax;

@@ -1,12 +1,12 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { IDedupRule, IMessage } from '../../../proto/log-messages.ts';
+import type { IDedupRule, IMessage, ISenderRule } from '../../../proto/log-messages.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { DedupTable } from '../group/dedup-table.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { isIndexed, orderFieldsOf } from '../group/indexed-messages.ts';
-import type { SequenceVerdict } from '../group/producer-table.ts';
-import { SenderTables } from '../group/sender-tables.ts';
+import type { SequenceVerdict } from '../group/known-producers.ts';
+import { PendingSenders } from '../group/sender-tables.ts';
 import { topicRefusal } from '../routing/filter.ts';
 import type { InboxOperations } from './inbox-operations.ts';
 import type { LeaderState } from './leader-state.ts';
@@ -41,6 +41,9 @@ const tooLargeForLevel: Refused = {
   detail: 'Over 1 MiB needs feature level 6. Run the new release on every node, without --max-feature-level.',
 };
 
+/** So few senders take little memory, whatever their size. */
+const sendersWithoutRule = 16;
+
 const tooManyRetained: Refused = {
   refused: 'limit_reached',
   detail:
@@ -73,7 +76,7 @@ export class Publishing extends PartitionPart {
   readonly #overflow: Overflow;
   readonly #inboxes: InboxOperations;
   /** Producers' sequence numbers, including uncommitted ones, so that a retry also finds an uncommitted first try. */
-  readonly #senders = new SenderTables();
+  readonly #senders: PendingSenders;
   /** The mark of this leader's messages. 0 until the cluster's feature level allows one. */
   #mark = 0;
   /** Dedup ids of uncommitted messages. The replicated state has the committed ones. */
@@ -92,13 +95,14 @@ export class Publishing extends PartitionPart {
     this.#inboxes = inboxes;
     this.#overflow = overflow;
     this.#unique = new UniqueSends(leader);
+    this.#senders = new PendingSenders(leader.fold.senders, leader.log);
     this.order = new RequestOrder(leader, this.#senders.producers);
   }
 
   /** Rebuilds duplicate detection from committed state and uncommitted entries, at the start and after a rollback. */
   override restore(): void {
-    const { fold, log } = this.leader;
-    this.#senders.copyFrom(fold.senders);
+    const { log } = this.leader;
+    this.#senders.reset();
     this.#dedup.restore([]);
     this.#unique.forgetAll();
     this.order.rolledBack();
@@ -108,10 +112,11 @@ export class Publishing extends PartitionPart {
   }
 
   override get next(): number {
-    return this.leader.fold.packedIds?.size || this.#dueRule() ? this.tickAt : Number.POSITIVE_INFINITY;
+    const isNeeded = this.leader.fold.packedIds?.size || this.#dueRule() || this.#dueSenderRule();
+    return isNeeded ? this.tickAt : Number.POSITIVE_INFINITY;
   }
 
-  /** Switches to packed dedup ids when the partition has many, and then drops the expired ones. */
+  /** Switches to packed dedup ids when the partition has many, and then drops the expired ones. Limits the senders. */
   override tick(): void {
     const { fold, now, pending } = this.leader;
     if (now < this.next) return;
@@ -120,6 +125,14 @@ export class Publishing extends PartitionPart {
     this.tickAt = now + dedupSweepMs;
     const endPause = () => (this.tickAt = 0);
     if (dedupRule) pending.add(this.leader.append({ dedupRule }), endPause, () => {});
+    const senderRule = this.#dueSenderRule();
+    if (senderRule) this.leader.append({ senderRule });
+  }
+
+  #dueSenderRule(): ISenderRule | undefined {
+    const { senders } = this.leader.fold;
+    const rule = senders.rule || senders.size < sendersWithoutRule ? undefined : this.leader.senderRule?.();
+    return rule && senders.needs(rule) ? rule : undefined;
   }
 
   #dueRule(): IDedupRule | undefined {

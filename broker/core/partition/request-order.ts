@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { ProducerTable } from '../group/producer-table.ts';
+import type { KnownProducers } from '../group/known-producers.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';
 import { PartitionPart } from './partition-part.ts';
@@ -18,13 +18,13 @@ interface EarlyRequest {
  * take part (docs/format.md).
  */
 export class RequestOrder extends PartitionPart {
-  readonly #producers: ProducerTable;
+  readonly #producers: KnownProducers;
   /** The next sequence number of each producer whose last numbers were used up without being stored. */
   readonly #expected = new Map<string, number>();
   /** The waiting requests, oldest first. */
   #early: EarlyRequest[] = [];
 
-  constructor(leader: LeaderState, producers: ProducerTable) {
+  constructor(leader: LeaderState, producers: KnownProducers) {
     super(leader);
     this.#producers = producers;
   }

@@ -1,5 +1,10 @@
 import { createHmac, randomInt } from 'node:crypto';
-import { marksFeatureLevel, packedDedupFeatureLevel, payloadBytesMaxAt } from '../../../proto/feature-level.ts';
+import {
+  marksFeatureLevel,
+  packedDedupFeatureLevel,
+  payloadBytesMaxAt,
+  senderRuleFeatureLevel,
+} from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
 import { catalogPartition } from '../../../proto/partition-hash.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
@@ -8,6 +13,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { CatalogPartition } from '../../core/catalog/catalog-partition.ts';
 import type { GroupFold } from '../../core/group/group-fold.ts';
+import { senderRuleFor } from '../../core/group/sender-tables.ts';
 import type { Fold } from '../../core/log/fold.ts';
 import { PartitionLog, type StoredLog } from '../../core/log/partition-log.ts';
 import type { PartitionInput } from '../../core/partition/partition-input.ts';
@@ -171,12 +177,16 @@ export class HostedPartitions {
       if (ids < from || featureLevel < packedDedupFeatureLevel || cluster === undefined) return undefined;
       return { key: createHmac('sha256', cluster.leaseSecret).update('chasqui dedup ids').digest(), idsMax: max };
     };
+    const senderRule = () => {
+      const { featureLevel, cluster } = this.catalog.log.fold;
+      return featureLevel < senderRuleFeatureLevel ? undefined : cluster && senderRuleFor(cluster.partitions);
+    };
     const factory = {
       newLog: (stored: StoredLog) => this.#newLog<GroupFold>(new RecordingFold(), stored),
       newMachine: (log: PartitionLog<GroupFold>) => {
         const drawMark = () => this.#drawMark(log.fold);
         const payloadBytesMax = () => payloadBytesMaxAt(this.catalog.log.fold.featureLevel);
-        const machine = new QueuePartition(log, { dedupRule, drawMark, payloadBytesMax });
+        const machine = new QueuePartition(log, { dedupRule, senderRule, drawMark, payloadBytesMax });
         this.totals.push(machine.totals);
         return machine;
       },

@@ -13,8 +13,14 @@ export class OneQueueLeader extends TestLeader {
   #definitions = 0;
 
   constructor(options: Partial<GroupOptions & PartitionSizes> = {}) {
-    const { deadMax = 10, sliceMax, dedupRule, drawMark, ...rest } = options;
-    super({ deadMax, ...(sliceMax && { sliceMax }), ...(dedupRule && { dedupRule }), ...(drawMark && { drawMark }) });
+    const { deadMax = 10, sliceMax, dedupRule, senderRule, drawMark, ...rest } = options;
+    super({
+      deadMax,
+      ...(sliceMax && { sliceMax }),
+      ...(dedupRule && { dedupRule }),
+      ...(senderRule && { senderRule }),
+      ...(drawMark && { drawMark }),
+    });
     this.define(rest);
   }
 

@@ -57,6 +57,8 @@ export const sqsFormFeatureLevel = 6;
 
 /** The feature level from which a message can be taken back from its worker. */
 export const takeBackFeatureLevel = 7;
+/** The feature level from which a checkpoint stores many delayed messages or dead letters in blocks. */
+export const exceptionPartsFeatureLevel = 7;
 /** The feature level from which a log entry limits the bytes of a partition's senders and idempotency keys. */
 export const senderRuleFeatureLevel = 7;
 /** The feature level from which every leader samples failures for a comparison, and counts attempts by worker. */

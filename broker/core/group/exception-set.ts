@@ -23,9 +23,15 @@ const EMPTY: Columns = [new Float64Array(0), new Uint16Array(0), new Uint32Array
 export class ExceptionSet extends PackedRows<Columns> {
   /** The total size of the requeued, scheduled or dead messages in this set. */
   bytes = 0;
+  #onChange: ((offset: number) => void) | undefined;
 
   constructor() {
     super(EMPTY);
+  }
+
+  /** Reports the offset of each message that is added or removed from now on. It replaces an earlier listener. */
+  watch(onChange: ((offset: number) => void) | undefined): void {
+    this.#onChange = onChange;
   }
 
   add(offset: number, details: ExceptionDetails): void {
@@ -53,6 +59,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     const removed = this.at(index);
     this.removeRange(index, index + 1);
     this.bytes -= removed.size;
+    this.#onChange?.(offset);
     return removed;
   }
 
@@ -64,7 +71,10 @@ export class ExceptionSet extends PackedRows<Columns> {
       return this.at(place);
     });
     this.removeEach(places);
-    for (const { size } of removed) this.bytes -= size;
+    for (const { offset, size } of removed) {
+      this.bytes -= size;
+      this.#onChange?.(offset);
+    }
     return removed;
   }
 
@@ -113,13 +123,16 @@ export class ExceptionSet extends PackedRows<Columns> {
     for (let index = 0; index < this.count; index++) yield this.at(index);
   }
 
-  static decode(bytes: Uint8Array): ExceptionSet {
+  /** Decodes a set from one or more encoded ranges of its rows. */
+  static decode(...ranges: readonly Uint8Array[]): ExceptionSet {
     const set = new ExceptionSet();
-    const reader = new VarintReader(bytes);
-    let offset = 0;
-    while (!reader.done) {
-      offset += reader.read();
-      set.add(offset, { attempts: reader.read(), size: reader.read(), at: reader.read() });
+    for (const bytes of ranges) {
+      const reader = new VarintReader(bytes);
+      let offset = 0;
+      while (!reader.done) {
+        offset += reader.read();
+        set.add(offset, { attempts: reader.read(), size: reader.read(), at: reader.read() });
+      }
     }
     return set;
   }
@@ -146,6 +159,7 @@ export class ExceptionSet extends PackedRows<Columns> {
     this.columns[2][row] = size;
     this.columns[3][row] = at;
     this.bytes += size;
+    this.#onChange?.(offset);
   }
 }
 

@@ -3,6 +3,7 @@ import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
 import type { ScheduleTable } from '../schedule/schedule-table.ts';
 import type { Inboxes } from '../session/inboxes.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
+import type { ExceptionParts } from './exception-parts.ts';
 import type { GroupBlocks } from './group-blocks.ts';
 import { encodeGroupState } from './group-state.ts';
 import type { PackedDedupIds } from './packed-dedup-ids.ts';
@@ -18,13 +19,17 @@ interface Parts {
   readonly retained: RetainedIndex;
   readonly orderIndexes: GroupBlocks;
   readonly uniqueIds: GroupBlocks;
+  readonly exceptionParts: ExceptionParts;
   readonly packedIds: PackedDedupIds | undefined;
 }
 
 /** Encodes the part of a checkpoint that has this key. Undefined if the part is gone. */
 export function encodePart(fold: Parts, id: number, storedUntil: number, isHashed = false): Uint8Array | undefined {
   const group = fold.groups.get(id);
-  if (group) return PartState.encode({ group: encodeGroupState(group, storedUntil, isHashed) }).finish();
+  if (group)
+    return PartState.encode({ group: encodeGroupState(group, storedUntil, isHashed, fold.exceptionParts) }).finish();
+  const exceptions = fold.exceptionParts.encode(id);
+  if (exceptions !== undefined) return PartState.encode({ exceptions }).finish();
   const inbox = fold.inboxes.bySession.get(id);
   if (inbox !== undefined) return PartState.encode({ inbox: inbox.encode() }).finish();
   const retained = fold.retained.parts.get(id);

@@ -21,6 +21,7 @@ import { ScheduleTable } from '../schedule/schedule-table.ts';
 import { Inboxes } from '../session/inboxes.ts';
 import { DedupTable, type KnownId } from './dedup-table.ts';
 import { DeliveryGroup } from './delivery-group.ts';
+import { ExceptionParts, isExceptionPart } from './exception-parts.ts';
 import { encodePart, hashParts } from './fold-parts.ts';
 import { type EndObserver, Garbage } from './garbage.ts';
 import { decodeDefinition, type GroupDefinition } from './group-definition.ts';
@@ -86,6 +87,7 @@ export class GroupFold implements Fold {
   readonly #dirty = new Set<number>();
   readonly orderIndexes = new OrderIndexes(this.#dirty);
   readonly uniqueIds = new UniqueIdTables(this.#dirty);
+  readonly exceptionParts = new ExceptionParts(this.#dirty);
   readonly inboxes = new Inboxes(this.garbage, this.#dirty);
   readonly schedules = new ScheduleTable(this.#dirty);
 
@@ -204,6 +206,7 @@ export class GroupFold implements Fold {
   }
 
   takeDirtyParts(storedUntil: ReadonlyMap<number, number> = new Map()): FoldPart[] {
+    this.exceptionParts.prepare(this.groups);
     const parts = [...this.#dirty].map((id) => {
       return { group: id, state: encodePart(this, id, storedUntil.get(id) ?? this.matches.storedUntil(id)) };
     });
@@ -240,22 +243,29 @@ export class GroupFold implements Fold {
     this.orderIndexes.created = state.orderBlocks;
     this.uniqueIds.created = state.uniqueBlocks;
     this.inboxes.qos0Rule = state.qos0Rule;
-    for (const part of parts) this.#restorePart(part.group, part.state);
+    const { blocks = [], others = [] } = Object.groupBy(parts, (one) =>
+      isExceptionPart(one.group) ? 'blocks' : 'others',
+    );
+    for (const part of [...blocks, ...others]) this.#restorePart(part.group, part.state);
+    this.exceptionParts.endRestore();
     this.orderIndexes.attach(this.groups);
     this.uniqueIds.attach(this.groups);
     this.packedIds?.attach();
   }
 
   #restorePart(id: number, state: Uint8Array): void {
-    const { topic, group, retained, inbox, order, schedule, dedup, uniqueIds } = PartState.decode(state);
+    const { topic, group, retained, inbox, order, schedule, dedup, uniqueIds, exceptions } = PartState.decode(state);
     if (inbox) this.inboxes.restore(id, inbox);
     else if (retained) this.retained.restore(id, retained);
     else if (schedule) this.schedules.restore(schedule);
     else if (order) this.orderIndexes.restore(id, order);
     else if (uniqueIds) this.uniqueIds.restore(id, uniqueIds);
+    else if (exceptions?.length) this.exceptionParts.restore(id, exceptions);
     else if (dedup?.length) this.packedIds!.restorePart(id, dedup);
     else {
-      const decoded = topic ? TopicStream.decode(topic) : decodeGroupState(group ?? new Uint8Array(), this.#observerOf);
+      const decoded = topic
+        ? TopicStream.decode(topic)
+        : decodeGroupState(group ?? new Uint8Array(), this.#observerOf, this.exceptionParts);
       if ('topic' in decoded) this.topics.set(decoded.topic.id, decoded.topic);
       else this.#add(decoded.group);
       if (decoded.storedUntil > 0) this.matches.setStored(id, decoded.storedUntil);

@@ -4,7 +4,8 @@ import { type ExpiringMessage, ExpirySet } from './expiry-set.ts';
 import type { FoldSize } from './fold-size.ts';
 import { EndedIntervals } from './interval-set.ts';
 
-type ExceptionKind = 'returned' | 'scheduled' | 'retrying' | 'dead';
+export const exceptionKinds = ['returned', 'scheduled', 'retrying', 'dead'] as const;
+export type ExceptionKind = (typeof exceptionKinds)[number];
 
 /**
  * The per-message state of a group: requeued, scheduled, dead, expired and dropped messages, and expiry times. Each set

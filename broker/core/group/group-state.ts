@@ -1,22 +1,34 @@
 import { GroupState } from '../../../proto/log-messages.ts';
 import { DeliveryGroup, type Seek } from './delivery-group.ts';
+import type { ExceptionParts } from './exception-parts.ts';
 import { ExceptionSet } from './exception-set.ts';
 import { ExpirySet } from './expiry-set.ts';
 import type { EndObserver } from './garbage.ts';
 import { decodeDefinition, encodeDefinition, type GroupDefinition } from './group-definition.ts';
-import { GroupSets } from './group-sets.ts';
+import { type ExceptionKind, exceptionKinds, GroupSets } from './group-sets.ts';
 import { EndedIntervals, IntervalSet } from './interval-set.ts';
 
 /** Encodes a group's state for a checkpoint or snapshot. Its stored index ends at `storedUntil`. */
-export function encodeGroupState(group: DeliveryGroup, storedUntil: number, isHashed = false): Uint8Array {
+export function encodeGroupState(
+  group: DeliveryGroup,
+  storedUntil: number,
+  isHashed = false,
+  blocks?: ExceptionParts,
+): Uint8Array {
+  const partsOf = (kind: ExceptionKind) => (isHashed ? undefined : blocks?.partsOf(group.id, kind)) ?? [];
+  const rowsOf = (kind: ExceptionKind) => (partsOf(kind).length > 0 ? null : group[kind].encode());
   return GroupState.encode({
     definition: encodeDefinition(group.definition),
     ...plainFields(group),
     settled: group.settled.encode(),
-    returned: group.returned.encode(),
-    scheduled: group.scheduled.encode(),
-    retrying: isHashed || group.retrying.isEmpty ? null : group.retrying.encode(),
-    dead: group.dead.encode(),
+    returned: rowsOf('returned'),
+    scheduled: rowsOf('scheduled'),
+    retrying: isHashed || group.retrying.isEmpty ? null : rowsOf('retrying'),
+    dead: rowsOf('dead'),
+    returnedParts: partsOf('returned'),
+    scheduledParts: partsOf('scheduled'),
+    retryingParts: partsOf('retrying'),
+    deadParts: partsOf('dead'),
     ended: group.ended.encode(),
     storedUntil,
     fillFrom: group.fillFrom === undefined ? 0 : group.fillFrom + 1,
@@ -38,10 +50,12 @@ export function encodeGroupState(group: DeliveryGroup, storedUntil: number, isHa
 export function decodeGroupState(
   bytes: Uint8Array,
   observerOf: (definition: GroupDefinition) => EndObserver,
+  blocks?: ExceptionParts,
 ): { group: DeliveryGroup; storedUntil: number } {
   const state = GroupState.decode(bytes);
   const definition = decodeDefinition(state.definition ?? {});
-  const group = new DeliveryGroup(definition, observerOf(definition), IntervalSet.decode(state.settled), setsOf(state));
+  const sets = setsOf(state, (parts) => blocks!.take(definition.id, parts));
+  const group = new DeliveryGroup(definition, observerOf(definition), IntervalSet.decode(state.settled), sets);
   Object.assign(group, plainFields(state));
   group.fillFrom = state.fillFrom === 0 ? undefined : state.fillFrom - 1;
   group.seek = seekOf(state);
@@ -63,14 +77,17 @@ function plainFields(source: DeliveryGroup | State) {
   return { accepted, acked, expired, dropped, live, liveBytes, cursor, nextMatchFrom, start, redrivenAt };
 }
 
-function setsOf({ returned, scheduled, retrying, dead, ended, expiries }: State): GroupSets {
+function setsOf(state: State, fromParts: (parts: readonly number[]) => ExceptionSet): GroupSets {
+  const { ended, expiries } = state;
   const sets = new GroupSets();
-  if (returned.length > 0) sets.returned = ExceptionSet.decode(returned);
-  if (scheduled.length > 0) sets.scheduled = ExceptionSet.decode(scheduled);
-  if (retrying.length > 0) sets.retrying = ExceptionSet.decode(retrying);
+  for (const kind of exceptionKinds) {
+    const parts = state[`${kind}Parts`];
+    if (parts.length > 0) sets[kind] = fromParts(parts);
+    else if (state[kind].length > 0) sets[kind] = ExceptionSet.decode(state[kind]);
+  }
   // In the checkpoint of an older release, only the attempts show a failure.
-  else for (const one of sets.scheduled ?? []) if (one.attempts) sets.add('retrying', one.offset, { ...one, at: 0 });
-  if (dead.length > 0) sets.dead = ExceptionSet.decode(dead);
+  if (sets.retrying === undefined)
+    for (const one of sets.scheduled ?? []) if (one.attempts) sets.add('retrying', one.offset, { ...one, at: 0 });
   if (ended.length > 0) sets.ended = EndedIntervals.decode(ended);
   if (expiries.length > 0) sets.expiries = ExpirySet.decode(expiries);
   return sets;

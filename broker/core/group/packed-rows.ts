@@ -31,11 +31,12 @@ export abstract class PackedRows<Columns extends readonly Column[]> {
   }
 
   /** Writes the rows as varints, each key as its distance from the previous key. Equal sets give equal bytes. */
-  encode(): Uint8Array {
+  encode(from = 0, to = this.count): Uint8Array {
     const [keys, ...others] = this.columns;
-    const writer = new VarintWriter(this.count * 12);
-    for (let row = this.head; row < this.head + this.count; row++) {
-      writer.write(keys![row]! - (row === this.head ? 0 : keys![row - 1]!));
+    const writer = new VarintWriter((to - from) * 12);
+    const first = this.head + from;
+    for (let row = first; row < this.head + to; row++) {
+      writer.write(keys![row]! - (row === first ? 0 : keys![row - 1]!));
       for (const column of others) writer.write(column[row]!);
     }
     return writer.finish();

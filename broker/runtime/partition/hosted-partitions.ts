@@ -1,5 +1,6 @@
 import { createHmac, randomInt } from 'node:crypto';
 import {
+  exceptionPartsFeatureLevel,
   marksFeatureLevel,
   packedDedupFeatureLevel,
   payloadBytesMaxAt,
@@ -182,7 +183,11 @@ export class HostedPartitions {
       return featureLevel < senderRuleFeatureLevel ? undefined : cluster && senderRuleFor(cluster.partitions);
     };
     const factory = {
-      newLog: (stored: StoredLog) => this.#newLog<GroupFold>(new RecordingFold(), stored),
+      newLog: (stored: StoredLog) => {
+        const fold = new RecordingFold();
+        fold.exceptionParts.isAllowed = () => this.catalog.log.fold.featureLevel >= exceptionPartsFeatureLevel;
+        return this.#newLog<GroupFold>(fold, stored);
+      },
       newMachine: (log: PartitionLog<GroupFold>) => {
         const drawMark = () => this.#drawMark(log.fold);
         const payloadBytesMax = () => payloadBytesMaxAt(this.catalog.log.fold.featureLevel);

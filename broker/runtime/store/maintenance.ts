@@ -38,7 +38,7 @@ const checkpointBytesMax = 8 * 1024 * 1024;
 /** The time that obsolete log entries wait for the checkpoint that deletes them, unless checkpoints are large. */
 const garbageMs = 10_000;
 /**
- * A checkpoint rewrites all delayed messages and dead letters of a changed queue. From `bytes` on, it is written for
+ * A checkpoint rewrites all senders and keys, and the whole part of a changed queue. From `bytes` on, it is written for
  * garbage alone only if each `bytesPerEntry` of it deletes a log entry, or after `waitMs`.
  */
 const largeCheckpoint = { bytes: 256 * 1024, bytesPerEntry: 16 * 1024, waitMs: 300_000 };
@@ -73,7 +73,7 @@ interface Progress {
   /** The log's total bytes at the last checkpoint. */
   checkpointBytes: number;
   checkpointAt: number;
-  /** The size of the largest part of the last checkpoint. The next one probably writes that part again. */
+  /** The size of the largest part or the header of the last checkpoint. The next one probably writes it again. */
   largestPartBytes: number;
   /** The offset in the latest request to trim the log's history. It prevents asking for the same trim twice. */
   trimRequested: number;
@@ -267,7 +267,10 @@ export class Maintenance {
     if (groups) progress.unpruned.push(groups.garbage.take());
     const parts = log.fold.takeDirtyParts(new Map(blocks.map(({ group, lastOffset }) => [group, lastOffset + 1])));
     const plan = { offset: log.highWatermark, header: log.checkpointHeader(), parts, blocks };
-    progress.largestPartBytes = parts.reduce((largest, { state }) => Math.max(largest, state?.length ?? 0), 0);
+    progress.largestPartBytes = parts.reduce(
+      (largest, { state }) => Math.max(largest, state?.length ?? 0),
+      plan.header.length,
+    );
     // Take the cursors now too. Later cursors would delete index blocks that later garbage still needs.
     const cursors = groups ? cursorsOf(plan, groups) : new Map();
     const needsLastSweep = groups !== undefined && !groups.sharesMessages && groups.garbage.sharedEnded > 0;

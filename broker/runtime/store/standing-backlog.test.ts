@@ -95,7 +95,7 @@ test('a node that was frozen for a day during a scan frees acked messages again 
   );
 });
 
-test('single acks do not each rewrite many delayed messages, and their space is still freed', () => {
+test('single acks do not rewrite many delayed messages, and their space is still freed', () => {
   const storage = new CountingStorage();
   return withRuntime(
     async (rig) => {
@@ -114,7 +114,7 @@ test('single acks do not each rewrite many delayed messages, and their space is 
         await passSeconds(rig, 15);
       }
       await passSeconds(rig, 300);
-      assert.ok(storage.savedBytes < 800_000, `${storage.savedBytes} bytes were written`);
+      assert.ok(storage.savedBytes < 20_000, `${storage.savedBytes} bytes were written`);
       for (const id of ids) assert.not(await isStored(rig, id));
     },
     { storage, maintenance },

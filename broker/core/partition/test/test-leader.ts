@@ -56,6 +56,11 @@ export class TestLeader {
     return this.rows.map((bytes) => Entry.decode(bytes));
   }
 
+  /** The keys of the parts of the stored checkpoint. */
+  get storedParts(): number[] {
+    return [...this.#parts.keys()];
+  }
+
   /** The reply to the latest request. */
   get answer(): ReplyValue | undefined {
     return this.answers.at(-1);

@@ -42,6 +42,8 @@ export interface ClusterView {
     readonly replicas: number;
     /** Free space in the node's store, if known. */
     readonly freeBytes: number | undefined;
+    /** The node's memory budgets that refuse calls, if there are any. */
+    readonly usedUpBudgets?: readonly string[];
   }[];
   readonly partitions: readonly PartitionView[];
   /** The store of the node that answered. */
@@ -179,6 +181,7 @@ function nodesOf(described: ClusterDescription, partitions: readonly Placement[]
       leads: leads.get(name)?.length ?? 0,
       replicas: partitions.filter(({ replicas }) => replicas.includes(name)).length,
       freeBytes,
+      ...(description?.usedUpBudgets?.length && { usedUpBudgets: description.usedUpBudgets }),
     };
   });
 }

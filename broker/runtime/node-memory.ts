@@ -7,6 +7,7 @@ import type { GroupFold } from '../core/group/group-fold.ts';
 import { Budget, Tally } from '../core/memory/budget.ts';
 import type { QueuePartition } from '../core/partition/queue-partition.ts';
 import { type After, systemAfter } from './time/clock.ts';
+import { UsedUpBudgets } from './used-up-budgets.ts';
 import { WaitingBudget } from './waiting-budget.ts';
 
 /** How often the indexes of retained messages are measured. */
@@ -44,6 +45,7 @@ export class NodeMemory {
   readonly answers: WaitingBudget;
   readonly uncommitted = partOfHeap('uncommitted', 0.02, limits.mqttUncommittedBytesMax);
   readonly #catalog: (() => CatalogFold) | undefined;
+  readonly #usedUp = new UsedUpBudgets();
   #retained = new Tally();
   #measureAt = 0;
   #weighAt = 0;
@@ -55,6 +57,12 @@ export class NodeMemory {
     this.outgoing = new WaitingBudget('outgoing', unsentMax, after);
     this.answers = new WaitingBudget('answers', unsentMax, after);
     this.#catalog = catalog;
+  }
+
+  /** The names of the budgets that refuse calls now, or have just done so. */
+  get usedUp(): string[] {
+    const isOverdrawn = (this.#overdrawn.send ?? this.#overdrawn.receive) !== undefined;
+    return [...this.#usedUp.names, ...(isOverdrawn ? ['messages'] : [])];
   }
 
   /** Throws `too_many_requests` if the user may not send or receive, having used up `messages`. */
@@ -69,13 +77,21 @@ export class NodeMemory {
     if (now < this.#measureAt) return;
     this.#measureAt = now + measureMs;
     this.answers.tick(now);
+    const { connections, definitions, uploads, outgoing, answers } = this;
+    this.#usedUp.tick([connections, definitions, this.retained, uploads, outgoing, answers], now);
     const ownerOf = (topic: number) => payerOf(this.#catalog?.().topicById(topic));
     this.#retained = new Tally();
     for (const { retained } of partitions.map(({ log }) => log.fold)) {
       for (const [topic, bytes] of retained.sizes()) this.#retained.add(ownerOf(topic), bytes);
-      retained.mayGrow = (topic) => this.retained.hasRoom(ownerOf(topic));
+      retained.mayGrow = (topic) => this.#mayRetainMore(ownerOf(topic));
     }
     if (now >= this.#weighAt) this.#weigh(partitions, now);
+  }
+
+  #mayRetainMore(user: string): boolean {
+    if (this.retained.hasRoom(user)) return true;
+    this.retained.refused = { user, bytes: 0 };
+    return false;
   }
 
   /** Finds the users who hold the most of the state that grows with messages. It costs nothing while the heap has room. */

@@ -192,7 +192,8 @@ export class NodeRuntime {
   get description(): NodeDescription {
     const featureLevel = this.featureLevel.offered;
     const reach = { isCutOff: this.reach.isCutOff, unreachable: this.reach.unreachable() };
-    return describeNode(this.#hosted, { ...this.#options.about(), ...reach, freeBytes: this.freeBytes, featureLevel });
+    const room = { freeBytes: this.freeBytes, usedUpBudgets: this.memory.usedUp };
+    return describeNode(this.#hosted, { ...this.#options.about(), ...reach, ...room, featureLevel });
   }
 
   get figures() {

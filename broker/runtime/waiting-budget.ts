@@ -141,7 +141,7 @@ export class Reservation implements Room, Disposable {
     else {
       this.onWait?.();
       const isAdmitted = await this.#budget.inLine(this.#user, { bytes, admit }, waitMs, signal);
-      if (!isAdmitted && !signal.aborted) throw this.#budget.refuse('too_many_requests');
+      if (!isAdmitted && !signal.aborted) throw this.#budget.refuse(this.#user, 1, 'too_many_requests');
     }
     return !signal.aborted;
   }

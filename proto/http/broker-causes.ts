@@ -33,13 +33,13 @@ export const BrokerCause = component('BrokerCause', {
   id: Type.String({ description: 'The same on every node and at any time. `cause:ID` finds the messages of an error' }),
   kind: Type.String({
     description:
-      'error, node_down, node_stopped, node_cut_off, link_broken, coordinator, disk_full, quota_full, or a `cause` of a verdict. More may be added',
+      'error, node_down, node_stopped, node_cut_off, link_broken, coordinator, disk_full, memory_used_up, quota_full, or a `cause` of a verdict. More may be added',
   }),
   severity: Severity,
   title: Type.String({ description: 'The cause in a few words, without counts' }),
   advice: Type.String({ description: 'The way out, for a person' }),
   facts: Type.Record(Type.String(), Type.Union([Type.String(), Type.Number()]), {
-    description: 'The names in the title: `node`, `peer`, `user` or `host`',
+    description: 'The names in the title: `node`, `peer`, `user`, `host` or `budget`',
   }),
   queues: count('All affected queues, listed or not'),
   subscriptions: count('All affected subscriptions, listed or not'),

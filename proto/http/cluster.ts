@@ -52,6 +52,9 @@ export const Cluster = component('Cluster', {
       leads: Type.Integer({ minimum: 0, description: 'Partitions that it leads' }),
       replicas: Type.Integer({ minimum: 0, description: 'Partitions of which it has a copy' }),
       freeBytes: optionalInteger({ minimum: 0, description: 'Free space in its store; absent if unknown' }),
+      usedUpBudgets: Type.Optional(
+        Type.Array(Type.String(), { description: 'Its memory budgets that refuse calls; absent if there are none' }),
+      ),
     }),
     {
       description:

@@ -1,5 +1,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { BrokerError } from '../broker-error.ts';
+import { wayOutOf } from './ways-out.ts';
 
 /** The part of a budget that one user may take, of the bytes that the other users leave. So no user can fill it. */
 const userShare = 0.75;
@@ -45,10 +46,18 @@ export class Tally {
   }
 }
 
+/** A user who had no room for these bytes. */
+export interface Refused {
+  readonly user: string;
+  readonly bytes: number;
+}
+
 /** The memory that a node gives to one kind of thing. docs/memory.md lists the budgets. */
 export class Budget extends Tally {
   readonly name: string;
   readonly bytesMax: number;
+  /** The last refusal, until the node has taken note of it. */
+  refused: Refused | undefined;
   readonly #stored: (() => Tally) | undefined;
 
   /** `stored` returns bytes that count too, and that are summed elsewhere. */
@@ -71,10 +80,11 @@ export class Budget extends Tally {
     return (this.bytesMax - others) * userShare - own;
   }
 
-  /** Returns the error for a user without room. */
-  refuse(code: ErrorCode): BrokerError {
+  /** Notes that a user has no room for these bytes, and returns the error. */
+  refuse(user: string, bytes: number, code: ErrorCode): BrokerError {
+    this.refused = { user, bytes };
     const budget = `the node's memory budget "${this.name}" (${Math.round(this.bytesMax / 2 ** 20)} MiB)`;
-    const detail = `The user's share of ${budget} is used up. Use less of it, or give the node a larger heap.`;
+    const detail = `The user's share of ${budget} is used up. ${wayOutOf(this.name)}`;
     return new BrokerError(code, { detail, retryAfterMs: code === 'limit_reached' ? undefined : 250 });
   }
 
@@ -103,7 +113,7 @@ export class Holding implements Disposable {
 
   /** Takes more bytes. @throws BrokerError with this `code` if the user has no room. */
   take(bytes: number, code: ErrorCode = 'limit_reached'): void {
-    if (bytes > 0 && !this.hasRoom(bytes)) throw this.#budget.refuse(code);
+    if (bytes > 0 && !this.hasRoom(bytes)) throw this.#budget.refuse(this.#user, bytes, code);
     this.add(bytes);
   }
 

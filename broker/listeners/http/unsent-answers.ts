@@ -129,7 +129,7 @@ export function limitAnswers(app: FastifyInstance, budget: WaitingBudget): void 
     const user = identity?.user ?? '';
     if (bytes === 0 || counted.has(reply.raw)) return done();
     if (method === 'GET' && bytes > unrefusedBytes && budget.isOverdrawn(user))
-      throw budget.refuse('too_many_requests');
+      throw budget.refuse(user, 1, 'too_many_requests');
     countAnswer(budget, user, reply, bytes);
     done();
   });

@@ -1,6 +1,7 @@
-// The causes that lie in nodes, links, disks and ZooKeeper.
+// The causes that lie in nodes, links, disks, memory and ZooKeeper.
 import { cutOffWords } from '../../../proto/cut-off-words.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
+import { wayOutOf } from '../../core/memory/ways-out.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { idOf, type Subject } from './cause-list.ts';
 
@@ -54,7 +55,22 @@ export function nodeCauses(view: ClusterView, bridged: readonly string[]): NodeC
     ...full.map(({ name }) => causeOf('disk_full', `The disk of ${name} is full`, [name])),
     ...linkCauses(view.node, serving),
     ...coordinatorCauses(view),
+    ...view.nodes.flatMap(({ name, usedUpBudgets = [] }) => usedUpBudgets.map((budget) => memoryCause(name, budget))),
   ];
+}
+
+/** A used-up budget refuses some calls of one user. It takes no copy out of service. */
+function memoryCause(node: string, budget: string): NodeCause {
+  const subject: Subject = {
+    id: idOf(`memory ${node} ${budget}`),
+    kind: 'memory_used_up',
+    title: `A user's share of the memory budget "${budget}" of ${node} is used up`,
+    advice: wayOutOf(budget),
+    facts: { node, budget },
+    rank: -1,
+    severity: 'warning',
+  };
+  return { subject, nodes: [] };
 }
 
 function absenceOf({ name, cutOff, stopped }: ClusterNode): NodeCause {

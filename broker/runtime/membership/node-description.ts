@@ -41,6 +41,8 @@ export interface NodeDescription extends NodeAbout {
   readonly isCutOff?: boolean;
   /** The registered peers that the node cannot hear or call. Releases before 0.4.0 leave it out. */
   readonly unreachable?: readonly string[];
+  /** The memory budgets that refuse calls. Releases before 0.4.0 leave it out. */
+  readonly usedUpBudgets?: readonly string[];
   /** The node's recent operator events, such as a lost peer, if the caller asked for them. Older releases send none. */
   readonly events?: EventPage;
 }

@@ -1,7 +1,7 @@
 // The incidents in which messages wait, or are refused.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect as openConnection } from 'node:net';
 import { hostname } from 'node:os';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
@@ -187,6 +187,32 @@ const fullQuota: Incident = {
   },
 };
 
+const usedUpBudget: Incident = {
+  name: 'a used-up memory budget',
+  async stage({ place: { nodes, token } }) {
+    const { hostname: host, port } = new URL(nodes[0]!);
+    const head = [
+      'POST /v1/messages HTTP/1.1',
+      'host: a',
+      `authorization: Bearer ${token}`,
+      'content-type: application/json',
+    ];
+    // Large uploads that never finish fill the budget, whatever the size of the heap.
+    const uploads = Array.from({ length: limits.bodiesBytesMax / limits.bodyBytesMax }, () => {
+      const socket = openConnection(Number(port), host).on('error', () => {});
+      socket.unref().write(`${head.join('\r\n')}\r\ncontent-length: ${limits.bodyBytesMax}\r\n\r\n`);
+      return socket;
+    });
+    return {
+      causes: [/^A user's share of the memory budget "uploads" of node1 is used up/],
+      async repair(why) {
+        why.says(/Send fewer large requests at once/);
+        for (const socket of uploads) socket.destroy();
+      },
+    };
+  },
+};
+
 export const waitingMessages: readonly Incident[] = [
   hungWorker,
   noWorkers,
@@ -194,4 +220,5 @@ export const waitingMessages: readonly Incident[] = [
   keyAtLimit,
   targetDown,
   fullQuota,
+  usedUpBudget,
 ];

@@ -75,6 +75,7 @@ function advised(cause: BrokerCause, context: CommandContext): Advised {
 /** The commands that help: first one that shows more, then those that repair. */
 function waysOut({ id, kind, facts, retrying, dead, affected: [worst] }: BrokerCause): string[][] {
   if (kind === 'quota_full') return [['user', 'info', String(facts.user)]];
+  if (kind === 'memory_used_up') return [];
   if (kind === 'paused') return [['cause', 'resume', id]];
   const status = ['cluster', 'status'];
   // An event names the largest part of a full disk.

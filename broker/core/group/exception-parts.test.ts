@@ -5,7 +5,7 @@ import { OneQueueLeader } from '../partition/test/one-queue-leader.ts';
 import { isExceptionPart } from './exception-parts.ts';
 import { GroupFold } from './group-fold.ts';
 
-function useSmallBlocks({ fold: { exceptionParts } }: OneQueueLeader): void {
+function allowSmallBlocks({ fold: { exceptionParts } }: OneQueueLeader): void {
   exceptionParts.isAllowed = () => true;
   exceptionParts.sizes = { splitFrom: 6, rowsMax: 4 };
 }
@@ -24,7 +24,7 @@ const writtenBlocks = ({ fold }: OneQueueLeader) =>
 
 test('an ack writes no block of reminders, and a reminder that is due writes only its own', () => {
   const leader = withReminders();
-  useSmallBlocks(leader);
+  allowSmallBlocks(leader);
   assert.is(writtenBlocks(leader).length, 10);
   leader.settle(leader.lease(1), { kind: 'ack' });
   assert.is(writtenBlocks(leader).length, 0);
@@ -39,7 +39,7 @@ test('no block is written while a node of the cluster could not read it', () => 
 
 test('a part that an interrupted checkpoint has left behind is ignored and deleted', () => {
   const leader = withReminders();
-  useSmallBlocks(leader);
+  allowSmallBlocks(leader);
   const parts = leader.fold.takeDirtyParts().map(({ group, state }) => ({ group, state: state! }));
   const left = { ...parts.at(-1)!, group: parts.at(-1)!.group + 1 };
   const loaded = new GroupFold();
@@ -69,7 +69,7 @@ test('checkpoints with blocks give the state of a full replay, also after failed
   ];
   const purge = () => leader.ask({ type: 'purge', group: leader.group.id, scope: 'all', by: 'u' });
   for (let count = 1; count <= 400; count++) {
-    useSmallBlocks(leader);
+    allowSmallBlocks(leader);
     steps[random.between(0, steps.length - 1)]!();
     if (count % 150 === 0) purge();
     if (count % 40 !== 0) continue;

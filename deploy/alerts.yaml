@@ -83,9 +83,9 @@ groups:
           summary: 'A certificate in --{{ $labels.use }} of {{ $labels.instance }} expires within 30 days, or has expired.'
           runbook: docs/troubleshooting.md#a-certificate-expires
       - alert: ChasquiTokenExpires
-        expr: min by (use) (chasqui_token_expiry_time_seconds) - time() < 30 * 86400
+        expr: max by (use) (chasqui_tokens_expiring) > 0
         annotations:
-          summary: 'A token in use ({{ $labels.use }}) expires within 30 days, or has expired. chasqui cluster events names it.'
+          summary: 'A token in use ({{ $labels.use }}) expires soon, or has expired. chasqui cluster events names it.'
           runbook: docs/troubleshooting.md#a-token-expires
       - alert: ChasquiDropsLogLines
         # The second condition finds lines that a node dropped while it started, before the first scrape.

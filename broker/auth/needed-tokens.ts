@@ -30,7 +30,8 @@ export class NeededTokens {
     const add: AddToken = (id, use, dependent) => {
       const session = fold.sessions.get(id);
       const named = session?.token && { name: session.token.name, user: session.user };
-      needed.push({ id, use, dependent, named, endsAt: session?.expiresAt ?? 0 });
+      const { createdAt = 0, expiresAt: endsAt = 0 } = session ?? {};
+      needed.push({ id, use, dependent, named, endsAt, lifetimeMs: endsAt - createdAt });
     };
     for (const record of fold.definitions()) addTokensOf(fold, record, add);
     for (const [id, usedAt] of this.#usedAt) {

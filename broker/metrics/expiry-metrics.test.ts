@@ -70,11 +70,19 @@ test('the token of a webhook, a schedule and --dead-to shows its end without any
     await program.schedules.create('secret-c', { queue: 'secret-b', everyMs: dayMs, message: { payload: 1 } });
     const end = new Date(expiresAt).getTime();
     assert.equal(await endsOf(address, 'token'), { webhook: end, dead_to: end, schedule: end, client: end });
+    const short = await user.tokens.create({
+      ...wanted,
+      name: 'secret-short',
+      lifetimeMs: dayMs / 2,
+      rights: ['admin', 'publish'],
+    });
+    await using job = await connect({ nodes: address, token: short.token });
+    await job.schedules.create('secret-d', { queue: 'secret-b', everyMs: dayMs, message: { payload: 1 } });
     await running.close();
     await (await startNode(testNodeSettings(data))).close();
     assert.match(
       eventsOf(data, 'token_expires')[0]!,
-      /The token secret-token of \w+ is valid only until .* secret-. depends on it/,
+      /The token secret-short of \w+ is valid only until .* secret-. depends on it/,
     );
   }));
 

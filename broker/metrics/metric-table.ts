@@ -163,6 +163,11 @@ export const nodeMetricTable = {
     help: 'When the first token that something depends on expires, in seconds since 1970. The value is 0 if such a token was revoked. The label use is webhook, schedule, dead_to or client. Client tokens count if they were used at this node in the last 8 days, and have a lifetime of more than a day.',
     labels: ['use'],
   },
+  chasqui_tokens_expiring: {
+    type: 'gauge',
+    help: 'The tokens of chasqui_token_expiry_time_seconds that have ended, or end soon: within 30 days, within 7 days if their lifetime is under 60 days, or within a day if it is under 14 days.',
+    labels: ['use'],
+  },
   chasqui_log_lines_dropped_total: {
     type: 'counter',
     help: 'Log lines that were dropped because they could not be written.',

@@ -46,7 +46,7 @@ interface WebhookFigures {
 
 interface HealthFigures {
   readonly logOutput: { readonly droppedLines: number };
-  readonly expiries: Pick<ExpiryWatch, 'earliestEnds'>;
+  readonly expiries: Pick<ExpiryWatch, 'earliestEnds' | 'expiringTokens'>;
 }
 
 const delayResolutionMs = 20;
@@ -161,6 +161,7 @@ export class NodeMetrics {
     const { certificates, tokens } = expiries.earliestEnds;
     setByLabel(this.#metrics.chasqui_certificate_expiry_time_seconds, 'use', certificates);
     setByLabel(this.#metrics.chasqui_token_expiry_time_seconds, 'use', tokens);
+    setByLabel(this.#metrics.chasqui_tokens_expiring, 'use', expiries.expiringTokens);
     setTotal(this.#metrics.chasqui_log_lines_dropped_total, logOutput.droppedLines);
   }
 

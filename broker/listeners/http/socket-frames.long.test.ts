@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type FrameHead, frameKinds, unpackDeliveries } from '../../../proto/call-frames.ts';
-import { callSocket } from '../../../proto/call-socket.ts';
+import { callSocket, frameOf, opcodes } from '../../../proto/call-socket.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
 import { packedBatchType } from '../../../proto/packed-batch.ts';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
@@ -152,6 +152,18 @@ test('random messages are answered or close their socket, and the node goes on',
       socket.terminate();
     }
     assert.equal([...outcomes].sort(), [1002, 'hi']);
+  }));
+
+test('a close frame with half a status or a reserved one is answered as a protocol error', () =>
+  withQueue(async (node) => {
+    const answers: number[] = [];
+    for (const status of ['', '03e8', '0fa0', '03', '03ed', '03e8ff']) {
+      const { socket } = await openSocket(node);
+      // The library refuses to send such frames.
+      Reflect.get(socket, '_socket').write(frameOf('client', opcodes.close, '', Buffer.from(status, 'hex')));
+      answers.push((await once(socket, 'close'))[0]);
+    }
+    assert.equal(answers, [1000, 1000, 1000, 1002, 1002, 1007]);
   }));
 
 test('payloads arrive as the bytes that were sent, with the fields of REST, and large answers come in parts', () =>

@@ -8,7 +8,7 @@ import { BrokerError } from '../../core/broker-error.ts';
 
 /** How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it. */
 const heartbeatMs = 3_000;
-const closeStatus = { normal: 1000, goingAway: 1001, notText: 1007 };
+const closeStatus = { normal: 1000, goingAway: 1001, protocolError: 1002, notText: 1007 };
 
 /** Answers an upgrade request with status 101, and takes its socket from Fastify. Throws `invalid_request`. */
 export function acceptWebSocket(reply: FastifyReply, protocol: string): void {
@@ -26,6 +26,15 @@ export function acceptWebSocket(reply: FastifyReply, protocol: string): void {
   lines.push(`Sec-WebSocket-Accept: ${accept}`, `Sec-WebSocket-Protocol: ${protocol}`);
   socket.setTimeout(0).setNoDelay();
   socket.write(`${lines.join('\r\n')}\r\n\r\n`);
+}
+
+/** The status with which a close frame is answered. RFC 6455 reserves some numbers, which no frame may carry. */
+function answerToClose(payload: Buffer): number {
+  if (payload.length === 0) return closeStatus.normal;
+  const status = payload.length === 1 ? 0 : payload.readUInt16BE();
+  const isDefined = status >= 1000 && status <= 1014 && (status < 1004 || status > 1006);
+  if (!isDefined && (status < 3000 || status > 4999)) return closeStatus.protocolError;
+  return isUtf8(payload.subarray(2)) ? closeStatus.normal : closeStatus.notText;
 }
 
 interface WebSocketOptions {
@@ -84,7 +93,7 @@ export class WebSocketEnd {
   #take(opcode: number, payload: Buffer): void {
     if (!this.#socket.writable || opcode === opcodes.pong) return;
     if (opcode === opcodes.text && !isUtf8(payload)) throw new FrameError('a text is not UTF-8', closeStatus.notText);
-    if (opcode === opcodes.close) this.#break(closeStatus.normal, '');
+    if (opcode === opcodes.close) this.#break(answerToClose(payload), '');
     else if (opcode !== opcodes.ping) this.#options.onMessage(payload);
     // Pongs for a client that does not read would pile up.
     else if (!this.#socket.writableNeedDrain) this.write(frameOf('node', opcodes.pong, '', payload));

@@ -41,11 +41,30 @@ test('many tokens give one series for each use, and their events come a few at a
   const { watch, eventsAt } = createWatch();
   const token = (number: number, use: string) => {
     const named = { name: `t${number}`, user: 'ann' };
-    return { id: `${number}`, use, named, dependent: use, endsAt: endsAt + number * 1_000 };
+    return { id: `${number}`, use, named, dependent: use, lifetimeMs: 90 * dayMs, endsAt: endsAt + number * 1_000 };
   };
   watch.tokens = () => Array.from({ length: 15 }, (_, at) => [token(at, 'webhook'), token(at, 'client')]).flat();
   assert.equal([eventsAt(20).length, eventsAt(19).length, eventsAt(18).length], [10, 5, 0]);
   assert.equal(watch.earliestEnds.tokens, { webhook: endsAt / 1_000, client: endsAt / 1_000 });
+});
+
+test('a token for 7 or 30 days is not reported while it is new', () => {
+  for (const [lifetime, reported] of [
+    [7, [1]],
+    [30, [7, 1]],
+  ] as const) {
+    const { watch, eventsAt } = createWatch();
+    const named = { name: 't', user: 'ann' };
+    watch.tokens = () => [
+      { id: '1', use: 'client', named, dependent: 'a client', endsAt, lifetimeMs: lifetime * dayMs },
+    ];
+    assert.equal([eventsAt(lifetime), watch.expiringTokens], [[], { client: 0 }]);
+    assert.equal(
+      [7, 2, 1].filter((day) => eventsAt(day).length > 0),
+      reported,
+    );
+    assert.equal(watch.expiringTokens, { client: 1 });
+  }
 });
 
 test.run();

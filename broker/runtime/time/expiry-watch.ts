@@ -16,6 +16,8 @@ export interface ExpiringCertificate extends Expiring {
 
 export interface ExpiringToken extends Expiring {
   readonly id: string;
+  /** The token's whole lifetime. A short one is reported later. */
+  readonly lifetimeMs: number;
   /** The token's name and its user. Undefined if the token was deleted. */
   readonly named: { readonly name: string; readonly user: string } | undefined;
   /** One of the things that depend on the token: `the webhook of the queue orders`. */
@@ -50,12 +52,33 @@ export class ExpiryWatch {
     return { certificates: earliestByUse(this.certificates()), tokens: earliestByUse(this.tokens()) };
   }
 
+  /** For each use, the number of tokens that have ended, or have come within one of the `warningDays` of their end. */
+  get expiringTokens(): object {
+    const byUse = Map.groupBy(this.tokens(), ({ use }) => use);
+    const isNear = (token: ExpiringToken) => this.#daysLeft(token) !== undefined;
+    const countOf = (tokens: ExpiringToken[]) => new Set(tokens.filter(isNear).map(({ id }) => id)).size;
+    return Object.fromEntries(Array.from(byUse, ([use, tokens]) => [use, countOf(tokens)]));
+  }
+
+  /** The nearest of the `warningDays` that applies. Only the last day may begin in the first half of a lifetime. */
+  #daysLeft({
+    endsAt,
+    lifetimeMs = Number.POSITIVE_INFINITY,
+  }: {
+    endsAt: number;
+    lifetimeMs?: number;
+  }): number | undefined {
+    const days = warningDays.find((days) => endsAt - this.#clock.now() <= days * dayMs);
+    return days !== undefined && days > 1 && 2 * days * dayMs > lifetimeMs ? undefined : days;
+  }
+
   /** Reports each credential that has come within one of the `warningDays` of its end. */
   check(): void {
     const reported = new Set<string>();
     let count = 0;
-    const warn = (id: string, endsAt: number, note: (validTo: string, occurrence: string) => void) => {
-      const days = warningDays.find((days) => endsAt - this.#clock.now() <= days * dayMs);
+    const warn = (id: string, credential: Expiring, note: (validTo: string, occurrence: string) => void) => {
+      const { endsAt } = credential;
+      const days = this.#daysLeft(credential);
       if (days === undefined) return;
       const occurrence = `${id}:${endsAt}:${days}`;
       if (!this.#reported.has(occurrence) && !reported.has(occurrence)) {
@@ -64,13 +87,15 @@ export class ExpiryWatch {
       }
       reported.add(occurrence);
     };
-    for (const { file, subject, endsAt } of this.certificates()) {
-      warn(file, endsAt, (validTo) => this.#events.note('certificate_expires', { subject, file, validTo }));
+    for (const certificate of this.certificates()) {
+      const { file, subject } = certificate;
+      warn(file, certificate, (validTo) => this.#events.note('certificate_expires', { subject, file, validTo }));
     }
-    for (const { id, named, dependent, endsAt } of this.tokens()) {
+    for (const token of this.tokens()) {
+      const { id, named, dependent } = token;
       if (named === undefined) continue;
       // All nodes know the token, so they share one event.
-      warn(id, endsAt, (validTo, shared) =>
+      warn(id, token, (validTo, shared) =>
         this.#events.note('token_expires', { ...named, validTo, dependent }, shared),
       );
     }

@@ -54,7 +54,7 @@ const turnsAfterDeadline = 4;
 /**
  * Leases messages from the partitions of a queue or subscription in turn. If none is ready, waits in all partitions
  * until one delivers. Several may deliver at once, so the caller must release messages beyond `consumer.max`.
- * Rejects with `too_many_requests` if messages are ready, and the node has no room for them in time.
+ * If the node has no room for the messages in time, a long poll ends empty, and any other receive rejects.
  */
 export function receiveMessages(target: Target, consumer: Consumer, call: RunningReceive): Promise<Granted[]> {
   const until = call.steady() + consumer.waitMs;
@@ -77,8 +77,11 @@ async function receiveWithRoom(
     // The first size may be an estimate. Keeping the largest one ends the asking.
     bytes = Math.max(bytes, need.bytes);
     using reserved = call.room.another();
-    const patienceMs = consumer.waitMs === 0 ? undefined : Math.min(leftMs(), limits.waitMsMax);
-    if (!(await reserved.wait(bytes, call.signal, patienceMs))) return [];
+    const admission =
+      consumer.waitMs === 0
+        ? reserved.wait(bytes, call.signal)
+        : reserved.wait(bytes, call.signal, Math.min(leftMs(), limits.waitMsMax)).catch(() => false);
+    if (!(await admission)) return [];
     try {
       const asked = { ...consumer, waitMs: 0, hasReserved: true };
       const granted = await receiveIn(target, need.port, asked, call, reserved);

@@ -5,6 +5,7 @@ import { type IncomingMessage, request } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
 import { numbers } from '../mqtt/mqtt-node.ts';
@@ -52,9 +53,9 @@ async function open(url: string, headers: Record<string, string>, body?: object)
   const all = { ...(body && { 'content-type': 'application/json' }), ...headers };
   const asked = request(url, { method: body ? 'POST' : 'GET', headers: all, agent: false });
   const [response] = (await once(asked.end(body && JSON.stringify(body)), 'response')) as [IncomingMessage];
-  if (response.statusCode !== 429) return response;
+  if (response.statusCode === 200) return response;
+  assert.match(await text(response), /memory budget/);
   refusals += 1;
-  response.resume();
   return open(url, headers, body);
 }
 let refusals = 0;
@@ -93,14 +94,20 @@ async function expectCalm(name: string, node: Node, work: () => Promise<unknown>
   assert.ok(load.peakMb < 1_000 && load.healthCpuMs < 1_000, JSON.stringify(load));
 }
 
+/** Repeats a long poll whose time runs out on a busy machine. */
+async function pollUntilMessage(node: Node, n: string): Promise<void> {
+  const response = await openRest(node, `/subscriptions/s${n}/receive`, { waitMs });
+  if (Number(response.headers['content-length']) > size) return readMessage(response);
+  response.resume();
+  return pollUntilMessage(node, n);
+}
+
 const receiveWaiting = (node: Node) =>
-  Promise.all([
-    ...clients.map((n) => openRest(node, `/subscriptions/s${n}/receive`, { waitMs }).then(readMessage)),
-    publishToWaiting(node),
-  ]);
+  Promise.all([...clients.map((n) => pollUntilMessage(node, n)), publishToWaiting(node)]);
 
 async function readStreams(node: Node, pathOf: (n: string) => string): Promise<void> {
   const streams = await Promise.all(clients.map((n) => openRest(node, pathOf(n), undefined, sse)));
+  assert.not(streams.some(({ destroyed }) => destroyed));
   await Promise.all([...streams.map(readMessage), publish(node)]);
   for (const stream of streams) stream.destroy();
 }

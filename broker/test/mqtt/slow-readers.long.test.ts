@@ -98,8 +98,8 @@ scenario('an HTTP answer that is not read counts for its user, whose next large 
   const request = `GET /v1/queues/large/messages HTTP/1.1\r\nhost: a\r\nauthorization: Bearer ${token}\r\n\r\n`;
   socket.write(request + request);
   await waitUntil('the answer counts', () => answers.of('admin') > limits.payloadBytesMax);
-  const refusal = await node.call('POST', '/queues/large/receive', { waitMs: 100 }).catch(String);
-  assert.match(refusal, /too_many_requests.*answers/);
+  assert.equal(await node.call('POST', '/queues/large/receive', { waitMs: 100 }), { messages: [] });
+  await waitUntil('why names the budget', () => node.router.memory.usedUp.includes('answers'));
   assert.is((await node.call('GET', '/queues/large')).counts.leased, 0);
   const waiting = [node.call('GET', '/queues/large/messages'), node.call('POST', '/queues/large/receive', {})];
   await waitUntil('a call waits', () => answers.isAwaited);

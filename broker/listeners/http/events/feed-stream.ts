@@ -132,7 +132,7 @@ class FeedStream {
     const unsent = UnsentAnswers.of(answers, this.#raw.req.socket);
     const room = answers.open(this.#options.identity.user);
     try {
-      if (!(await room.wait(message.payload.length, this.#signal))) throw this.#signal.reason;
+      if (!(await room.wait(message.payload.length, this.#signal, limits.waitMsMax))) throw this.#signal.reason;
       const event = feedEvent(id, message, this.#options.payloadText);
       unsent.add(room, event.length);
       await this.#write(event);

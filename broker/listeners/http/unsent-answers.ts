@@ -1,15 +1,9 @@
 import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { BusyMap } from '../../../proto/busy-map.ts';
-import { limits } from '../../../proto/limits.ts';
-import type { Identity } from '../../auth/auth.ts';
-import { BrokerError } from '../../core/broker-error.ts';
 import type { AnswerReader, Reservation, WaitingBudget } from '../../runtime/waiting-budget.ts';
 import { ReadProgress } from '../read-progress.ts';
-import type { HttpEdge } from './request-handling.ts';
 
-/** The largest answers of reads, whose size is unknown beforehand: a page of messages, and one message in base64. */
-export const answerBytesMax = { page: limits.bodyBytesMax, message: limits.payloadBytesMax * 1.5 };
 /** An answer up to this size is never refused. */
 const unrefusedBytes = 64 * 1024;
 
@@ -58,68 +52,16 @@ export class UnsentAnswers implements AnswerReader {
   }
 }
 
+/** The responses that count already. */
+const counted = new WeakSet<object>();
+
 /** Counts the answer to a request until it is written. */
 export function countAnswer(budget: WaitingBudget, user: string, { raw, request }: FastifyReply, bytes: number): void {
+  counted.add(raw);
   const room = budget.open(user);
   const unsent = UnsentAnswers.of(budget, request.socket);
   unsent.add(room, bytes);
   raw.once('close', () => unsent.written(room));
-}
-
-/** The responses that count already. */
-const counted = new WeakSet<object>();
-
-/** Counts an answer for which room was reserved. Call it before the reservation is given back. */
-export function countReserved(edge: Pick<HttpEdge, 'router'>, user: string, reply: FastifyReply, answer: Buffer) {
-  counted.add(reply.raw);
-  countAnswer(edge.router.memory.answers, user, reply, answer.length);
-  return answer;
-}
-
-/** A request whose answer needs room. */
-export interface ReadingCall {
-  readonly edge: HttpEdge;
-  readonly identity: Identity;
-  readonly reply: FastifyReply;
-}
-
-/** Reserves `bytes`, and then reads and builds an answer. Waits for room up to `waitMs`, or for the default time. */
-export async function readWithRoom(call: ReadingCall, bytes: number, read: () => Promise<Buffer>, waitMs?: number) {
-  const { edge, identity, reply } = call;
-  using room = edge.router.memory.answers.open(identity.user);
-  if (room.reserve(bytes) < bytes) {
-    using waiting = edge.waiting.begin(reply, identity, Number.POSITIVE_INFINITY);
-    if (!(await room.wait(bytes, waiting.signal, waitMs))) throw endOfWait(waiting.signal);
-  }
-  return countReserved(edge, identity.user, reply, await read());
-}
-
-/** The error for a wait that has ended early. A client that has left gets no answer, so its code does not matter. */
-function endOfWait({ reason }: AbortSignal): BrokerError {
-  const isLoggedOut = reason === 'token_expired' || reason === 'invalid_token';
-  return isLoggedOut ? new BrokerError(reason) : new BrokerError('shutting_down', { retryAfterMs: 1_000 });
-}
-
-/** A long poll that changes nothing, so that it can be repeated. */
-interface RepeatablePoll<Found> {
-  readonly waitMs: number;
-  poll(waitMs: number): Promise<Found>;
-  bytesOf(found: Found): number;
-  toJson(found: Found): Buffer;
-}
-
-/** Answers a long poll. If its result finds no room, it drops the result, waits for room, and reads it again. */
-export async function pollWithRoom<Found>(call: ReadingCall, { waitMs, poll, bytesOf, toJson }: RepeatablePoll<Found>) {
-  const { edge, identity, reply } = call;
-  const until = edge.clock.steady() + waitMs;
-  const first = await poll(waitMs).then((found) => {
-    const bytes = bytesOf(found);
-    if (bytes > 0 && !edge.router.memory.answers.admits(identity.user, bytes)) return bytes;
-    return countReserved(edge, identity.user, reply, toJson(found));
-  });
-  if (typeof first !== 'number') return first;
-  const leftMs = waitMs === 0 ? undefined : Math.max(1, until - edge.clock.steady());
-  return readWithRoom(call, first, async () => toJson(await poll(0)), leftMs);
 }
 
 /** Counts every answer. Only a large answer to a GET is refused, because other calls have had their effect. */

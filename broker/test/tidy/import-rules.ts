@@ -148,7 +148,12 @@ export const rooms: readonly Room[] = [
     packages: ['type:pino'],
     node: false,
   },
-  { at: ['broker/listeners/audited-fields.ts'], ours: [], packages: [], node: false },
+  {
+    at: ['broker/listeners/audited-fields.ts', 'broker/listeners/read-progress.ts'],
+    ours: [],
+    packages: [],
+    node: false,
+  },
   {
     at: ['broker/listeners/server-setup.ts'],
     ours: ['broker/listeners/listener.ts', 'proto/'],
@@ -159,6 +164,7 @@ export const rooms: readonly Room[] = [
   {
     at: ['broker/listeners/mqtt/'],
     ours: [
+      'broker/listeners/read-progress.ts',
       'broker/listeners/mqtt/',
       'broker/listeners/listener.ts',
       'broker/listeners/server-setup.ts',
@@ -194,8 +200,10 @@ export const rooms: readonly Room[] = [
       'broker/listeners/audited-fields.ts',
       'broker/listeners/server-setup.ts',
       'broker/listeners/listener.ts',
+      'broker/listeners/read-progress.ts',
       'broker/router/group-consumer.ts',
       'broker/router/input-checks.ts',
+      'type:broker/runtime/waiting-budget.ts',
       'type:broker/router/',
       'type:broker/auth/',
       'type:broker/core/',

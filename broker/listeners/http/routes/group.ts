@@ -18,8 +18,8 @@ import { withInstants } from '../instant.ts';
 import { messageLimit } from '../list-query.ts';
 import { consumerOf, type ReceiveCall, receive, settle } from '../message-calls.ts';
 import { browsePageJson, finishedPageJson } from '../message-json.ts';
+import { answerBytesMax, countReserved, readWithRoom } from '../read-with-room.ts';
 import type { HttpEdge, RestRoute } from '../request-handling.ts';
-import { answerBytesMax, countReserved, readWithRoom } from '../unsent-answers.ts';
 
 /** The names with which each shared REST route is generated twice: for queues and for subscriptions. */
 const groupKinds = [

@@ -20,8 +20,8 @@ import { routesOf } from '../describe-route.ts';
 import { streamFeed } from '../events/feed-stream.ts';
 import { withInstants } from '../instant.ts';
 import { feedPageJson, latestMessagesJson } from '../message-json.ts';
+import { answerBytesMax, pollWithRoom, readWithRoom } from '../read-with-room.ts';
 import type { HttpEdge } from '../request-handling.ts';
-import { answerBytesMax, pollWithRoom, readWithRoom } from '../unsent-answers.ts';
 
 const route = routesOf('messages');
 const keptSeconds = limits.feedKeepMs / 1000;

@@ -5,8 +5,8 @@ import { exact } from '../../../../proto/http/shared.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { MessageId, messageIdPattern, routesOf } from '../describe-route.ts';
 import { messageStatusJson } from '../message-json.ts';
+import { answerBytesMax, pollWithRoom, readWithRoom } from '../read-with-room.ts';
 import { endJson, endsJson } from '../result-json.ts';
-import { answerBytesMax, pollWithRoom, readWithRoom } from '../unsent-answers.ts';
 
 const route = routesOf('messages');
 const resultReaders = 'the sender of the message, or a user who may read the messages of its queue';

@@ -9,7 +9,7 @@ import { routesOf } from '../describe-route.ts';
 import { withInstants } from '../instant.ts';
 import { messageLimit, toListJson, toListQuery } from '../list-query.ts';
 import { topicMessagesJson } from '../message-json.ts';
-import { answerBytesMax, readWithRoom } from '../unsent-answers.ts';
+import { answerBytesMax, readWithRoom } from '../read-with-room.ts';
 
 const route = routesOf('topics');
 const owner = 'the owner of the topic or an admin';

@@ -1,0 +1,61 @@
+import type { FastifyReply } from 'fastify';
+import { limits } from '../../../proto/limits.ts';
+import type { Identity } from '../../auth/auth.ts';
+import { BrokerError } from '../../core/broker-error.ts';
+import type { HttpEdge } from './request-handling.ts';
+import { countAnswer } from './unsent-answers.ts';
+
+/** The largest answers of reads, whose size is unknown beforehand: a page of messages, and one message in base64. */
+export const answerBytesMax = { page: limits.bodyBytesMax, message: limits.payloadBytesMax * 1.5 };
+
+/** Counts an answer for which room was reserved. Call it before the reservation is given back. */
+export function countReserved(edge: Pick<HttpEdge, 'router'>, user: string, reply: FastifyReply, answer: Buffer) {
+  countAnswer(edge.router.memory.answers, user, reply, answer.length);
+  return answer;
+}
+
+/** A request whose answer needs room. */
+export interface ReadingCall {
+  readonly edge: HttpEdge;
+  readonly identity: Identity;
+  readonly reply: FastifyReply;
+}
+
+/** Reserves `bytes`, and then reads and builds an answer. Waits for room up to `waitMs`, or for the default time. */
+export async function readWithRoom(call: ReadingCall, bytes: number, read: () => Promise<Buffer>, waitMs?: number) {
+  const { edge, identity, reply } = call;
+  using room = edge.router.memory.answers.open(identity.user);
+  if (room.reserve(bytes) < bytes) {
+    using waiting = edge.waiting.begin(reply, identity, Number.POSITIVE_INFINITY);
+    if (!(await room.wait(bytes, waiting.signal, waitMs))) throw endOfWait(waiting.signal);
+  }
+  return countReserved(edge, identity.user, reply, await read());
+}
+
+/** The error for a wait that has ended early. A client that has left gets no answer, so its code does not matter. */
+function endOfWait({ reason }: AbortSignal): BrokerError {
+  const isLoggedOut = reason === 'token_expired' || reason === 'invalid_token';
+  return isLoggedOut ? new BrokerError(reason) : new BrokerError('shutting_down', { retryAfterMs: 1_000 });
+}
+
+/** A long poll that changes nothing, so that it can be repeated. */
+interface RepeatablePoll<Found> {
+  readonly waitMs: number;
+  poll(waitMs: number): Promise<Found>;
+  bytesOf(found: Found): number;
+  toJson(found: Found): Buffer;
+}
+
+/** Answers a long poll. If its result finds no room, it drops the result, waits for room, and reads it again. */
+export async function pollWithRoom<Found>(call: ReadingCall, { waitMs, poll, bytesOf, toJson }: RepeatablePoll<Found>) {
+  const { edge, identity, reply } = call;
+  const until = edge.clock.steady() + waitMs;
+  const first = await poll(waitMs).then((found) => {
+    const bytes = bytesOf(found);
+    if (bytes > 0 && !edge.router.memory.answers.admits(identity.user, bytes)) return bytes;
+    return countReserved(edge, identity.user, reply, toJson(found));
+  });
+  if (typeof first !== 'number') return first;
+  const leftMs = waitMs === 0 ? undefined : Math.max(1, until - edge.clock.steady());
+  return readWithRoom(call, first, async () => toJson(await poll(0)), leftMs);
+}

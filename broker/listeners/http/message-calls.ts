@@ -13,6 +13,7 @@ import { deliveriesJson, packDeliveries } from './message-json.ts';
 import { type BatchContext, type BatchTarget, type BodyMessage, toOutgoing } from './outgoing-messages.ts';
 import { toRuns } from './packed-body.ts';
 import type { HttpEdge } from './request-handling.ts';
+import { turnToBuild } from './unsent-answers.ts';
 
 interface CallWithBody<Body> {
   readonly identity: Identity;
@@ -91,6 +92,8 @@ export async function receive(edge: HttpEdge, call: ReceiveCall): Promise<CallRe
   const request = { max, waitMs, leaseMs, consumer, process, outlivesNode: true };
   const deliveries = await source.receive(request, poll.signal, call.room);
   call.onLeave = deliveries.length === 0 ? undefined : releaser(source, deliveries);
+  const turn = turnToBuild(call.room);
+  if (turn) await turn;
   return { status: 200, body: call.isPacked ? packDeliveries(deliveries) : deliveriesJson(deliveries, payloadText) };
 }
 

@@ -5,6 +5,7 @@ import type { FeedMessage, FeedView } from '../../router/messages/feed-types.ts'
 import type { BrowsedMessage, Delivery, MessageStatus, StoredMessage } from '../../router/messages/message-types.ts';
 import type { FinishedMessage, FinishedPage } from '../../router/messages/read-finished.ts';
 import type { TopicMessage } from '../../router/topics/topic-types.ts';
+import { joinUnshared, largeBytes } from '../shared-payloads.ts';
 import { instantFormatter, withInstants } from './instant.ts';
 
 // Responses with messages are serialised by hand. A stored JSON payload is valid JSON, so its bytes are copied into the
@@ -13,8 +14,6 @@ import { instantFormatter, withInstants } from './instant.ts';
 
 const publishedInstant = instantFormatter();
 const leaseInstant = instantFormatter();
-/** From this size on, it pays to avoid copies of a payload. */
-const largeBytes = 256 * 1024;
 const plainText = /^[\w .:/@+;=-]*$/;
 
 /** Quotes a JSON string. Most need no escaping, and testing for that is cheaper than `JSON.stringify`. */
@@ -179,18 +178,8 @@ export function packDeliveries(deliveries: readonly Delivery[]): Uint8Array[] {
     (one) => `${storedFields(one)},"payload":${one.payload.length}${deliveryFields(one)}}`,
   );
   const line = Buffer.from(`{"messages":[${messages.join()}]}\n`);
-  const pieces: Uint8Array[] = [];
-  const copied: Uint8Array[] = [line];
-  for (const { payload } of deliveries) {
-    if (isShared(payload)) pieces.push(Buffer.concat(copied.splice(0)), payload);
-    else copied.push(payload);
-  }
-  pieces.push(Buffer.concat(copied));
-  return pieces;
+  return joinUnshared([line, ...deliveries.map(({ payload }) => payload)]);
 }
-
-/** Whether answers share a payload's bytes. A small part of a buffer is copied, or it would keep the rest in memory. */
-const isShared = ({ length, buffer }: Uint8Array): boolean => length >= largeBytes && 2 * length > buffer.byteLength;
 
 export function deliveryEvent(delivery: Delivery, asText?: AsText): Buffer {
   return messageEvent(delivery.id, delivery, asText, deliveryFields(delivery));

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { BusyMap } from '../../../proto/busy-map.ts';
 import type { AnswerReader, Reservation, WaitingBudget } from '../../runtime/waiting-budget.ts';
@@ -6,6 +7,7 @@ import { ReadProgress } from '../read-progress.ts';
 
 /** An answer up to this size is never refused. */
 const unrefusedBytes = 64 * 1024;
+const ownTurnBytes = 1024 * 1024;
 
 /** The answers of one connection that have room in a budget. They lose it when the connection closes. */
 export class UnsentAnswers implements AnswerReader {
@@ -50,6 +52,16 @@ export class UnsentAnswers implements AnswerReader {
   closeIfStalled(now: number): void {
     if (this.#progress.isStalled(now, this.#rooms.size > 0)) this.#socket.destroy();
   }
+}
+
+/** The turn of the event loop in which the latest large answer is built. */
+let lastTurn: Promise<void> = Promise.resolve();
+
+/** Waits for a turn of its own if an answer is large. Many that are built at once would hold up all other requests. */
+export function turnToBuild({ bytes }: Reservation): Promise<void> | undefined {
+  if (bytes < ownTurnBytes) return undefined;
+  lastTurn = lastTurn.then(() => nextTurn());
+  return lastTurn;
 }
 
 /** The responses that count already. */

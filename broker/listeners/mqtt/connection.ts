@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { ReadProgress } from '../read-progress.ts';
+import { joinUnshared, largeBytes } from '../shared-payloads.ts';
 import { inTurns } from './in-turns.ts';
 import { type MqttContext, toMqttError } from './mqtt-context.ts';
 import { messageOverheadBytes, mqttLimits } from './mqtt-limits.ts';
@@ -70,6 +71,8 @@ export class MqttConnection {
   /** Counts the bytes that wait to be sent. Undefined before the log-in. */
   outgoing: OutgoingMemory | undefined;
   isClosed = false;
+  /** The socket that carries the connection's WebSocket, if it has one. */
+  carrier: Duplex | undefined;
   readonly #socket: Duplex;
   readonly #context: MqttContext;
   readonly #splitter = new PacketSplitter();
@@ -352,7 +355,7 @@ export class MqttConnection {
   /** Whether the socket has taken no byte for too long, while other clients wait for the memory. */
   #keepsOthersWaiting(now: number): boolean {
     if (this.#countedBytes === 0 || !this.outgoing?.isAwaited) return false;
-    this.#progress ??= new ReadProgress(this.#socket);
+    this.#progress ??= new ReadProgress(this.carrier ?? this.#socket);
     return this.#progress.isStalled(now, true);
   }
 
@@ -377,9 +380,9 @@ export class MqttConnection {
     this.#batchBytes = 0;
     if (bytes === 0 || !this.#socket.writable) return;
     this.#context.counts.bytes.out += bytes;
-    const joined = batch.length === 1 ? batch[0]! : Buffer.concat(batch, bytes);
+    const joined = bytes >= largeBytes ? this.#writeShared(batch) : join(batch, bytes);
     // A small buffer that has to wait is copied. Otherwise it would keep a whole block of Node's buffer pool in memory.
-    const mustCopy = this.#socket.writableLength > 0 && bytes < joined.buffer.byteLength;
+    const mustCopy = this.#socket.writableLength > 0 && joined.length < Math.min(largeBytes, joined.buffer.byteLength);
     this.#socket.write(mustCopy ? new Uint8Array(joined) : joined, () => {
       const wasCongested = !this.takesMessages;
       this.#countUnsent(-bytes);
@@ -388,7 +391,17 @@ export class MqttConnection {
       this.handler.onDrain?.();
     });
   }
+
+  /** Writes a batch without copying its large payloads. Returns its end, which is still to be written. */
+  #writeShared(batch: readonly Uint8Array[]): Uint8Array {
+    const pieces = joinUnshared(batch).filter(({ length }) => length > 0);
+    for (const piece of pieces.slice(0, -1)) this.#socket.write(piece);
+    return pieces.at(-1)!;
+  }
 }
+
+const join = (batch: readonly Uint8Array[], bytes: number) =>
+  batch.length === 1 ? batch[0]! : Buffer.concat(batch, bytes);
 
 const disconnectOnly: ReadonlySet<ReasonName> = new Set([
   'serverShuttingDown',

@@ -142,6 +142,7 @@ function createWebServer(
         // A proxy's certificate says nothing about the clients behind it.
         ...(isProxy(peer.ip) && { certifiedUser: undefined }),
       });
+      connection.carrier = socket;
       socket.prependListener('data', ({ length }: Buffer) => connection.countFramed(length));
       webSocket.prependListener('message', () => connection.countFramed(-Number.MAX_SAFE_INTEGER));
       for (const event of ['ping', 'pong'])

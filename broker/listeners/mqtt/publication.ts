@@ -5,6 +5,7 @@ import { nameOfAddress } from '../../../proto/mqtt-names.ts';
 import { contentFault } from '../../router/input-checks.ts';
 import type { StoredMessage } from '../../router/messages/message-types.ts';
 import type { LiveMessage, MqttMessage } from '../../router/mqtt-topics.ts';
+import { largeBytes } from '../shared-payloads.ts';
 import { smallBytes } from './outgoing-memory.ts';
 import { isTopicName } from './packets/decode.ts';
 import { encodePublish } from './packets/encode.ts';
@@ -149,9 +150,10 @@ export class Publication {
     return this.#compact;
   }
 
-  /** A large payload that `encode` leaves out, so that it is copied for each client only when it is written. */
+  /** A large payload that `encode` leaves out, so that it is copied for a client only when it is written, or not at all. */
   separatePayload({ qos, subscriptionIds }: Sending): Uint8Array | undefined {
     const { payload, expiresAt } = this.message;
+    if (payload.length >= largeBytes) return payload;
     return payload.length > smallBytes && (qos > 0 || subscriptionIds.length > 0 || expiresAt) ? payload : undefined;
   }
 

@@ -8,6 +8,7 @@ import { sqsGivenBack } from '../../../proto/sqs-workers.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Delivery, SettleResult } from '../../router/messages/message-types.ts';
 import type { QueueDefinition } from '../../router/queue-definitions.ts';
+import { turnToBuild } from '../http/unsent-answers.ts';
 import { type Fields, integerIn, missing } from './decode-request.ts';
 import { mapOf } from './encode-answer.ts';
 import { type Attribute, digestOf, fromStored, isBinary } from './message-content.ts';
@@ -54,6 +55,7 @@ const receiveMessage: Operation = async (call) => {
       nack: deliveries.map(toNack),
     });
   }
+  await turnToBuild(call.room);
   return { Messages: deliveries.map((delivery) => toMessage(call, queue, delivery, system, own)) };
 };
 

@@ -21,6 +21,7 @@ import { type NodeProcess, withNodeProcess } from '../rig/with-node-process.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';
 
 process.env.NODE_OPTIONS = '--max-old-space-size=512';
+process.env.TUNE_COLLECTOR = 'yes';
 
 const test = testUnless(lacksLinux('the memory of a process') ?? missingPackage(...zookeeperPackages));
 const clients = numbers(200);
@@ -48,13 +49,14 @@ function readMessage(stream: Readable): Promise<void> {
   });
 }
 
-/** Makes a request on a connection of its own. A call that gets no room in time is repeated, as clients do. */
+/** Makes a request on a connection of its own. A call that gets no room or no leader in time is repeated, as clients do. */
 async function open(url: string, headers: Record<string, string>, body?: object): Promise<IncomingMessage> {
   const all = { ...(body && { 'content-type': 'application/json' }), ...headers };
   const asked = request(url, { method: body ? 'POST' : 'GET', headers: all, agent: false });
   const [response] = (await once(asked.end(body && JSON.stringify(body)), 'response')) as [IncomingMessage];
   if (response.statusCode === 200) return response;
-  assert.match(await text(response), /memory budget/);
+  const problem = await text(response);
+  assert.ok(response.statusCode === 503 || problem.includes('memory budget'), problem);
   refusals += 1;
   return open(url, headers, body);
 }
@@ -105,18 +107,39 @@ async function pollUntilMessage(node: Node, n: string): Promise<void> {
 const receiveWaiting = (node: Node) =>
   Promise.all([...clients.map((n) => pollUntilMessage(node, n)), publishToWaiting(node)]);
 
-async function readStreams(node: Node, pathOf: (n: string) => string): Promise<void> {
-  const streams = await Promise.all(clients.map((n) => openRest(node, pathOf(n), undefined, sse)));
+/** Opens the streams as two users, because each may have 100. */
+async function readStreams(node: NodeProcess, pathOf: (n: string) => string): Promise<void> {
+  const headersOf = (at: number) => ({ ...sse, authorization: `Bearer ${at % 2 ? node.token : node.adminToken}` });
+  const streams = await Promise.all(clients.map((n, at) => openRest(node, pathOf(n), undefined, headersOf(at))));
   assert.not(streams.some(({ destroyed }) => destroyed));
   await Promise.all([...streams.map(readMessage), publish(node)]);
   for (const stream of streams) stream.destroy();
 }
 const sse = { accept: 'text/event-stream' };
 
-async function readMqtt(node: Node, filterOf: (n: string) => string): Promise<void> {
-  const logIn = { username: 'any', password: Buffer.from(node.token), keepalive: 0 };
-  const devices = await Promise.all(clients.map(() => new PacketClient(addressOf(node, 'mqtt')).connect(logIn)));
-  for (const [n, device] of devices.entries()) await device.subscribe(filterOf(String(n)), { qos: 0 });
+function connectDevices(node: Node, sessionExpiryInterval = 0): Promise<PacketClient[]> {
+  const logIn = {
+    username: 'any',
+    password: Buffer.from(node.token),
+    keepalive: 0,
+    properties: { sessionExpiryInterval },
+  };
+  return Promise.all(clients.map(() => new PacketClient(addressOf(node, 'mqtt')).connect(logIn)));
+}
+
+async function readRetained(node: Node): Promise<void> {
+  await call(node, 'POST', '/topics', { name: 'latest' });
+  await call(node, 'POST', '/topics/latest/messages', { messages: [{ ...firmware.messages[0], retain: true }] });
+  const devices = await connectDevices(node);
+  for (const device of devices)
+    device.send({ cmd: 'subscribe', messageId: 1, subscriptions: [{ topic: 'latest/#', qos: 1 }] });
+  await Promise.all(devices.map(({ socket }) => readMessage(socket.removeAllListeners('data'))));
+  for (const { socket } of devices) socket.destroy();
+}
+
+async function readMqtt(node: Node, filterOf: (n: string) => string, sessionExpiryInterval = 0): Promise<void> {
+  const devices = await connectDevices(node, sessionExpiryInterval);
+  for (const [n, device] of devices.entries()) await device.subscribe(filterOf(String(n)));
   const arrivals = devices.map(({ socket }) => readMessage(socket.removeAllListeners('data')));
   await Promise.all([...arrivals, publish(node)]);
   for (const { socket } of devices) socket.destroy();
@@ -136,7 +159,7 @@ function receiveBySqs(node: Node, n: string): Promise<void> {
 
 const browse = (node: Node) => openRest(node, '/queues/images/messages').then(readMessage);
 
-const loads: Record<string, (node: Node) => Promise<unknown>> = {
+const loads: Record<string, (node: NodeProcess) => Promise<unknown>> = {
   'waiting REST receives': receiveWaiting,
   browses: (node) => Promise.all(clients.map(() => browse(node))),
   async 'receives from the disk'(node) {
@@ -162,6 +185,8 @@ const loads: Record<string, (node: Node) => Promise<unknown>> = {
   'event streams': (node) => readStreams(node, (n) => `/subscriptions/s${n}/events`),
   'feed streams': (node) => readStreams(node, () => '/feed?topic=firmware'),
   'MQTT subscribers': (node) => readMqtt(node, () => 'firmware/#'),
+  'retained MQTT messages': readRetained,
+  'persistent MQTT sessions': (node) => readMqtt(node, () => 'firmware/#', 1),
   'members of $share groups': (node) => readMqtt(node, (n) => `$share/g${n}/firmware/#`),
 };
 

@@ -1,5 +1,5 @@
 import { flushCompileCache } from 'node:module';
-import { type NodeSettings, startNode } from '../../main.ts';
+import { type NodeSettings, startNode, tuneCollector } from '../../main.ts';
 import { SlowCommits } from './slow-commits.ts';
 
 // Runs a node in its own process, for tests that kill it: `node node-program.js SETTINGS-AS-JSON [COMMIT-DELAY-MS]`.
@@ -12,6 +12,8 @@ const settings = JSON.parse(process.argv[2]!) as NodeSettings;
 const delayMs = Number(process.argv[3] ?? 0);
 const path = settings.store.slice('sqlite:'.length);
 const node = await (delayMs > 0 ? startNode(settings, new SlowCommits(path, delayMs)) : startNode(settings));
+// `serve` always does this. It takes time, so only the tests of memory ask for it.
+if (process.env.TUNE_COLLECTOR) tuneCollector(settings);
 flushCompileCache(); // Node does this at exit, which a killed process never reaches.
 
 const exitCode = await Promise.race([stop.promise.then(() => 0), node.failed.then(() => 1)]);

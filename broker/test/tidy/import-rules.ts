@@ -149,7 +149,11 @@ export const rooms: readonly Room[] = [
     node: false,
   },
   {
-    at: ['broker/listeners/audited-fields.ts', 'broker/listeners/read-progress.ts'],
+    at: [
+      'broker/listeners/audited-fields.ts',
+      'broker/listeners/read-progress.ts',
+      'broker/listeners/shared-payloads.ts',
+    ],
     ours: [],
     packages: [],
     node: false,
@@ -165,6 +169,7 @@ export const rooms: readonly Room[] = [
     at: ['broker/listeners/mqtt/'],
     ours: [
       'broker/listeners/read-progress.ts',
+      'broker/listeners/shared-payloads.ts',
       'broker/listeners/mqtt/',
       'broker/listeners/listener.ts',
       'broker/listeners/server-setup.ts',
@@ -201,6 +206,7 @@ export const rooms: readonly Room[] = [
       'broker/listeners/server-setup.ts',
       'broker/listeners/listener.ts',
       'broker/listeners/read-progress.ts',
+      'broker/listeners/shared-payloads.ts',
       'broker/router/group-consumer.ts',
       'broker/router/input-checks.ts',
       'type:broker/runtime/waiting-budget.ts',

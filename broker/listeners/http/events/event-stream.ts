@@ -6,7 +6,7 @@ import type { Delivery } from '../../../router/messages/message-types.ts';
 import type { Reservation } from '../../../runtime/waiting-budget.ts';
 import type { ListenerContext } from '../../listener.ts';
 import { deliveryEvent } from '../message-json.ts';
-import { UnsentAnswers } from '../unsent-answers.ts';
+import { turnToBuild, UnsentAnswers } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
 import { endEvent, failureOf, heartbeat } from './event-format.ts';
 import type { SentEvent, SentEvents } from './sent-events.ts';
@@ -138,6 +138,7 @@ export class EventStream {
   async #pass(first: Delivery[]): Promise<void> {
     let deliveries = first;
     while (!this.#isOver) {
+      await turnToBuild(this.#room);
       // The list is emptied, or it would keep the payloads in memory during the next wait.
       await this.#writeAll(deliveries.splice(0));
       this.#room.resize(0);

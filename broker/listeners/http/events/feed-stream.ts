@@ -8,7 +8,7 @@ import { BrokerError } from '../../../core/broker-error.ts';
 import type { FeedMessage, FeedOf, FeedView } from '../../../router/messages/feed-types.ts';
 import { feedEvent } from '../message-json.ts';
 import type { HttpEdge } from '../request-handling.ts';
-import { UnsentAnswers } from '../unsent-answers.ts';
+import { turnToBuild, UnsentAnswers } from '../unsent-answers.ts';
 import { clientGone } from '../waiting-calls.ts';
 import { endEvent, failureOf, heartbeat, streamHeaders } from './event-format.ts';
 
@@ -126,13 +126,18 @@ class FeedStream {
     this.#lastId = cursor;
   }
 
-  /** Waits for room, and then builds and writes the event of a message. */
+  /** Waits for room, with heartbeats, and then builds and writes the event of a message. */
   async #writeMessage(id: string, message: FeedMessage): Promise<void> {
     const { answers } = this.#edge.router.memory;
     const unsent = UnsentAnswers.of(answers, this.#raw.req.socket);
     const room = answers.open(this.#options.identity.user);
     try {
-      if (!(await room.wait(message.payload.length, this.#signal, limits.waitMsMax))) throw this.#signal.reason;
+      const waitForRoom = () => room.wait(message.payload.length, this.#signal, limits.streamHeartbeatMs);
+      while (!(await waitForRoom().catch(() => false))) {
+        this.#signal.throwIfAborted();
+        await this.#write(heartbeat);
+      }
+      await turnToBuild(room);
       const event = feedEvent(id, message, this.#options.payloadText);
       unsent.add(room, event.length);
       await this.#write(event);

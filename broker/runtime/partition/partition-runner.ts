@@ -3,6 +3,7 @@ import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { CatalogInput, CatalogPartition } from '../../core/catalog/catalog-partition.ts';
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import type { GroupFold } from '../../core/group/group-fold.ts';
 import type { Fold } from '../../core/log/fold.ts';
@@ -99,6 +100,11 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
   /** The encoded entry at this offset, if the cache of recent entries has it. */
   cached(offset: number): Uint8Array | undefined {
     return this.#tools.cache.get(this.partition, offset);
+  }
+
+  /** Lets other readers use the large ones of these committed entries. */
+  share(rows: readonly ReadRow[]): void {
+    this.#tools.cache.large.add(this.partition, rows);
   }
 
   /** Loads the newest checkpoint and starts the replica. Later entries are replayed once they are known to be committed. */
@@ -314,7 +320,9 @@ export class PartitionRunner<I, F extends Fold, M extends LeaderMachine<I | Comm
     const { machine } = this;
     // Only the machine that asked gets the result. A node that is stopping ignores results and errors.
     readStored(this.#tools, this.partition, effect, (result) => {
-      if (this.#refusal === undefined && this.machine === machine) this.tell(result as I);
+      if (this.#refusal !== undefined || this.machine !== machine) return;
+      if (result.type === 'rowsRead') this.share(result.rows);
+      this.tell(result as I);
     }).catch((error) => {
       if (this.#refusal === undefined) this.#tools.onFailure(error);
     });

@@ -31,6 +31,8 @@ export interface QuerySource {
   readonly now: number;
   /** The encoded entry at this offset, if it is still in memory. */
   cached(offset: number): Uint8Array | undefined;
+  /** Lets other readers find the large ones of these committed entries in memory. */
+  share?(rows: readonly ReadRow[]): void;
   /** Waits until `listen` calls back, the caller cancels, or the time is up. `listen` returns its own cleanup. */
   waitFor(waitMs: number, listen: (callback: () => void) => () => void): Promise<void>;
   /** Calls back once, at the next change of any partition. Returns a function that cancels this. */
@@ -81,6 +83,7 @@ export function querySourceOf(runner: QueueRunner, runtime: QueriedNode, signal?
       return runtime.now;
     },
     cached: (offset) => runner.cached(offset),
+    share: (rows) => runner.share(rows),
     waitFor: (waitMs, listen) => withinTime<void>(runtime.after, waitMs, listen, signal),
     onChange: (callback) => runtime.onChange(callback),
     isStillLeader: () => new Promise((resolve) => runner.confirm(resolve)),

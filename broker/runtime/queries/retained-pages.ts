@@ -1,4 +1,5 @@
 import { BrokerError } from '../../core/broker-error.ts';
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { Retained, RetainedIndex } from '../../core/group/retained-addresses.ts';
 import type { TopicStream } from '../../core/group/topic-stream.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
@@ -20,10 +21,7 @@ export async function readRetained(source: QuerySource, query: QueryOf<'retained
   let { found, next } = findPage(source, query);
   while (found.length > 0) {
     const offsets = found.map(({ offset }) => offset).sort((a, b) => a - b);
-    const read = await source.storage.readOffsets(source.partition, offsets, {
-      rows: found.length,
-      bytes: pageBytesMax,
-    });
+    const read = await readShared(source, offsets);
     if (read.length === found.length) {
       const byOffset = new Map(read.map((row) => [row.offset, row]));
       return { rows: found.flatMap(({ offset }) => byOffset.get(offset) ?? []), next };
@@ -33,6 +31,16 @@ export async function readRetained(source: QuerySource, query: QueryOf<'retained
     else [next] = found.splice(Math.max(1, Math.min(read.length, found.length >>> 1)));
   }
   return { rows: [], next };
+}
+
+/** Reads entries up to the size of a page. Many devices may ask for one large message, and then share its bytes. */
+async function readShared(source: QuerySource, offsets: readonly number[]): Promise<readonly ReadRow[]> {
+  const { leader, partition, storage } = source;
+  const first = source.cached(offsets[0]!);
+  if (first && (offsets.length === 1 || first.length >= pageBytesMax)) return [{ offset: offsets[0]!, bytes: first }];
+  const rows = await storage.readOffsets(partition, offsets, { rows: offsets.length, bytes: pageBytesMax });
+  if (source.leader === leader) source.share?.(rows);
+  return rows;
 }
 
 /** Finds the message that has replaced a retained one. The list is empty if there is none. */

@@ -94,4 +94,17 @@ test('the cost of adding stays constant after a hundred thousand evictions', () 
   assert.ok(moved < 10 * adds, `${moved} elements were moved`);
 });
 
+test('readers share a large entry that was read from the store, until a truncation removes it', () => {
+  const cache = new RowCache(1_000);
+  const bytes = Buffer.alloc(300_000, 1).subarray(5);
+  cache.large.add(1, [
+    { offset: 6, bytes: Buffer.alloc(10) },
+    { offset: 7, bytes },
+  ]);
+  assert.ok(cache.get(1, 7)!.buffer === bytes.buffer && bytes.equals(cache.get(1, 7)!));
+  assert.equal([cache.get(1, 6), cache.get(2, 7)], [undefined, undefined]);
+  cache.removeFrom(1, 7);
+  assert.is(cache.get(1, 7), undefined);
+});
+
 test.run();

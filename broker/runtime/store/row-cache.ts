@@ -1,3 +1,5 @@
+import { LargeRows } from './large-rows.ts';
+
 interface Chunk {
   readonly partition: number;
   readonly baseOffset: number;
@@ -51,6 +53,7 @@ export class RowCache {
   /** The cached batches of log entries of all partitions, in eviction order: oldest first. */
   readonly #order = new ChunkQueue();
   readonly #chunks = new Map<number, ChunkQueue>();
+  readonly large = new LargeRows();
   bytes = 0;
 
   constructor(bytesMax: number) {
@@ -76,6 +79,10 @@ export class RowCache {
   }
 
   get(partition: number, offset: number): Uint8Array | undefined {
+    return this.#newest(partition, offset) ?? this.large.get(partition, offset);
+  }
+
+  #newest(partition: number, offset: number): Uint8Array | undefined {
     const chunks = this.#chunks.get(partition);
     if (chunks === undefined) return undefined;
     let low = 0;
@@ -93,6 +100,7 @@ export class RowCache {
 
   /** Removes every cached batch that has an entry at or after `from`, after a truncation or a failed write. */
   removeFrom(partition: number, from: number): void {
+    this.large.removeFrom(partition, from);
     const chunks = this.#chunks.get(partition);
     while (chunks !== undefined && chunks.size > 0) {
       // A truncation can cut a batch in two, because the next leader may have received only its first entries.

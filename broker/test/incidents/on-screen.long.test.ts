@@ -52,6 +52,7 @@ const expected: Readonly<Record<string, OnScreen>> = {
   'a blocked key': { names: /Blocked key "order-7"/, keys: 'R', answer: /1 message ready now/ },
   "a webhook's target down": { names: /is down.*HTTP 503/, keys: '<enter>', answer: /▸ ✖ +shipments/ },
   'a full quota': { names: /quota of bob is full.*topic camera/, keys: '<enter>', answer: /▸ .*bob/ },
+  'a used-up memory budget': { names: /memory budget "uploads".*Send fewer large requests/, ...nodesShown },
   'a full disk': { names: /The disk of node1 is full.*Enlarge the disk/, ...nodesShown },
   'a full disk after a restart': { names: /The disk of node1 is full.*purge a backlog/, ...nodesShown },
   'a dead node': { names: /n3 does not answer.*Start the node.*Your data is safe/, ...nodesShown },

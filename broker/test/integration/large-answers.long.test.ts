@@ -207,6 +207,9 @@ test.after(() => shared.end());
 for (const [name, load] of Object.entries(loads)) {
   test(`200 ${name} of 4 MiB are all answered within 1 GB, and the node stays responsive`, async () => {
     const node = await shared.get();
+    // The C library keeps much of the memory that earlier loads have freed.
+    await node.kill('SIGTERM');
+    await node.restart({ listen: [node.address, ...listen.slice(1)] });
     await expectCalm(name, node, () => load(node));
   });
 }

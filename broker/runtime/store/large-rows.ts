@@ -1,0 +1,35 @@
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+
+const large = { bytes: 256 * 1024, rowsMax: 8 };
+
+interface LargeRow {
+  readonly partition: number;
+  readonly offset: number;
+  readonly buffer: WeakRef<ArrayBufferLike>;
+  readonly start: number;
+  readonly length: number;
+}
+
+/** The latest large entries that were read from the store. Their readers share one copy for as long as any keeps it. */
+export class LargeRows {
+  #rows: LargeRow[] = [];
+
+  add(partition: number, rows: readonly ReadRow[]): void {
+    for (const { offset, bytes } of rows) {
+      const { buffer, byteOffset: start, length } = bytes;
+      if (length < large.bytes || this.get(partition, offset) !== undefined) continue;
+      this.#rows.push({ partition, offset, buffer: new WeakRef(buffer), start, length });
+      if (this.#rows.length > large.rowsMax) this.#rows.shift();
+    }
+  }
+
+  get(partition: number, offset: number): Uint8Array | undefined {
+    const row = this.#rows.findLast((one) => one.offset === offset && one.partition === partition);
+    const buffer = row?.buffer.deref();
+    return buffer && Buffer.from(buffer, row!.start, row!.length);
+  }
+
+  removeFrom(partition: number, from: number): void {
+    this.#rows = this.#rows.filter((row) => row.partition !== partition || row.offset < from);
+  }
+}

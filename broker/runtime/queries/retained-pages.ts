@@ -4,6 +4,7 @@ import type { Retained, RetainedIndex } from '../../core/group/retained-addresse
 import type { TopicStream } from '../../core/group/topic-stream.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
 import { anyLevels, formatLevels, oneLevel } from '../../core/routing/filter.ts';
+import { largeRowBytes } from '../store/large-rows.ts';
 import type { Answers, QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 
@@ -37,7 +38,8 @@ export async function readRetained(source: QuerySource, query: QueryOf<'retained
 async function readShared(source: QuerySource, offsets: readonly number[]): Promise<readonly ReadRow[]> {
   const { leader, partition, storage } = source;
   const first = source.cached(offsets[0]!);
-  if (first && (offsets.length === 1 || first.length >= pageBytesMax)) return [{ offset: offsets[0]!, bytes: first }];
+  const fillsPage = first && first.length >= (offsets.length === 1 ? largeRowBytes : pageBytesMax);
+  if (fillsPage) return [{ offset: offsets[0]!, bytes: first }];
   const rows = await storage.readOffsets(partition, offsets, { rows: offsets.length, bytes: pageBytesMax });
   if (source.leader === leader) source.share?.(rows);
   return rows;

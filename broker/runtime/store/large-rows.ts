@@ -1,6 +1,7 @@
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 
-const large = { bytes: 256 * 1024, rowsMax: 8 };
+export const largeRowBytes = 256 * 1024;
+const rowsMax = 8;
 
 interface LargeRow {
   readonly partition: number;
@@ -17,9 +18,9 @@ export class LargeRows {
   add(partition: number, rows: readonly ReadRow[]): void {
     for (const { offset, bytes } of rows) {
       const { buffer, byteOffset: start, length } = bytes;
-      if (length < large.bytes || this.get(partition, offset) !== undefined) continue;
+      if (length < largeRowBytes || this.get(partition, offset) !== undefined) continue;
       this.#rows.push({ partition, offset, buffer: new WeakRef(buffer), start, length });
-      if (this.#rows.length > large.rowsMax) this.#rows.shift();
+      if (this.#rows.length > rowsMax) this.#rows.shift();
     }
   }
 

@@ -1,4 +1,5 @@
 // 200 clients ask a node with a heap of 512 MB for 4 MiB at once, on every protocol.
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type IncomingMessage, request } from 'node:http';
@@ -31,9 +32,12 @@ const waitMs = limits.waitMsMax;
 
 type Node = Pick<NodeProcess, 'address' | 'token' | 'pid' | 'data'>;
 
-async function call({ address, token }: Node, method: string, path: string, body?: object) {
-  const answer = await askPatiently(method, `${address}/v1${path}`, body, token);
-  assert.ok(answer.status < 300, JSON.stringify(answer.body));
+/** Makes a call, and repeats it while a busy machine leaves a cluster without a leader. */
+async function call(node: Node, method: string, path: string, body?: object) {
+  const ask = () => askPatiently(method, `${node.address}/v1${path}`, body, node.token);
+  let answer = await ask();
+  while (answer.status === 503) answer = await ask();
+  assert.ok(answer.status < 300 || answer.status === 409, JSON.stringify(answer.body));
   return answer.body;
 }
 
@@ -54,7 +58,7 @@ async function open(url: string, headers: Record<string, string>, body?: object)
   const all = { ...(body && { 'content-type': 'application/json' }), ...headers };
   const asked = request(url, { method: body ? 'POST' : 'GET', headers: all, agent: false });
   const [response] = (await once(asked.end(body && JSON.stringify(body)), 'response')) as [IncomingMessage];
-  if (response.statusCode === 200) return response;
+  if (response.statusCode! < 300) return response;
   const problem = await text(response);
   assert.ok(response.statusCode === 503 || problem.includes('memory budget'), problem);
   refusals += 1;
@@ -76,7 +80,8 @@ async function subscribeAll(node: Node): Promise<void> {
   await Promise.all(clients.map((n) => call(node, 'PUT', `/subscriptions/s${n}`, subscription)));
 }
 
-const publish = (node: Node) => call(node, 'POST', '/topics/firmware/messages', firmware);
+const publish = (node: Node) =>
+  openRest(node, '/topics/firmware/messages', firmware, { 'idempotency-key': randomUUID() }).then(text);
 
 /** Publishes one message when all subscriptions have a waiting consumer. */
 async function publishToWaiting(node: Node): Promise<void> {

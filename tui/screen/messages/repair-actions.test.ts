@@ -64,6 +64,17 @@ test('the correction of a unique job keeps its dedup id', () =>
     assert.equal(await payloadsOf(client), [10]);
   }));
 
+test('a job is found by its dedup id, and cancelled', () => {
+  const jobs = [41, 42].map((payload) => ({ payload, dedupId: `remind-${payload}` }));
+  return withQueues(queueWith({ dedupUntil: 'end' }, jobs), async (ui, client) => {
+    const found = await ui.press('<tab>/dedup=remind-42<enter>');
+    assert.match(found, /remind-42 .*1 of 1/s);
+    assert.not.match(found, 'remind-41');
+    assert.match(await ui.press(':queue cancel<enter>orders<tab>remind-42<enter>'), 'Cancelled');
+    assert.equal(await payloadsOf(client), [41]);
+  });
+});
+
 test('the correction of a unique job does not drop a newer job that an older leader keeps behind it', () =>
   withQueues(queueWith({ dedupUntil: 'end' }, [{ payload: 1, dedupId: 'page-7' }]), async (ui, client) => {
     await ui.press('<tab>E0');

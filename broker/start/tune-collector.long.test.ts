@@ -53,4 +53,27 @@ test('a single node returns the memory that its start has left in the heap', () 
   assert.ok(freed > 25, `${freed} MiB`);
 });
 
+/** Counts the calls of a small function until one of V8's compilers has optimized it. */
+function callsUntil(tier: 'Maglev' | 'Turbofan', isTuned: boolean): number {
+  const program = `
+    if (${isTuned}) tuneCollector({ cluster: {} });
+    const total = (order) => order.price * order.count + order.fee;
+    function countCalls() {
+      let calls = 0;
+      for (; calls < 100_000 && !%ActiveTierIs${tier}(total); calls++) total({ price: calls, count: 2, fee: 1 });
+      return calls;
+    }
+    %NeverOptimizeFunction(countCalls);
+    console.log(countCalls());`;
+  return numberFrom(program, '--allow-natives-syntax', '--no-concurrent-recompilation');
+}
+
+test('both compilers optimize a function after less than half the usual calls', () => {
+  for (const tier of ['Maglev', 'Turbofan'] as const) {
+    const tuned = callsUntil(tier, true);
+    const usual = callsUntil(tier, false);
+    assert.ok(tuned < usual / 2, `${tier}: ${tuned} calls instead of ${usual}`);
+  }
+});
+
 test.run();

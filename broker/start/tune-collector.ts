@@ -1,7 +1,7 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-/** Prepares V8's garbage collector for a process that runs only a node. Call it when the node has started. */
+/** Prepares V8's garbage collector and compilers for a process that runs only a node. Call it when the node has started. */
 export function tuneCollector({ cluster }: { readonly cluster?: unknown }): void {
   // A cluster node must not pause, because it already answers its peers.
   if (cluster === undefined) releaseStartMemory();
@@ -9,7 +9,15 @@ export function tuneCollector({ cluster }: { readonly cluster?: unknown }): void
   // V8 14 collects the whole heap after every 64 MB of buffers, which takes most of the CPU with large messages.
   setFlagsFromString('--external-memory-accounted-in-global-limit');
   adjustGrowth();
+  for (const flag of earlyOptimization) setFlagsFromString(flag);
 }
+
+/** A request runs hundreds of functions once each. With V8's own thresholds, most stay slow for many thousand requests. */
+const earlyOptimization = [
+  '--invocation-count-for-maglev=100',
+  '--minimum-invocations-after-ic-update=100',
+  '--invocation-count-for-turbofan=1000',
+];
 
 /** A heap may grow to four times its live size while it is below `used`, and its limit is above `limit`. */
 const smallHeap = { used: 96 * 1024 * 1024, limit: 1024 * 1024 * 1024, growingPercent: 300 };

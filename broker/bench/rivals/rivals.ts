@@ -131,7 +131,8 @@ async function startRabbitMq(servers: RivalServers, count: number): Promise<numb
   await servers.run('epmd', ['-d'], 'epmd running', erlang);
   const names = Array.from({ length: count }, (_, index) => `rabbit${index}@localhost`);
   const members = names.map((name, index) => `cluster_formation.classic_config.nodes.${index} = ${name}`);
-  for (const [index, name] of names.entries()) {
+  // The nodes start together, because a node of RabbitMQ 4 waits for its peers.
+  const starts = names.map(async (name, index) => {
     const file = join(servers.folder, `${name}.conf`);
     const settings = [`listeners.tcp.1 = ${host}:${ports[index]}`, `distribution.listener.interface = ${host}`];
     writeFileSync(file, `${[...settings, ...members].join('\n')}\n`);
@@ -145,7 +146,8 @@ async function startRabbitMq(servers: RivalServers, count: number): Promise<numb
       RABBITMQ_MNESIA_BASE: servers.folder,
       RABBITMQ_LOG_BASE: servers.folder,
     });
-  }
+  });
+  await Promise.all(starts);
   return ports[0]!;
 }
 

@@ -29,7 +29,8 @@ export const find = defineCommand({
   view: () => text(jobText),
   async run({ args: { name, dedupId }, context: { client, call } }) {
     const job = await (await client()).queue(name).find(dedupId, call);
-    if (job === undefined) throw new CommandError('message_not_found', 'The history has no job with this dedup id that you may read.');
+    if (job === undefined)
+      throw new CommandError('message_not_found', 'The history has no job with this dedup id that you may read.');
     if (!(job.result instanceof Uint8Array)) return job;
     return { ...job, result: undefined, resultBase64: Buffer.from(job.result).toString('base64') };
   },

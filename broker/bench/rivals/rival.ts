@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
-import { waitUntil } from '../../test/rig/wait-until.ts';
+import { slowly, waitUntil } from '../../test/rig/wait-until.ts';
 import { atExit } from '../bench-broker.ts';
 import type { Measured } from '../measure.ts';
 
@@ -75,7 +75,8 @@ export class RivalServers extends AsyncDisposableStack implements Measured {
         output = (output + text).slice(-65_536);
       });
     }
-    await waitUntil(`${name} is ready`, () => output.includes(readyText) || child.exitCode !== null);
+    const hasStarted = () => output.includes(readyText) || child.exitCode !== null;
+    await waitUntil(`${name} is ready`, hasStarted, { ...slowly, seen: () => output });
     if (child.exitCode !== null) throw new Error(`${name} ended at its start:\n${output}`);
   }
 

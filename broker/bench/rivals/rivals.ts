@@ -1,4 +1,5 @@
 // The other brokers. Each uses its fastest well-known Node client, with the fastest settings that we know.
+import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { AckPolicy, jetstream, jetstreamManager } from '@nats-io/jetstream';
@@ -128,6 +129,8 @@ export function rabbitMq(nodes: number): Rival {
 async function startRabbitMq(servers: RivalServers, count: number): Promise<number> {
   const [namePort, ...ports] = await freePorts(1 + count * 2);
   const erlang = { HOME: servers.folder, ERL_EPMD_ADDRESS: host, ERL_EPMD_PORT: String(namePort) };
+  // Nodes that start together would each create a cookie of their own.
+  writeFileSync(join(servers.folder, '.erlang.cookie'), randomUUID(), { mode: 0o400 });
   await servers.run('epmd', ['-d'], 'epmd running', erlang);
   const names = Array.from({ length: count }, (_, index) => `rabbit${index}@localhost`);
   const members = names.map((name, index) => `cluster_formation.classic_config.nodes.${index} = ${name}`);
@@ -136,7 +139,7 @@ async function startRabbitMq(servers: RivalServers, count: number): Promise<numb
     const file = join(servers.folder, `${name}.conf`);
     const settings = [`listeners.tcp.1 = ${host}:${ports[index]}`, `distribution.listener.interface = ${host}`];
     writeFileSync(file, `${[...settings, ...members].join('\n')}\n`);
-    await servers.run('rabbitmq-server', [], 'Starting broker... completed', {
+    await servers.run('rabbitmq-server', [], 'completed with 0 plugins', {
       ...erlang,
       RUNNING_UNDER_SYSTEMD: 'true', // The script then replaces itself by the server.
       RABBITMQ_NODENAME: name,

@@ -1,6 +1,6 @@
 import { limits } from '../../proto/limits.ts';
-import { wrappedHashPrefix } from '../../proto/mosquitto-hash.ts';
 import { type QuotaSettings, quotaSettings } from '../../proto/quotas.ts';
+import { wrappedHashPrefix } from '../../proto/text/mosquitto-hash.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../core/catalog/catalog-record.ts';

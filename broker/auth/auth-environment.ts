@@ -1,4 +1,4 @@
-import type { IEntry } from '../../proto/log-messages.ts';
+import type { IEntry } from '../../proto/log/log-messages.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { After, Clock } from '../runtime/time/clock.ts';
 

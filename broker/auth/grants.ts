@@ -1,13 +1,13 @@
+import type { AccessExplanation, AccessQuery } from '../../proto/http/access.ts';
+import { limits } from '../../proto/limits.ts';
+import { teamsFeatureLevel } from '../../proto/log/feature-level.ts';
 import {
   everyUser,
   isAddressPattern,
   nameOfPattern,
   patternFault,
   topicOfPattern,
-} from '../../proto/address-pattern.ts';
-import { teamsFeatureLevel } from '../../proto/feature-level.ts';
-import type { AccessExplanation, AccessQuery } from '../../proto/http/access.ts';
-import { limits } from '../../proto/limits.ts';
+} from '../../proto/text/address-pattern.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { type GrantRecord, grantEntry, grantName } from '../core/catalog/catalog-record.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { keyReplacementFeatureLevel, sqsRulesFeatureLevel } from '../../proto/feature-level.ts';
+import { keyReplacementFeatureLevel, sqsRulesFeatureLevel } from '../../proto/log/feature-level.ts';
 import { accessKeyOf } from './access-keys.ts';
 import { refusalOf, withAuth } from './test/with-auth.ts';
 

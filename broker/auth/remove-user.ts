@@ -1,5 +1,5 @@
-import { userRemovalFeatureLevel } from '../../proto/feature-level.ts';
 import type { RemovedUser } from '../../proto/http/users.ts';
+import { userRemovalFeatureLevel } from '../../proto/log/feature-level.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { DefinitionRecord, UserRecord } from '../core/catalog/catalog-record.ts';

@@ -1,6 +1,6 @@
-import { accessKeyIdOf, tokenIdIn } from '../../proto/access-key-id.ts';
-import { keyReplacementFeatureLevel, mqttFeatureLevel, sqsFormFeatureLevel } from '../../proto/feature-level.ts';
 import { limits } from '../../proto/limits.ts';
+import { keyReplacementFeatureLevel, mqttFeatureLevel, sqsFormFeatureLevel } from '../../proto/log/feature-level.ts';
+import { accessKeyIdOf, tokenIdIn } from '../../proto/text/access-key-id.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord } from '../core/catalog/catalog-record.ts';
 import { type AccessGrant, mustBeAllowed } from '../core/catalog/may.ts';

@@ -1,7 +1,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
-import type { IEntry } from '../../proto/log-messages.ts';
+import type { IEntry } from '../../proto/log/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SessionRecord, UserRecord } from '../core/catalog/catalog-record.ts';
 import { tokensOfPolicies } from '../core/catalog/dead-to-rights.ts';

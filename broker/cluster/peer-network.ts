@@ -1,4 +1,4 @@
-import type { IEntry } from '../../proto/log-messages.ts';
+import type { IEntry } from '../../proto/log/log-messages.ts';
 import type { Actor } from '../core/catalog/may.ts';
 import type { NodeReport } from '../core/controller/controller-view.ts';
 import type { PartitionInput } from '../core/partition/partition-input.ts';

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync, unwatchFile, watchFile } from 'node:fs';
 import type { Logger } from 'pino';
 import type { NoteEvent } from '../../proto/event-table.ts';
-import { textOf } from '../../proto/text-file.ts';
+import { textOf } from '../../proto/text/text-file.ts';
 import type { ExpiringCertificate } from '../runtime/time/expiry-watch.ts';
 
 export interface Renewable {

@@ -4,7 +4,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, isIPv4, isIPv6, type Server } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
-import { textOf } from '../../proto/text-file.ts';
+import { textOf } from '../../proto/text/text-file.ts';
 import { ListenError, type ListenerContext, type TlsFiles } from './listener.ts';
 
 const defaultPorts: Readonly<Record<string, number>> = {

@@ -1,4 +1,4 @@
-import { catalogPartition } from '../../proto/partition-hash.ts';
+import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { addRows, noRows, type RowSum } from '../../storage-adapters/retained-checksum.ts';
 import {

@@ -3,8 +3,8 @@ import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { limits } from '../../proto/limits.ts';
-import { nodeUri } from '../../proto/node-uri.ts';
-import { textOf } from '../../proto/text-file.ts';
+import { nodeUri } from '../../proto/text/node-uri.ts';
+import { textOf } from '../../proto/text/text-file.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { signCertificate } from './sign-certificate.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { catalogPartition } from '../../proto/partition-hash.ts';
+import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import { syncFolder } from '../../storage-adapters/dialects/sqlite-connection.ts';
 import { openStorage } from '../../storage-adapters/open-storage.ts';
 import { type StorageAdapter, StorageError } from '../../storage-adapters/storage-adapter.ts';

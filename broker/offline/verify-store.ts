@@ -1,4 +1,4 @@
-import { catalogPartition } from '../../proto/partition-hash.ts';
+import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import { addRows, noRows } from '../../storage-adapters/retained-checksum.ts';
 import {
   type Checkpoint,

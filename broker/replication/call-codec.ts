@@ -1,23 +1,6 @@
-import { encodeEach, encodeReusing } from '../../proto/encode-entries.ts';
 import { isErrorCode } from '../../proto/error-catalogue.ts';
-import { Entry, Message } from '../../proto/log-messages.ts';
-import {
-  CallAnswer,
-  CallRequest,
-  type ICallAnswer,
-  type ICallError,
-  type ICallRequest,
-  type IGrant,
-  type ILeaseClaim,
-  type IPartitionRequest,
-  type IPublish,
-  type IPublishOutcome,
-  type IReceive,
-  type IRefused,
-  type ISettle,
-  type ISettleItem,
-  type ISettleOutcome,
-} from '../../proto/peer-messages.ts';
+import { encodeEach, encodeReusing } from '../../proto/log/encode-entries.ts';
+import { Entry, Message } from '../../proto/log/log-messages.ts';
 import type { PeerAnswer, PeerCall } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { NodeReport } from '../core/controller/controller-view.ts';
@@ -34,6 +17,23 @@ import type { EventPosition } from '../runtime/events/event-log.ts';
 import type { PeerReply } from '../runtime/membership/peer-reply.ts';
 import type { PartitionQuery } from '../runtime/queries/partition-query.ts';
 import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
+import {
+  CallAnswer,
+  CallRequest,
+  type ICallAnswer,
+  type ICallError,
+  type ICallRequest,
+  type IGrant,
+  type ILeaseClaim,
+  type IPartitionRequest,
+  type IPublish,
+  type IPublishOutcome,
+  type IReceive,
+  type IRefused,
+  type ISettle,
+  type ISettleItem,
+  type ISettleOutcome,
+} from './peer-messages.ts';
 import { decodePlain, encodePlain } from './plain-data.ts';
 
 type Input = Extract<PeerCall, { type: 'request' }>['input'];

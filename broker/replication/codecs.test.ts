@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry } from '../../proto/log-messages.ts';
-import { Frame } from '../../proto/peer-messages.ts';
+import { Entry } from '../../proto/log/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { copyOf } from '../test/rig/copy-of.ts';
 import { decodeAnswer, decodeCall, encodeAnswer, encodeCall, encodeError } from './call-codec.ts';
 import { decodeFrame, encodeMessage } from './frame-codec.ts';
 import { Malformed } from './malformed-input.ts';
+import { Frame } from './peer-messages.ts';
 import { decodePlain, encodePlain } from './plain-data.ts';
 import { ChunkDecoder, encodeChunk, encodeGivenUp } from './snapshot-codec.ts';
 import { peerCall, peerMessage, plain, reply, snapshotChunk } from './test/peer-arbitraries.ts';

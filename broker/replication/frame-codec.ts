@@ -1,10 +1,10 @@
 import protobuf from 'protobufjs/minimal.js';
-import { encodeReusing } from '../../proto/encode-entries.ts';
-import { Frame, type IHeartbeat, type IPartitionMessage, type IRowBatch } from '../../proto/peer-messages.ts';
+import { encodeReusing } from '../../proto/log/encode-entries.ts';
 import type { RowBatch } from '../core/log/row-batch.ts';
 import type { PeerReach } from '../core/reach/surroundings.ts';
 import type { PeerMessage } from '../core/replica/peer-message.ts';
 import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
+import { Frame, type IHeartbeat, type IPartitionMessage, type IRowBatch } from './peer-messages.ts';
 
 /** The content of a heartbeat between nodes: the sender's clocks, free disk space and reach. */
 export interface Vitals {

@@ -7,7 +7,6 @@ import {
   type ServiceError,
   status,
 } from '@grpc/grpc-js';
-import { Part, SnapshotRequest } from '../../proto/peer-messages.ts';
 import { type PeerAnswer, type PeerCall, PeerUnreachable } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
@@ -19,6 +18,7 @@ import { decoded, Malformed } from './malformed-input.ts';
 import { parsePeerAddress } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import { introduce, type PeerIdentity, type PeerRefusal, refusalIn } from './peer-identity.ts';
+import { Part, SnapshotRequest } from './peer-messages.ts';
 import { asBuffer, clientOptions, peerService, raw } from './peer-service.ts';
 import type { StreamTools } from './peer-stream.ts';
 import { ChunkDecoder } from './snapshot-codec.ts';

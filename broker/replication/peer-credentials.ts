@@ -1,7 +1,7 @@
 import { constants, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
-import { nodeUri } from '../../proto/node-uri.ts';
+import { nodeUri } from '../../proto/text/node-uri.ts';
 import { isLoopback, PeerNetworkError } from './peer-address.ts';
 
 /** The PEM texts for mutual TLS between nodes. The certificate must name its node as `URI:chasqui://node/NAME`. */

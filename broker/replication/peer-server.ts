@@ -9,7 +9,6 @@ import {
   type sendUnaryData,
   status,
 } from '@grpc/grpc-js';
-import { Part, SnapshotRequest } from '../../proto/peer-messages.ts';
 import type { PeerEnd } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { After } from '../runtime/time/clock.ts';
@@ -19,6 +18,7 @@ import { Malformed } from './malformed-input.ts';
 import { formatPeerAddress, type PeerAddress, PeerNetworkError } from './peer-address.ts';
 import type { PeerCredentials } from './peer-credentials.ts';
 import { type Caller, identify, introduce, type PeerIdentity, PeerRefusal, toStatus } from './peer-identity.ts';
+import { Part, SnapshotRequest } from './peer-messages.ts';
 import { asBuffer, peerService, raiseWindow, serverOptions } from './peer-service.ts';
 import { type BeginStream, PeerStream, type StreamTools } from './peer-stream.ts';
 import { encodeChunk, encodeGivenUp } from './snapshot-codec.ts';

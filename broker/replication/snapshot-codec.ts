@@ -1,9 +1,9 @@
-import { type ISnapshotManifest, type ISnapshotPiece, SnapshotPiece } from '../../proto/peer-messages.ts';
 import type { IndexBlock, LogRow, SnapshotManifest } from '../../storage-adapters/storage-adapter.ts';
 import type { BrokerError } from '../core/broker-error.ts';
 import type { SnapshotChunk } from '../runtime/store/snapshot.ts';
 import { fromCallError, toCallError } from './call-codec.ts';
 import { decoded, Malformed, numberOf, scalarsOf } from './malformed-input.ts';
+import { type ISnapshotManifest, type ISnapshotPiece, SnapshotPiece } from './peer-messages.ts';
 
 type Checkpoint = Extract<SnapshotChunk, { type: 'checkpoint' }>['checkpoint'];
 

@@ -1,6 +1,6 @@
-import { firstFeatureLevel } from '../../proto/feature-level.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
-import { catalogPartition } from '../../proto/partition-hash.ts';
+import { firstFeatureLevel } from '../../proto/log/feature-level.ts';
+import { catalogPartition } from '../../proto/log/partition-hash.ts';
 import type { StorageStats } from '../../storage-adapters/storage-adapter.ts';
 import { roomForEntries } from '../core/replica/room-for-entries.ts';
 import { missingNodes } from '../runtime/membership/missing-nodes.ts';

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
-import { sqsIdOf } from '../../proto/message-uuid.ts';
-import { partitionOfQueue } from '../../proto/partition-hash.ts';
+import { sqsIdOf } from '../../proto/log/message-uuid.ts';
+import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import { MemoryStorageAdapter } from '../../storage-adapters/memory-storage-adapter.ts';
 import type { ReplyValue } from '../core/partition/partition-input.ts';
 import { backUp, type LogBackup, restore } from '../runtime/test/log-backups.ts';

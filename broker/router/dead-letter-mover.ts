@@ -3,9 +3,9 @@
 //
 // The entry that deletes a letter keeps the copy. After a restore the target may be older than the source, so the
 // copies in the source's history are sent again. The target recognises those that it has by their keys.
-import { marksFeatureLevel } from '../../proto/feature-level.ts';
-import type { IMovedLetter } from '../../proto/log-messages.ts';
-import { sqsIdOf, toMessageUuid } from '../../proto/message-uuid.ts';
+import { marksFeatureLevel } from '../../proto/log/feature-level.ts';
+import type { IMovedLetter } from '../../proto/log/log-messages.ts';
+import { sqsIdOf, toMessageUuid } from '../../proto/log/message-uuid.ts';
 import { deadHeaderPrefix } from '../../proto/options.ts';
 import { deadTargetOf } from '../core/catalog/dead-to-rights.ts';
 import type { DeliveryGroup } from '../core/group/delivery-group.ts';

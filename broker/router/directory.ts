@@ -1,7 +1,7 @@
 import type { ErrorCode } from '../../proto/error-catalogue.ts';
 import { limits } from '../../proto/limits.ts';
-import type { IEntry } from '../../proto/log-messages.ts';
-import { reservedTopic } from '../../proto/mqtt-names.ts';
+import type { IEntry } from '../../proto/log/log-messages.ts';
+import { reservedTopic } from '../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { QueueRecord, SubscriptionRecord, TopicRecord } from '../core/catalog/catalog-record.ts';

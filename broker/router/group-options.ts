@@ -1,11 +1,12 @@
 // Checks the options of queues and subscriptions, and converts them to the form that the log stores.
-import { sqsRulesFeatureLevel } from '../../proto/feature-level.ts';
+
 import { QueueOptionsPatch } from '../../proto/http/queues.ts';
 import { limits } from '../../proto/limits.ts';
+import { sqsRulesFeatureLevel } from '../../proto/log/feature-level.ts';
 import type { OptionSpec } from '../../proto/option-spec.ts';
 import { type GroupOptions, groupOptions, type Labels, mergeLabels, withImpliedOptions } from '../../proto/options.ts';
 import { retryContradiction } from '../../proto/retry-options.ts';
-import { parseRate, rateRule } from '../../proto/typed-rate.ts';
+import { parseRate, rateRule } from '../../proto/text/typed-rate.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { type GroupKind, type GroupRecord, groupOf } from '../core/catalog/catalog-record.ts';
 import { deadTargetOf } from '../core/catalog/dead-to-rights.ts';

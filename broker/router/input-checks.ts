@@ -5,9 +5,9 @@ import { isUtf8 } from 'node:buffer';
 import { Check, Compile, Errors, type Validator, type XSchema } from 'typebox/schema';
 import { ReceiveRequest, SettleRequest } from '../../proto/http/messages.ts';
 import { QueueName } from '../../proto/http/shared.ts';
-import { isJsonContent, isNestedDeeper } from '../../proto/json-text.ts';
 import { limits } from '../../proto/limits.ts';
 import { type DeliveryOptions, deliveryOptions, deliveryOptionsOf } from '../../proto/options.ts';
+import { isJsonContent, isNestedDeeper } from '../../proto/text/json-text.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type * as api from './messages/message-types.ts';
 

@@ -1,7 +1,7 @@
-import { mqttFeatureLevel, payloadBytesMaxAt } from '../../proto/feature-level.ts';
 import { limits } from '../../proto/limits.ts';
-import { addressOfName, firstLevel, topicOfMqttFilter, topicOfName } from '../../proto/mqtt-names.ts';
-import { hashText } from '../../proto/partition-hash.ts';
+import { mqttFeatureLevel, payloadBytesMaxAt } from '../../proto/log/feature-level.ts';
+import { hashText } from '../../proto/log/partition-hash.ts';
+import { addressOfName, firstLevel, topicOfMqttFilter, topicOfName } from '../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { payerOf, type TopicRecord } from '../core/catalog/catalog-record.ts';
 import { type Actor, may, publicTopics, type Thing } from '../core/catalog/may.ts';

@@ -1,8 +1,8 @@
-import { mqttFeatureLevel, openRequestsFeatureLevel } from '../../proto/feature-level.ts';
 import type { BrokerCausesQuery } from '../../proto/http/broker-causes.ts';
 import type { ClusterSettingsPatch } from '../../proto/http/cluster.ts';
 import type { ExplainQuery } from '../../proto/http/explain.ts';
 import { lacksDiskSpace } from '../../proto/limits.ts';
+import { mqttFeatureLevel, openRequestsFeatureLevel } from '../../proto/log/feature-level.ts';
 import { deliveryOptions, deliveryOptionsOf, queueMessageOptions } from '../../proto/options.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { definedAnew, type QueueRecord } from '../core/catalog/catalog-record.ts';

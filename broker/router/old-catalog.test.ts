@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../proto/log-messages.ts';
+import type { IEntry } from '../../proto/log/log-messages.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { NamedRecords } from '../core/catalog/named-records.ts';
 import { type RuntimeRig, withRuntime } from '../runtime/test/with-runtime.ts';

@@ -1,4 +1,4 @@
-import { partitionOfQueue } from '../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import type { PeerAnswer, PeerCall } from '../cluster/peer-network.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { GroupRecord, TopicRecord } from '../core/catalog/catalog-record.ts';

@@ -1,4 +1,6 @@
 import { createHmac } from 'node:crypto';
+import { RedriveRequest, type RetryRequest } from '../../proto/http/messages.ts';
+import { PurgeRequest } from '../../proto/http/queues.ts';
 import {
   comparisonFeatureLevel,
   finishedFeatureLevel,
@@ -7,10 +9,8 @@ import {
   progressFeatureLevel,
   retryFeatureLevel,
   takeBackFeatureLevel,
-} from '../../proto/feature-level.ts';
-import { RedriveRequest, type RetryRequest } from '../../proto/http/messages.ts';
-import { PurgeRequest } from '../../proto/http/queues.ts';
-import type { IEntry } from '../../proto/log-messages.ts';
+} from '../../proto/log/feature-level.ts';
+import type { IEntry } from '../../proto/log/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { definedAnew, type GroupKind, type GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Action, Actor } from '../core/catalog/may.ts';

@@ -1,8 +1,8 @@
-import { teamsFeatureLevel } from '../../proto/feature-level.ts';
 import { type AddressesQuery, type AddressPage, CreateTopic, TopicOptionsPatch } from '../../proto/http/topics.ts';
-import { reservedTopic } from '../../proto/mqtt-names.ts';
+import { teamsFeatureLevel } from '../../proto/log/feature-level.ts';
 import type { TopicOptions } from '../../proto/options.ts';
 import { newTopicOptions, withDefaults } from '../../proto/options.ts';
+import { reservedTopic } from '../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { SubscriptionRecord, TopicRecord } from '../core/catalog/catalog-record.ts';
 import { mayAdopt } from '../core/catalog/creation.ts';

@@ -1,7 +1,7 @@
-import { mixedSharesFeatureLevel, sharesFeatureLevel } from '../../proto/feature-level.ts';
 import { limits } from '../../proto/limits.ts';
-import { parseShare, topicOfMqttFilter } from '../../proto/mqtt-names.ts';
+import { mixedSharesFeatureLevel, sharesFeatureLevel } from '../../proto/log/feature-level.ts';
 import { groupOptions } from '../../proto/options.ts';
+import { parseShare, topicOfMqttFilter } from '../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import { definedAnew, type SubscriptionRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';

@@ -1,6 +1,6 @@
 // Finds the subscription behind an MQTT `$share` filter, and the clients that are its members.
 import { createHash } from 'node:crypto';
-import { parseShare } from '../../proto/mqtt-names.ts';
+import { parseShare } from '../../proto/text/mqtt-names.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import type { SubscriptionRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';

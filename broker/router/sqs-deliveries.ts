@@ -1,8 +1,9 @@
 // Two rules of SQS that a lease does not give: a handle still deletes after its lease has ended, and a message without
 // a working RedrivePolicy stays receivable.
-import { sqsRulesFeatureLevel } from '../../proto/feature-level.ts';
+
 import { limits } from '../../proto/limits.ts';
-import { Entry } from '../../proto/log-messages.ts';
+import { sqsRulesFeatureLevel } from '../../proto/log/feature-level.ts';
+import { Entry } from '../../proto/log/log-messages.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { GroupKind, GroupRecord } from '../core/catalog/catalog-record.ts';
 import { sqsIgnoresMaxAttempts } from '../core/catalog/dead-to-rights.ts';

@@ -1,8 +1,9 @@
 // Checks the webhook options of queues and subscriptions. The log stores them together, as one field.
-import { teamsFeatureLevel } from '../../proto/feature-level.ts';
+
 import { limits } from '../../proto/limits.ts';
+import { teamsFeatureLevel } from '../../proto/log/feature-level.ts';
 import type { GroupOptions } from '../../proto/options.ts';
-import { webhookHeadersFault } from '../../proto/webhook-headers.ts';
+import { webhookHeadersFault } from '../../proto/text/webhook-headers.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { CatalogFold } from '../core/catalog/catalog-fold.ts';
 import { type GroupRecord, groupOf, type TopicRecord } from '../core/catalog/catalog-record.ts';

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../proto/limits.ts';
-import { Entry } from '../../proto/log-messages.ts';
-import { partitionOfQueue } from '../../proto/partition-hash.ts';
+import { Entry } from '../../proto/log/log-messages.ts';
+import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import { type AppendBatch, type LogRow, type ReadLimit, StorageError } from '../../storage-adapters/storage-adapter.ts';
 import type { MessageToSend } from '../router/messages/message-types.ts';
 import { refusalOf } from '../test/rig/refusal-of.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { errorCatalogue } from '../../proto/error-catalogue.ts';
-import { exactTextOf, notText, textOf } from '../../proto/text-file.ts';
+import { exactTextOf, notText, textOf } from '../../proto/text/text-file.ts';
 import { fitsPasswordLimits } from '../auth/password-hasher.ts';
 import type { ClusterSettings } from '../config/cluster-settings.ts';
 import type { PeerTls } from '../replication/peer-credentials.ts';

@@ -68,7 +68,7 @@ test('a package that Debian lacks is installed from conda-forge into its own fol
 
 test('nothing is installed unasked: the missing programs are listed, with one command that installs them', () =>
   withBareMachine(({ asked, said, install }) => {
-    install(['proto/partition-hash.test.ts']);
+    install(['proto/log/partition-hash.test.ts']);
     assert.equal(said, []);
     install([terminalTest], false);
     assert.equal(said, [

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Logger } from 'pino';
+import type { Symptoms, WebhookStop } from '../../proto/diagnosis/verdict.ts';
 import { limits } from '../../proto/limits.ts';
-import type { Symptoms, WebhookStop } from '../../proto/verdict.ts';
 import { BrokerError } from '../core/broker-error.ts';
 import type { GroupRecord } from '../core/catalog/catalog-record.ts';
 import type { Actor } from '../core/catalog/may.ts';

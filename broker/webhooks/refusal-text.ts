@@ -1,4 +1,4 @@
-import { escapeBare } from '../../proto/escape-bare.ts';
+import { escapeBare } from '../../proto/text/escape-bare.ts';
 import type { Webhook } from '../core/group/group-options.ts';
 
 /** Returns the start of a refusal's body as one escaped line. It hides the secrets, which targets often repeat. */

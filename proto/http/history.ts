@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { spanNames } from '../chart-spans.ts';
+import { spanNames } from '../diagnosis/chart-spans.ts';
 import { Counter, countList, exact, Instant, oneOf } from './shared.ts';
 
 export const HistoryQuery = exact({

@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { limits } from '../limits.ts';
-import { groupSorts } from '../list-search.ts';
 import { groupOptions } from '../options.ts';
+import { groupSorts } from '../text/list-search.ts';
 import {
   Counter,
   component,

@@ -10,9 +10,9 @@ import {
   Type,
 } from 'typebox';
 import { limits } from '../limits.ts';
-import { listSearchHelp, trafficSecondsMax } from '../list-search.ts';
 import { type OptionSpec, type OptionTable, optionHelp } from '../option-spec.ts';
 import { type AlwaysSet, deliveryOptions, mapOptions, type OptionValue } from '../options.ts';
+import { listSearchHelp, trafficSecondsMax } from '../text/list-search.ts';
 
 /** An object schema that refuses unknown fields. Every body, query and response uses it. */
 export const exact = <P extends TProperties>(properties: P, options: { $id?: string; description?: string } = {}) =>

@@ -1,8 +1,8 @@
 import { type Static, Type } from 'typebox';
 import { accessTable } from '../access-table.ts';
 import { limits } from '../limits.ts';
-import { mosquittoHashPattern, mosquittoHashRule } from '../mosquitto-hash.ts';
 import { quotaOptions, quotaSettings } from '../quotas.ts';
+import { mosquittoHashPattern, mosquittoHashRule } from '../text/mosquitto-hash.ts';
 import {
   component,
   exact,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
-import { textOf } from '../../proto/text-file.ts';
+import { textOf } from '../../proto/text/text-file.ts';
 import { invalid } from '../partition-rules.ts';
 import { StorageError } from '../storage-adapter.ts';
 

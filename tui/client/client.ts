@@ -4,8 +4,9 @@ import { ChasquiError } from './chasqui-error.ts';
 import { connect } from './connect.ts';
 import { Reject } from './receive/worker.ts';
 
+export type { FailureCause, SharedValue, SickWorker } from '../../proto/diagnosis/failure-causes.ts';
+export type { Cause, Reason } from '../../proto/diagnosis/verdict.ts';
 export type { ErrorCode } from '../../proto/error-catalogue.ts';
-export type { FailureCause, SharedValue, SickWorker } from '../../proto/failure-causes.ts';
 export type {
   AccessDecision,
   AccessExplanation,
@@ -100,7 +101,6 @@ export type {
   UserPage,
   UserPatch,
 } from '../../proto/http/users.ts';
-export type { Cause, Reason } from '../../proto/verdict.ts';
 export type { Issue } from './chasqui-error.ts';
 export type { ConnectOptions } from './connect.ts';
 export type { PlanOptions } from './definitions/definitions.ts';

@@ -5,7 +5,7 @@ import { payloadOf, StormLedger } from '../../broker/test/faults/storm-ledger.ts
 import { untilOnSocket } from '../../broker/test/rig/until-on-socket.ts';
 import { waitUntil } from '../../broker/test/rig/wait-until.ts';
 import { withProxy } from '../../broker/test/rig/with-proxy.ts';
-import { partitionOfQueue } from '../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../proto/log/partition-hash.ts';
 import { connect } from './connect.ts';
 import { Reject } from './receive/worker.ts';
 import { gate } from './test/gate.ts';

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { type OptionSpec, type OptionTable, optionHeadings, optionHelp, optionHint } from '../../proto/option-spec.ts';
 import { mapOptions, type OptionPatch, type OptionValue } from '../../proto/options.ts';
-import { notText, textOf } from '../../proto/text-file.ts';
+import { notText, textOf } from '../../proto/text/text-file.ts';
 import { flagKey, optionLabel, optionName, typedText, type ValuesByName } from '../text/option-text.ts';
 import { CommandError } from './command-error.ts';
 import { byHeading } from './help-groups.ts';

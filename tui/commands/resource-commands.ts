@@ -1,8 +1,8 @@
 // The commands that queues, subscriptions and topics share.
 
 import type { Action } from '../../proto/access-table.ts';
-import { groupSorts, listSearchHelp, topicSorts } from '../../proto/list-search.ts';
 import type { OptionTable } from '../../proto/option-spec.ts';
+import { groupSorts, listSearchHelp, topicSorts } from '../../proto/text/list-search.ts';
 import type { CallOptions, Chasqui } from '../client/client.ts';
 import { repeatIfLost } from '../client/internal.ts';
 import { defined } from '../operations/defined.ts';

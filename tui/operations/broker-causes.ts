@@ -1,4 +1,4 @@
-import { cutOffWords } from '../../proto/cut-off-words.ts';
+import { cutOffWords } from '../../proto/diagnosis/cut-off-words.ts';
 import type { BrokerCause, BrokerCauses, BrokerCausesQuery, CallOptions, Chasqui } from '../client/client.ts';
 import { counted } from '../text/numbers.ts';
 import { clusterReport } from './cluster-report.ts';

@@ -1,5 +1,5 @@
 import { decodeUtf8 } from '../../proto/bytes.ts';
-import { jsonField, jsonPathOf, meantJsonTerm, type Term, termsOf } from '../../proto/search-term.ts';
+import { jsonField, jsonPathOf, meantJsonTerm, type Term, termsOf } from '../../proto/text/search-term.ts';
 import { type PayloadJson, payloadBytes } from '../client/internal.ts';
 import { type PageRequest, pageByPage } from './page-by-page.ts';
 

@@ -1,8 +1,8 @@
 // Lists, totals and verdicts from a node of any release. An older node knows no verdicts, searches or traffic.
 
+import { fullness, type Health, type Reason, verdict } from '../../proto/diagnosis/verdict.ts';
 import { limits } from '../../proto/limits.ts';
-import { type ListSort, parseListSearch } from '../../proto/list-search.ts';
-import { fullness, type Health, type Reason, verdict } from '../../proto/verdict.ts';
+import { type ListSort, parseListSearch } from '../../proto/text/list-search.ts';
 import type { CallOptions, Chasqui, Queue, Stats, Subscription, Topic, Traffic } from '../client/client.ts';
 import { defined } from './defined.ts';
 import { type GroupView, waitingIn } from './group-view.ts';

@@ -7,7 +7,7 @@ import { mqttLimits } from '../../broker/listeners/mqtt/mqtt-limits.ts';
 import { packetItemsMax } from '../../broker/listeners/mqtt/packets/decode.ts';
 import { willBytesMax } from '../../broker/router/quotas/full-quotas.ts';
 import { lineBytesMax } from '../../broker/start/create-log.ts';
-import { callSocket } from '../../proto/call-socket.ts';
+import { callSocket } from '../../proto/calls/call-socket.ts';
 import { limits } from '../../proto/limits.ts';
 import { groupOptions } from '../../proto/options.ts';
 import { scheduleOptions } from '../../proto/schedule-options.ts';

@@ -1,5 +1,5 @@
-import { escapeBare } from '../../proto/escape-bare.ts';
 import type { MessageEvent } from '../../proto/http/messages.ts';
+import { escapeBare } from '../../proto/text/escape-bare.ts';
 
 type EventFacts = Pick<MessageEvent, 'type' | 'by' | 'attempts' | 'reason' | 'error' | 'movedTo'>;
 

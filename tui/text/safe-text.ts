@@ -1,4 +1,4 @@
-import { escapeBare } from '../../proto/escape-bare.ts';
+import { escapeBare } from '../../proto/text/escape-bare.ts';
 
 /**
  * Characters that a terminal would execute or hide: controls, bidi controls, invisible characters and line separators.

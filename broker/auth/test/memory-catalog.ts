@@ -1,4 +1,4 @@
-import { Entry, type IEntry } from '../../../proto/log-messages.ts';
+import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { BrokerError } from '../../core/broker-error.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { CatalogWriter } from '../auth-environment.ts';

@@ -1,4 +1,4 @@
-import { levelTooNewText, supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import { levelTooNewText, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { AbsentNodes, RegisteredNode, RegisteredNodes } from '../coordinator.ts';
 import { type Znode, ZooKeeperRefusal } from './znode.ts';

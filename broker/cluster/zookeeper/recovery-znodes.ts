@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { recoveryFeatureLevel } from '../../../proto/feature-level.ts';
+import { recoveryFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Announcement, CoordinatorView, RecoveryRequest } from '../../core/recovery/judge-store.ts';
 import type { RecoveryChange } from '../../core/recovery/plan-recovery.ts';
 import type { StoreReport } from '../../core/recovery/store-report.ts';

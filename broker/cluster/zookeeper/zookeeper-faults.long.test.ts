@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { missingPackage, testUnless } from '../../test/rig/test-unless.ts';
 import { waitUntil } from '../../test/rig/wait-until.ts';
 import { zookeeperPackages } from '../../test/rig/with-zookeeper.ts';

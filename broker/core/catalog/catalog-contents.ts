@@ -1,5 +1,5 @@
-import { isAddressPattern, nameOfPattern } from '../../../proto/address-pattern.ts';
-import { firstFeatureLevel, levelTooNewText, supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import { firstFeatureLevel, levelTooNewText, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { isAddressPattern, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import { assert } from '../assert.ts';
 import { Tally } from '../memory/budget.ts';
 import { chargeOf } from '../memory/catalog-bytes.ts';

@@ -1,6 +1,6 @@
 // Questions about a catalog entry that need no state of the catalog.
-import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { DefinitionRecord } from './catalog-record.ts';
 
 export function isClientEntry({ clientAttached, clientDetached, clientSubscribed }: IEntry): boolean {

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { levelNeededBy } from '../../../proto/feature-level.ts';
-import { Entry, type IEntry } from '../../../proto/log-messages.ts';
+import { levelNeededBy } from '../../../proto/log/feature-level.ts';
+import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { defaultGroupOptions } from '../group/group-options.ts';
 import { isKnownEntry } from './catalog-entries.ts';
 import { CatalogFold } from './catalog-fold.ts';

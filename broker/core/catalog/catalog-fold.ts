@@ -1,6 +1,6 @@
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
-import { Entry, type IEntry } from '../../../proto/log-messages.ts';
+import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { defaultGroupOptions } from '../group/group-options.ts';
 import { PartitionLog } from '../log/partition-log.ts';
 import type { ReplyValue } from '../partition/partition-input.ts';

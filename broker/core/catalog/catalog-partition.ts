@@ -1,4 +1,4 @@
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { InputOf, PartitionEffect, Refused } from '../partition/partition-input.ts';
 import { PendingOperations } from '../partition/pending-operations.ts';

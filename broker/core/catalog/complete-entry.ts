@@ -1,5 +1,5 @@
-import { isAddressPattern, nameOfPattern } from '../../../proto/address-pattern.ts';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
+import { isAddressPattern, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import type { Refused } from '../partition/partition-input.ts';
 import type { CatalogFold } from './catalog-fold.ts';

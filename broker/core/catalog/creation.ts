@@ -1,6 +1,6 @@
 // The rules for creating names on an open or closed broker, and for automatic topics.
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
-import { reservedTopic } from '../../../proto/mqtt-names.ts';
+import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import type { TopicRecord } from './catalog-record.ts';

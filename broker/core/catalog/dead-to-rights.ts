@@ -1,5 +1,5 @@
-import { sqsRulesFeatureLevel } from '../../../proto/feature-level.ts';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import { sqsRulesFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { arnLabel, deadChainOf } from '../../../proto/options.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import { definedAnew, type GroupRecord, type QueueRecord } from './catalog-record.ts';

@@ -1,5 +1,5 @@
-import type { IInboxDefined } from '../../../proto/log-messages.ts';
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import type { IInboxDefined } from '../../../proto/log/log-messages.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { type GroupDefinition, identityOf } from '../group/group-definition.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { TopicDefinition } from '../group/topic-stream.ts';

@@ -1,8 +1,8 @@
 // Explains by which rule a user may do an action. The decision is that of the checks themselves.
 import { type AccessRule, type Action, accessTable, type Right } from '../../../proto/access-table.ts';
-import { isAddressPattern } from '../../../proto/address-pattern.ts';
 import type { AccessDecision, AccessExplanation, AccessQuery } from '../../../proto/http/access.ts';
-import { addressOfName, firstLevel, nameOfAddress, reservedTopic } from '../../../proto/mqtt-names.ts';
+import { isAddressPattern } from '../../../proto/text/address-pattern.ts';
+import { addressOfName, firstLevel, nameOfAddress, reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
 import { coreFilters } from '../routing/filter.ts';
 import type { CatalogFold } from './catalog-fold.ts';

@@ -1,5 +1,5 @@
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
-import type { IInboxDefined } from '../../../proto/log-messages.ts';
+import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { IInboxDefined } from '../../../proto/log/log-messages.ts';
 import type { ClientRecord } from '../session/client-record.ts';
 import { isPlaceOfRoute } from '../session/client-records.ts';
 import type { Inbox } from '../session/inbox.ts';

@@ -1,5 +1,5 @@
 import { type AccessRule, type Action, accessTable, type Right, rights } from '../../../proto/access-table.ts';
-import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
+import { firstLevel, nameOfAddress, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { Levels } from '../routing/filter.ts';
 import { covers, overlap, patternLevels } from './address-grants.ts';

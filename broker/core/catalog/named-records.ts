@@ -1,4 +1,4 @@
-import { everyUser, nameOfPattern } from '../../../proto/address-pattern.ts';
+import { everyUser, nameOfPattern } from '../../../proto/text/address-pattern.ts';
 import { type GrantRecord, grantName, type SessionRecord, type UserRecord } from './catalog-record.ts';
 
 /** The catalog's records of one kind, by name. */

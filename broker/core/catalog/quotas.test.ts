@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { levelNeededBy, teamsFeatureLevel } from '../../../proto/feature-level.ts';
-import { Entry, type IEntry } from '../../../proto/log-messages.ts';
+import { levelNeededBy, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { Quotas } from '../../../proto/quotas.ts';
 import { CatalogFold } from './catalog-fold.ts';
 import { payerOf } from './catalog-record.ts';

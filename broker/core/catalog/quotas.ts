@@ -1,6 +1,6 @@
 // The rules of quotas that need only the catalog. broker/router/quotas/ counts stored bytes and connections.
-import { quotaRefusalFeatureLevel } from '../../../proto/feature-level.ts';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import { quotaRefusalFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import {
   type Filler,
   fillerText,

@@ -1,13 +1,13 @@
 // The rights of a single reader: an MQTT client, a feed, or a call that reads a topic. Its filter may be wider than its
 // rights, and then it gets the part that they allow. A subscription is shared, so its whole filter must be allowed.
-import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/feature-level.ts';
+import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import {
   addressOfName,
   firstLevel,
   nameOfAddress,
   reservedTopic,
   topicOfMqttFilter,
-} from '../../../proto/mqtt-names.ts';
+} from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../broker-error.ts';
 import { anyLevels, coreFilters, evenPrivate, formatLevels, type Levels, oneLevel } from '../routing/filter.ts';
 import { overlap, patternLevels } from './address-grants.ts';

@@ -1,4 +1,4 @@
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
+import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../broker-error.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';
 import { shareOwner } from '../group/group-definition.ts';

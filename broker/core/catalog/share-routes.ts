@@ -1,7 +1,8 @@
 // The routes of a `$share` group whose filter begins with a wildcard. They say which private topics the group takes.
-import { mixedSharesFeatureLevel } from '../../../proto/feature-level.ts';
+
 import { limits } from '../../../proto/limits.ts';
-import { firstLevel } from '../../../proto/mqtt-names.ts';
+import { mixedSharesFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { anyLevels, coreFilters, evenPrivate, formatLevels, oneLevel, parseFilter } from '../routing/filter.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import { type Actor, may, type Thing } from './may.ts';

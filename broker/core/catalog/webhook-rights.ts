@@ -1,7 +1,8 @@
 // A webhook lives on the rights of its owner and of the user or token that set its URL.
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
-import type { IEntry } from '../../../proto/log-messages.ts';
-import type { WebhookStop } from '../../../proto/verdict.ts';
+
+import type { WebhookStop } from '../../../proto/diagnosis/verdict.ts';
+import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { CatalogFold } from './catalog-fold.ts';
 import { definedAnew, type GroupRecord } from './catalog-record.ts';
 import type { Action, Actor } from './may.ts';

@@ -1,4 +1,4 @@
-import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { backoffMs } from '../backoff.ts';
 import { isMember, type PartitionRecord } from '../replica/partition-record.ts';
 import type { ControllerView, NodeReport } from './controller-view.ts';

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { FailureCause } from '../../../proto/failure-causes.ts';
-import { jobNameHeader } from '../../../proto/job-name.ts';
-import type { IMessage } from '../../../proto/log-messages.ts';
+import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
+import { jobNameHeader } from '../../../proto/text/job-name.ts';
 import { parseSearch } from '../search/parse-search.ts';
 import { chanceOf } from './chance.ts';
 import { compareFailures } from './compare-failures.ts';

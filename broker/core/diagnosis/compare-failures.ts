@@ -1,5 +1,5 @@
-import { mergeErrors } from '../../../proto/error-pattern.ts';
-import { type FailureCause, listedCausesMax, type SharedValue } from '../../../proto/failure-causes.ts';
+import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { type FailureCause, listedCausesMax, type SharedValue } from '../../../proto/diagnosis/failure-causes.ts';
 import { failuresMin, type Steps } from './chance.ts';
 import { type CausePart, comparedCausesMax, type FailureSample } from './failure-sample.ts';
 import { causeText, noteText, sharedText } from './finding-text.ts';

@@ -1,6 +1,6 @@
 // The sentences of a comparison. They say "all" only after a full count.
-import type { SickWorker } from '../../../proto/failure-causes.ts';
-import { ageWords, countWords, errorWords } from '../../../proto/verdict.ts';
+import type { SickWorker } from '../../../proto/diagnosis/failure-causes.ts';
+import { ageWords, countWords, errorWords } from '../../../proto/diagnosis/verdict.ts';
 import type { CausePart } from './failure-sample.ts';
 import { isField } from './shared-traits.ts';
 

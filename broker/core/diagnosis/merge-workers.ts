@@ -1,4 +1,4 @@
-import { workerKey } from '../../../proto/worker-name.ts';
+import { workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Trial, WorkerReport } from './worker-counts.ts';
 
 /** The attempts of one worker in all partitions. A cause may occur once for each partition. */

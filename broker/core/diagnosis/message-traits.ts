@@ -1,8 +1,8 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
-import { jobNameHeader } from '../../../proto/job-name.ts';
-import { childrenOf, isJsonContent, trimmedJson } from '../../../proto/json-text.ts';
-import type { IMessage } from '../../../proto/log-messages.ts';
-import { jsonField, type SearchField, searchTerm } from '../../../proto/search-term.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
+import { jobNameHeader } from '../../../proto/text/job-name.ts';
+import { childrenOf, isJsonContent, trimmedJson } from '../../../proto/text/json-text.ts';
+import { jsonField, type SearchField, searchTerm } from '../../../proto/text/search-term.ts';
 import { withoutMark } from '../routing/filter.ts';
 import { isValidJson } from '../search/json-test.ts';
 

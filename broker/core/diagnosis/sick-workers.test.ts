@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { SickWorker } from '../../../proto/failure-causes.ts';
+import type { SickWorker } from '../../../proto/diagnosis/failure-causes.ts';
 import type { Lease } from '../dispatch/lease.ts';
 import { mergeWorkers } from './merge-workers.ts';
 import { sickWorkers } from './sick-workers.ts';

@@ -1,8 +1,8 @@
 // Finds the workers that fail while others, at the same time, do not.
-import { mergeErrors } from '../../../proto/error-pattern.ts';
-import type { SickWorker } from '../../../proto/failure-causes.ts';
-import { instantOf } from '../../../proto/verdict.ts';
-import { hostOf, isNamed, workerName } from '../../../proto/worker-name.ts';
+import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import type { SickWorker } from '../../../proto/diagnosis/failure-causes.ts';
+import { instantOf } from '../../../proto/diagnosis/verdict.ts';
+import { hostOf, isNamed, workerName } from '../../../proto/diagnosis/worker-name.ts';
 import { chanceOf, contrastMin, failuresMin, falseAlarmChance, type Round, type Steps } from './chance.ts';
 import { comparedCausesMax } from './failure-sample.ts';
 import { sickText } from './finding-text.ts';

@@ -1,5 +1,5 @@
-import type { FailureCause } from '../../../proto/failure-causes.ts';
-import { errorWords, type Reason, rankOf } from '../../../proto/verdict.ts';
+import type { FailureCause } from '../../../proto/diagnosis/failure-causes.ts';
+import { errorWords, type Reason, rankOf } from '../../../proto/diagnosis/verdict.ts';
 import type { CausesByState } from './compare-failures.ts';
 import { sumOf } from './merge-workers.ts';
 import type { Sickness } from './sick-workers.ts';

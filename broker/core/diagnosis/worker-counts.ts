@@ -1,5 +1,5 @@
-import { causeIdOf, firstLine, mergeErrors } from '../../../proto/error-pattern.ts';
-import { type WorkerIdentity, workerKey } from '../../../proto/worker-name.ts';
+import { causeIdOf, firstLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../dispatch/lease.ts';
 
 /** The attempts of one worker in one partition. */

@@ -1,4 +1,4 @@
-import type { IMessage } from '../../../proto/log-messages.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { Choice } from '../group/delivery-order.ts';
 import { messageSize } from '../group/group-fold.ts';

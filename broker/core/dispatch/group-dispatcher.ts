@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { Entry } from '../../../proto/log-messages.ts';
+import { Entry } from '../../../proto/log/log-messages.ts';
 import { assert, fail } from '../assert.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { Choice, DeliveryOrder } from '../group/delivery-order.ts';

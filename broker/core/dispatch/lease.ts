@@ -1,4 +1,4 @@
-import type { IMessage } from '../../../proto/log-messages.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
 import type { LeaseClaim } from './lease-token.ts';
 import type { Candidate } from './match-window.ts';
 

@@ -1,4 +1,4 @@
-import { parseRate } from '../../../proto/typed-rate.ts';
+import { parseRate } from '../../../proto/text/typed-rate.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { Deadlines } from './deadlines.ts';
 

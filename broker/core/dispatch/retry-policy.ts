@@ -1,5 +1,5 @@
-import type { IRetry } from '../../../proto/log-messages.ts';
-import { hashText } from '../../../proto/partition-hash.ts';
+import type { IRetry } from '../../../proto/log/log-messages.ts';
+import { hashText } from '../../../proto/log/partition-hash.ts';
 import { backoffMs } from '../backoff.ts';
 import type { LeaseClaim } from './lease-token.ts';
 

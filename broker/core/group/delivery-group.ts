@@ -5,7 +5,7 @@ import {
   type IReturned,
   type ISettled,
   Outcome,
-} from '../../../proto/log-messages.ts';
+} from '../../../proto/log/log-messages.ts';
 import { assert } from '../assert.ts';
 import { type Exception, ExceptionSet } from './exception-set.ts';
 import { ExpirySet } from './expiry-set.ts';

@@ -1,4 +1,4 @@
-import { PartState } from '../../../proto/log-messages.ts';
+import { PartState } from '../../../proto/log/log-messages.ts';
 import { hashBytes, hashNumber } from '../log/hash-bytes.ts';
 import type { ScheduleTable } from '../schedule/schedule-table.ts';
 import type { Inboxes } from '../session/inboxes.ts';

@@ -1,4 +1,4 @@
-import type { IOrderBlock } from '../../../proto/log-messages.ts';
+import type { IOrderBlock } from '../../../proto/log/log-messages.ts';
 import { type BlockObserver, TableBlock } from './sorted-table.ts';
 
 /** The blocks of one kind of table that a partition's groups have. A checkpoint writes only the changed ones. */

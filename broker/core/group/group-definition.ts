@@ -1,4 +1,4 @@
-import type { IGroupDefined } from '../../../proto/log-messages.ts';
+import type { IGroupDefined } from '../../../proto/log/log-messages.ts';
 import { decodeGroupOptions, type GroupOptions } from './group-options.ts';
 
 /** The owner of the subscriptions behind MQTT's `$share` filters. No real user can have this name. */

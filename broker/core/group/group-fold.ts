@@ -12,7 +12,7 @@ import {
   type ITopicDefined,
   PartState,
   PurgeScope,
-} from '../../../proto/log-messages.ts';
+} from '../../../proto/log/log-messages.ts';
 import { assert, fail } from '../assert.ts';
 import type { Fold, FoldPart } from '../log/fold.ts';
 import { hashBytes } from '../log/hash-bytes.ts';

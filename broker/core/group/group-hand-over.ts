@@ -1,4 +1,4 @@
-import type { ILeaseState, ILeases } from '../../../proto/log-messages.ts';
+import type { ILeaseState, ILeases } from '../../../proto/log/log-messages.ts';
 
 /** The leases and recent deliveries of one group, as a leader logs them before a planned leader change. */
 export class GroupHandOver {

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IGroupOptions } from '../../../proto/log-messages.ts';
+import type { IGroupOptions } from '../../../proto/log/log-messages.ts';
 import { decodeOptions, groupOptions, type OptionValues, withDefaults } from '../../../proto/options.ts';
 
 const {

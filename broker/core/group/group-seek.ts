@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { type ISeekBegun, type ISettled, type ISought, Outcome } from '../../../proto/log-messages.ts';
+import { type ISeekBegun, type ISettled, type ISought, Outcome } from '../../../proto/log/log-messages.ts';
 import { assert } from '../assert.ts';
 import type { DeliveryGroup } from './delivery-group.ts';
 

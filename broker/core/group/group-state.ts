@@ -1,4 +1,4 @@
-import { GroupState } from '../../../proto/log-messages.ts';
+import { GroupState } from '../../../proto/log/log-messages.ts';
 import { DeliveryGroup, type Seek } from './delivery-group.ts';
 import type { ExceptionParts } from './exception-parts.ts';
 import { ExceptionSet } from './exception-set.ts';

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IFilledMessage, IMessage, IRetry } from '../../../proto/log-messages.ts';
+import type { IFilledMessage, IMessage, IRetry } from '../../../proto/log/log-messages.ts';
 import { DeliveryOrder, indexedStates, type OrderedMessage, usesKeys } from './delivery-order.ts';
 import type { Exception, ExceptionSet } from './exception-set.ts';
 import { GroupBlocks } from './group-blocks.ts';

@@ -4,7 +4,7 @@
 //
 // The fold ignores that entry, so its messages are delivered again. From then on the group is *miscounted*: its entries
 // are applied as far as they fit, and its counts are estimates until no message is left.
-import { type ISettled, Outcome } from '../../../proto/log-messages.ts';
+import { type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
 import type { ExceptionSet } from './exception-set.ts';
 import type { OrderIndex } from './indexed-messages.ts';
 import type { IntervalSet } from './interval-set.ts';

@@ -1,4 +1,4 @@
-import type { IDedupRule } from '../../../proto/log-messages.ts';
+import type { IDedupRule } from '../../../proto/log/log-messages.ts';
 import { type SipKey, sipHash } from '../dispatch/sip-hash.ts';
 import type { KnownId } from './dedup-table.ts';
 import { SortedTable, sortPositions, TableBlock, type TableRow } from './sorted-table.ts';

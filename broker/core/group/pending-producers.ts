@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IMessage } from '../../../proto/log-messages.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { addSequence, KnownProducers, newProducer, recentMaxDefault } from './known-producers.ts';
 import type { Producer } from './packed-producers.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
 import { addressTest } from '../routing/address-test.ts';
 import { parseFilter } from '../routing/filter.ts';

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IMessage, IRetainedBlock } from '../../../proto/log-messages.ts';
+import type { IMessage, IRetainedBlock } from '../../../proto/log/log-messages.ts';
 import { anyLevels, type Levels, oneLevel, withoutMark } from '../routing/filter.ts';
 
 /** The retained message of one address. */

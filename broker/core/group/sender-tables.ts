@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IMessage, IProducerState, ISenderRule } from '../../../proto/log-messages.ts';
+import type { IMessage, IProducerState, ISenderRule } from '../../../proto/log/log-messages.ts';
 import type { KnownProducers } from './known-producers.ts';
 import { MarkTable } from './mark-table.ts';
 import { isMoveKey } from './moved-letters.ts';

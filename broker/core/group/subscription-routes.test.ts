@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { GroupFold } from './group-fold.ts';
 
 const shop = 1;

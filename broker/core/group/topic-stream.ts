@@ -1,4 +1,4 @@
-import { type ITopicDefined, TopicState } from '../../../proto/log-messages.ts';
+import { type ITopicDefined, TopicState } from '../../../proto/log/log-messages.ts';
 import { changeableTopicOptions, decodeOptions, type OptionValues } from '../../../proto/options.ts';
 import { assert } from '../assert.ts';
 import { HistorySampler } from '../log/history-span.ts';

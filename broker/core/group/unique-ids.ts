@@ -1,4 +1,4 @@
-import type { IMessage } from '../../../proto/log-messages.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
 import type { SipKey } from '../dispatch/sip-hash.ts';
 import { GroupBlocks } from './group-blocks.ts';
 import { hashId } from './packed-dedup-ids.ts';

@@ -1,4 +1,4 @@
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 
 export interface FoldPart {
   /** The id of the object, such as a queue or user, whose state this piece of a checkpoint holds. */

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeEntries } from '../../../proto/encode-entries.ts';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import { encodeEntries } from '../../../proto/log/encode-entries.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { Fold } from './fold.ts';
 import { PartitionLog, type StoredLog } from './partition-log.ts';
 

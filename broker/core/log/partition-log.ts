@@ -1,5 +1,5 @@
-import { encodeEntries } from '../../../proto/encode-entries.ts';
-import { Entry, type IEntry, ReplicaState } from '../../../proto/log-messages.ts';
+import { encodeEntries } from '../../../proto/log/encode-entries.ts';
+import { Entry, type IEntry, ReplicaState } from '../../../proto/log/log-messages.ts';
 import { assert, fail } from '../assert.ts';
 import { EpochStarts, type LeaderEpochStart } from './epoch-starts.ts';
 import type { Fold } from './fold.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { CatalogFold } from '../catalog/catalog-fold.ts';
 import { Budget, Tally } from './budget.ts';
 import { growthOf } from './catalog-bytes.ts';

@@ -1,5 +1,5 @@
 // Estimates the heap that the catalog's records take on a node that has a copy of every partition.
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import {
   type CatalogRecord,
   type DefinitionRecord,

@@ -1,4 +1,4 @@
-import { sqsGivenBack } from '../../../proto/sqs-workers.ts';
+import { sqsGivenBack } from '../../../proto/diagnosis/sqs-workers.ts';
 import { AckTimes } from '../dispatch/ack-times.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import { RateMeter } from '../dispatch/rate-meter.ts';

@@ -1,4 +1,4 @@
-import { Outcome } from '../../../proto/log-messages.ts';
+import { Outcome } from '../../../proto/log/log-messages.ts';
 import { senderOf } from '../group/unique-ids.ts';
 import type { LeaderState } from './leader-state.ts';
 import type { InputOf } from './partition-input.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Entry, type IEntry, Outcome } from '../../../proto/log-messages.ts';
+import { Entry, type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
 import type { Grant, Lease } from '../dispatch/lease.ts';
 import type { LeaseClaim } from '../dispatch/lease-token.ts';
 import type { SettleAction } from './partition-input.ts';

@@ -1,4 +1,4 @@
-import { Entry } from '../../../proto/log-messages.ts';
+import { Entry } from '../../../proto/log/log-messages.ts';
 import { scanLimit } from '../dispatch/backlog-reader.ts';
 import type { GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
 import { isNonceOf } from '../dispatch/lease-nonce.ts';

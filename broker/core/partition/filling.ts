@@ -1,4 +1,4 @@
-import { Entry, type IEntry, type IFilledMessage } from '../../../proto/log-messages.ts';
+import { Entry, type IEntry, type IFilledMessage } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
 import { orderFieldsOf } from '../group/indexed-messages.ts';

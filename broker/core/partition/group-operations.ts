@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { Outcome, PurgeScope } from '../../../proto/log-messages.ts';
+import { Outcome, PurgeScope } from '../../../proto/log/log-messages.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';

@@ -1,4 +1,4 @@
-import type { IInboxChange, IMessage } from '../../../proto/log-messages.ts';
+import type { IInboxChange, IMessage } from '../../../proto/log/log-messages.ts';
 import type { Inbox, ReceivedQos2 } from '../session/inbox.ts';
 import { incomingOf } from '../session/inboxes.ts';
 import type { LeaderState } from './leader-state.ts';

@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import { type IDedupRule, type IEntry, type ISenderRule, Outcome } from '../../../proto/log-messages.ts';
+import { type IDedupRule, type IEntry, type ISenderRule, Outcome } from '../../../proto/log/log-messages.ts';
 import { WorkerCounts } from '../diagnosis/worker-counts.ts';
 import { Deadlines } from '../dispatch/deadlines.ts';
 import { type DispatchHost, GroupDispatcher } from '../dispatch/group-dispatcher.ts';

@@ -1,4 +1,4 @@
-import { type IEntry, type IMessage, type ISettled, PurgeScope } from '../../../proto/log-messages.ts';
+import { type IEntry, type IMessage, type ISettled, PurgeScope } from '../../../proto/log/log-messages.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { type GroupFold, messageSize } from '../group/group-fold.ts';

@@ -1,5 +1,5 @@
-import type { IMessage } from '../../../proto/log-messages.ts';
-import { reservedTopic } from '../../../proto/mqtt-names.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
+import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { type DefinitionIdentity, shareOwner } from '../group/group-definition.ts';
 import type { GroupFold } from '../group/group-fold.ts';
 import type { OverQuota, Refused } from './partition-input.ts';

@@ -1,4 +1,4 @@
-import { Entry, type IMessage, Outcome } from '../../../proto/log-messages.ts';
+import { Entry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { Candidate } from '../dispatch/match-window.ts';
 import { messageSize } from '../group/group-fold.ts';

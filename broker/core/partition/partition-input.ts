@@ -1,5 +1,5 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { IEntry, IMessage, IMovedLetter } from '../../../proto/log-messages.ts';
+import type { IEntry, IMessage, IMovedLetter } from '../../../proto/log/log-messages.ts';
 import type { DefinitionChanges } from '../catalog/definition-changes.ts';
 import type { ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { Grant, LeaseHolder, Waiter } from '../dispatch/lease.ts';

@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { IDedupRule, IMessage, ISenderRule } from '../../../proto/log-messages.ts';
+import type { IDedupRule, IMessage, ISenderRule } from '../../../proto/log/log-messages.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
 import { DedupTable } from '../group/dedup-table.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { type ISettled, Outcome } from '../../../proto/log-messages.ts';
+import { type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
 import { NaivePartition } from '../../test/simulation/naive-partition.ts';
 import { countsOf, deadlineOf, isHeld, type NaiveMessage, type NaiveQueue } from '../../test/simulation/naive-queue.ts';
 import type { DefinitionChange } from '../catalog/definition-changes.ts';

@@ -7,7 +7,7 @@ import {
   type IReturned,
   type ISettled,
   Outcome,
-} from '../../../proto/log-messages.ts';
+} from '../../../proto/log/log-messages.ts';
 import type { WorkerReport } from '../diagnosis/worker-counts.ts';
 import type { GroupDispatcher } from '../dispatch/group-dispatcher.ts';
 import type { LeaseHolder } from '../dispatch/lease.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { GroupState } from '../../../proto/log-messages.ts';
+import { GroupState } from '../../../proto/log/log-messages.ts';
 import { Garbage } from '../group/garbage.ts';
 import { decodeGroupState, encodeGroupState } from '../group/group-state.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';

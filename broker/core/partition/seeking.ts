@@ -1,4 +1,4 @@
-import { Entry, type IEntry, type IFilledMessage, type IMessage } from '../../../proto/log-messages.ts';
+import { Entry, type IEntry, type IFilledMessage, type IMessage } from '../../../proto/log/log-messages.ts';
 import type { GroupDispatcher, ReadRow } from '../dispatch/group-dispatcher.ts';
 import type { EndingMessage } from '../dispatch/lease.ts';
 import type { DeliveryGroup, Seek } from '../group/delivery-group.ts';

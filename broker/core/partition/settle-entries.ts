@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
+import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
 import type { EndingMessage, Lease } from '../dispatch/lease.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import type { MessageResult } from './partition-input.ts';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
+import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
 import type { ReplyValue } from './partition-input.ts';
 import { OneQueueLeader, offsetsOf } from './test/one-queue-leader.ts';
 

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IMessage } from '../../../proto/log-messages.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
 import { senderOf, type UniqueIdHolder } from '../group/unique-ids.ts';

@@ -1,4 +1,4 @@
-import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { compareLogs, type LogReport } from '../controller/elect-leader.ts';
 import type { VersionedRecord } from '../replica/partition-record.ts';
 import type { RegisteredStore } from '../replica/store-identity.ts';

@@ -1,4 +1,4 @@
-import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { placedOf } from '../controller/wanted-replicas.ts';
 import { isMember, type PartitionRecord, type VersionedRecord } from '../replica/partition-record.ts';
 import { commonEnd, hasAllCommitted, rankCopies } from './choose-copy.ts';

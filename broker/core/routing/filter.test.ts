@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { addressOfName, matchesMqttFilter, nameOfAddress } from '../../../proto/mqtt-names.ts';
+import { addressOfName, matchesMqttFilter, nameOfAddress } from '../../../proto/text/mqtt-names.ts';
 import { addressTest } from './address-test.ts';
 import { coreFilters, formatLevels, isAddress, parseFilter, topicOfFilter } from './filter.ts';
 

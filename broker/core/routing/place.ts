@@ -1,4 +1,4 @@
-import { partitionOfQueue, partitionsOfTopic } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue, partitionsOfTopic } from '../../../proto/log/partition-hash.ts';
 import type { GroupRecord, TopicRecord } from '../catalog/catalog-record.ts';
 import { topicOfFilter } from './filter.ts';
 

@@ -1,4 +1,4 @@
-import { type IMessage, type IScheduleDefined, Message } from '../../../proto/log-messages.ts';
+import { type IMessage, type IScheduleDefined, Message } from '../../../proto/log/log-messages.ts';
 import { runHeaders } from '../../../proto/schedule-options.ts';
 import { type DefinitionIdentity, identityOf } from '../group/group-definition.ts';
 

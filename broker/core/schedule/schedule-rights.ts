@@ -1,4 +1,4 @@
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
+import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { CatalogFold } from '../catalog/catalog-fold.ts';
 import { type Actor, may } from '../catalog/may.ts';
 import { storedActor } from '../catalog/resource-access.ts';

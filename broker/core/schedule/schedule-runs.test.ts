@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Message } from '../../../proto/log-messages.ts';
+import { Message } from '../../../proto/log/log-messages.ts';
 import { decodeDefinition } from '../group/group-definition.ts';
 import { applyOne, TestLeader } from '../partition/test/test-leader.ts';
 import { planRun } from './plan-run.ts';

@@ -1,6 +1,6 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
-import { findValues, isJsonContent, tokensOf } from '../../../proto/json-text.ts';
-import type { IMessage } from '../../../proto/log-messages.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
+import { findValues, isJsonContent, tokensOf } from '../../../proto/text/json-text.ts';
 import type { Search } from './searched-message.ts';
 import { dateTest, numberTest, textTest, type WholeTerm } from './value-tests.ts';
 

@@ -1,8 +1,8 @@
-import { causeIdOf } from '../../../proto/error-pattern.ts';
-import { jobNameHeader } from '../../../proto/job-name.ts';
+import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
-import { jsonPathOf, meantJsonTerm, type Term, termsOf } from '../../../proto/search-term.ts';
-import { timeOf } from '../../../proto/typed-time.ts';
+import { jobNameHeader } from '../../../proto/text/job-name.ts';
+import { jsonPathOf, meantJsonTerm, type Term, termsOf } from '../../../proto/text/search-term.ts';
+import { timeOf } from '../../../proto/text/typed-time.ts';
 import { BrokerError } from '../broker-error.ts';
 import { addressTest } from '../routing/address-test.ts';
 import { withoutMark } from '../routing/filter.ts';

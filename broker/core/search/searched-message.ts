@@ -1,4 +1,4 @@
-import type { IMessage } from '../../../proto/log-messages.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
 
 /** The state of a message in one queue or subscription. A message of a topic has none. */
 export interface SearchedDelivery {

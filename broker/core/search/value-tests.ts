@@ -1,4 +1,4 @@
-import type { Term } from '../../../proto/search-term.ts';
+import type { Term } from '../../../proto/text/search-term.ts';
 
 export type WholeTerm = Term & { readonly value: string };
 

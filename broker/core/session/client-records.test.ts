@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
+import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { type ClientRecord, clientOf, filterOf } from './client-record.ts';
 import { ClientRecords, collectsFrom, placed, placesOfRoute } from './client-records.ts';
 

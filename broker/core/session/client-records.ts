@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { partitionsOfTopic } from '../../../proto/partition-hash.ts';
+import { partitionsOfTopic } from '../../../proto/log/partition-hash.ts';
 import { NamedRecords } from '../catalog/named-records.ts';
 import { Tally } from '../memory/budget.ts';
 import { topicOfFilter } from '../routing/filter.ts';

@@ -1,4 +1,4 @@
-import type { IInboxChange, IInboxState } from '../../../proto/log-messages.ts';
+import type { IInboxChange, IInboxState } from '../../../proto/log/log-messages.ts';
 import { PackedRows } from '../group/packed-rows.ts';
 import { VarintReader } from '../group/varint.ts';
 

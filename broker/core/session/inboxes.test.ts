@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { limits } from '../../../proto/limits.ts';
-import { type IInboxChange, type IMessage, PartState } from '../../../proto/log-messages.ts';
+import { type IInboxChange, type IMessage, PartState } from '../../../proto/log/log-messages.ts';
 import { Garbage } from '../group/garbage.ts';
 import { Inboxes, incomingOf, qos0Rules } from './inboxes.ts';
 

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
-import type { IEntry, IInboxDefined, IInboxState, IMessage } from '../../../proto/log-messages.ts';
-import { hashText } from '../../../proto/partition-hash.ts';
+import type { IEntry, IInboxDefined, IInboxState, IMessage } from '../../../proto/log/log-messages.ts';
+import { hashText } from '../../../proto/log/partition-hash.ts';
 import type { Garbage } from '../group/garbage.ts';
 import { hashBytes } from '../log/hash-bytes.ts';
 import { FilterTrie } from '../routing/filter-trie.ts';

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { isJsonContent } from '../../../proto/json-text.ts';
+import { isJsonContent } from '../../../proto/text/json-text.ts';
 import type { SearchedPage } from '../../router/lists/list-types.ts';
 import type { FeedMessage, FeedView } from '../../router/messages/feed-types.ts';
 import type { BrowsedMessage, Delivery, MessageStatus, StoredMessage } from '../../router/messages/message-types.ts';

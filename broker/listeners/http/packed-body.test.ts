@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { packedBatchType } from '../../../proto/packed-batch.ts';
+import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import type { Call } from '../../test/rig/call-app.ts';
 import { withBrokerEdge } from '../../test/rig/with-broker-edge.ts';
 

@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { FastifyInstance } from 'fastify';
+import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import type { ReceiptRun } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { packedBatchType } from '../../../proto/packed-batch.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { invalidField, payloadFault } from '../../router/input-checks.ts';
 import type { SendResult } from '../../router/messages/message-types.ts';

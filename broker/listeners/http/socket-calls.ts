@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import { BusyMap } from '../../../proto/busy-map.ts';
-import { decodeFrame, encodeFrame, type Frame, type FrameHead, frameKinds } from '../../../proto/call-frames.ts';
-import { callSocket, FrameError } from '../../../proto/call-socket.ts';
+import { decodeFrame, encodeFrame, type Frame, type FrameHead, frameKinds } from '../../../proto/calls/call-frames.ts';
+import { callSocket, FrameError } from '../../../proto/calls/call-socket.ts';
 import { ReceiveRequest, SendMessages, SettleRequest } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { Identity } from '../../auth/auth.ts';

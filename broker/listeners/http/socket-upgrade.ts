@@ -1,7 +1,7 @@
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { callSocket } from '../../../proto/call-socket.ts';
+import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { addRoute, type HttpEdge, type RestRoute } from './request-handling.ts';
 import { type CallSchemas, compileSchemas, SocketCalls } from './socket-calls.ts';

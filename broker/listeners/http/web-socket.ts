@@ -3,7 +3,14 @@ import { createHash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { clearInterval, setInterval } from 'node:timers';
 import type { FastifyReply } from 'fastify';
-import { acceptKeyOf, callSocket, FrameError, frameOf, MessageReader, opcodes } from '../../../proto/call-socket.ts';
+import {
+  acceptKeyOf,
+  callSocket,
+  FrameError,
+  frameOf,
+  MessageReader,
+  opcodes,
+} from '../../../proto/calls/call-socket.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 
 /** How long a socket with open calls may be silent. A heartbeat then keeps proxies from closing it. */

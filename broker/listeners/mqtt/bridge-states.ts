@@ -1,4 +1,4 @@
-import { matchesMqttFilter } from '../../../proto/mqtt-names.ts';
+import { matchesMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { type Message, MqttError } from './packets/packet.ts';
 import { Publication } from './publication.ts';

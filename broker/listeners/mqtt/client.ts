@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { addressOfName } from '../../../proto/mqtt-names.ts';
+import { addressOfName } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { isAddress } from '../../core/routing/filter.ts';
 import type { ConnectionFacts } from '../../router/client-types.ts';

@@ -1,4 +1,4 @@
-import { firstLevel } from '../../../proto/mqtt-names.ts';
+import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { anyLevels, oneLevel } from '../../core/routing/filter.ts';
 import { FilterTrie } from '../../core/routing/filter-trie.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';

@@ -1,7 +1,7 @@
 // Converts between MQTT messages and stored messages. A property without a field of its own travels in an `mqtt-…` header.
 import { isUtf8 } from 'node:buffer';
 import { limits } from '../../../proto/limits.ts';
-import { nameOfAddress } from '../../../proto/mqtt-names.ts';
+import { nameOfAddress } from '../../../proto/text/mqtt-names.ts';
 import { contentFault } from '../../router/input-checks.ts';
 import type { StoredMessage } from '../../router/messages/message-types.ts';
 import type { LiveMessage, MqttMessage } from '../../router/mqtt-topics.ts';

@@ -1,4 +1,4 @@
-import { matchesMqttFilter, topicOfMqttFilter, topicOfName } from '../../../proto/mqtt-names.ts';
+import { matchesMqttFilter, topicOfMqttFilter, topicOfName } from '../../../proto/text/mqtt-names.ts';
 import type { LiveMessage, LiveReader } from '../../router/mqtt-topics.ts';
 import type { ClientState } from './client-state.ts';
 import { revivedError } from './mqtt-context.ts';

@@ -1,4 +1,4 @@
-import { matchesMqttFilter, parseShare } from '../../../proto/mqtt-names.ts';
+import { matchesMqttFilter, parseShare } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { coreFilters } from '../../core/routing/filter.ts';
 import { filterBytes } from '../../core/routing/filter-trie.ts';

@@ -1,6 +1,6 @@
 // Decodes the JSON and the Query protocol into one shape: that of JSON, except that a number may be a text.
 import { isUtf8 } from 'node:buffer';
-import { countParts, isNestedDeeper } from '../../../proto/json-text.ts';
+import { countParts, isNestedDeeper } from '../../../proto/text/json-text.ts';
 import { invalid, SqsError } from './sqs-error.ts';
 
 /** The most fields of a request, and their deepest nesting. A full batch has about 400 fields, at a depth of 6. */

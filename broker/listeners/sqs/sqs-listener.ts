@@ -1,9 +1,9 @@
 // The listener for clients of Amazon SQS. It shares REST's server, and so its rules for TLS, connections and uploads.
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { sqsConsumerPrefix } from '../../../proto/diagnosis/sqs-workers.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { limits } from '../../../proto/limits.ts';
-import { sqsConsumerPrefix } from '../../../proto/sqs-workers.ts';
 import type { Identity } from '../../auth/auth.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { NodeContext } from '../../plugins/session.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IMessage } from '../../../proto/log-messages.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { type PeerCall, type PeerEnd, type PeerNetwork, PeerUnreachable } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SnapshotChunk } from '../../runtime/store/snapshot.ts';

@@ -1,6 +1,6 @@
+import type { Severity } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause } from '../../../proto/http/broker-causes.ts';
-import { hashText } from '../../../proto/partition-hash.ts';
-import type { Severity } from '../../../proto/verdict.ts';
+import { hashText } from '../../../proto/log/partition-hash.ts';
 
 /** A cause without its totals. */
 export interface Subject extends Pick<BrokerCause, 'id' | 'kind' | 'title' | 'advice' | 'facts'> {

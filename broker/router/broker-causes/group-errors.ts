@@ -1,6 +1,6 @@
-import { mergeErrors } from '../../../proto/error-pattern.ts';
+import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { type Reason, type Severity, severityOf } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup } from '../../../proto/http/broker-causes.ts';
-import { type Reason, type Severity, severityOf } from '../../../proto/verdict.ts';
 import type { ErrorCount } from '../../runtime/queries/error-counts.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
 

@@ -1,8 +1,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { mergeErrors } from '../../../proto/error-pattern.ts';
+import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { type Reason, severityOf } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCauses, BrokerCausesQuery } from '../../../proto/http/broker-causes.ts';
 import { limits } from '../../../proto/limits.ts';
-import { type Reason, severityOf } from '../../../proto/verdict.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';

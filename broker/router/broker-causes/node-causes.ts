@@ -1,5 +1,5 @@
 // The causes that lie in nodes, links, disks, memory and ZooKeeper.
-import { cutOffWords } from '../../../proto/cut-off-words.ts';
+import { cutOffWords } from '../../../proto/diagnosis/cut-off-words.ts';
 import { lacksDiskSpace } from '../../../proto/limits.ts';
 import { wayOutOf } from '../../core/memory/ways-out.ts';
 import type { ClusterView } from '../cluster-view.ts';

@@ -1,5 +1,5 @@
 // The titles and the advice of the causes that come from verdicts.
-import { type Cause, causes, errorWords, type Reason } from '../../../proto/verdict.ts';
+import { type Cause, causes, errorWords, type Reason } from '../../../proto/diagnosis/verdict.ts';
 import { idOf, type Subject } from './cause-list.ts';
 
 const words: Partial<Record<Cause, readonly [title: string, advice: string]>> = {

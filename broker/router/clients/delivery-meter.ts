@@ -1,4 +1,4 @@
-import { trafficSecondsMax } from '../../../proto/list-search.ts';
+import { trafficSecondsMax } from '../../../proto/text/list-search.ts';
 import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 
 /** Counts the messages that a node sends to the MQTT clients of one user. A burst reads the clock only once. */

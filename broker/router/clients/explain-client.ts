@@ -5,7 +5,7 @@ import {
   nameOfAddress,
   parseShare,
   topicOfMqttFilter,
-} from '../../../proto/mqtt-names.ts';
+} from '../../../proto/text/mqtt-names.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { readableParts } from '../../core/catalog/readers.ts';

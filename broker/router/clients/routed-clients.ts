@@ -1,4 +1,4 @@
-import { mqttFeatureLevel } from '../../../proto/feature-level.ts';
+import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { ClientsQuestion } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, mustBeAllowed } from '../../core/catalog/may.ts';

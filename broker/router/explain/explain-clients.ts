@@ -1,7 +1,7 @@
 // Explains which MQTT clients would get a message. Like a delivery, it checks the filter and then the right to read.
 import type { Receiver } from '../../../proto/http/explain.ts';
 import { limits } from '../../../proto/limits.ts';
-import { firstLevel, matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../../proto/mqtt-names.ts';
+import { firstLevel, matchesMqttFilter, parseShare, topicOfMqttFilter } from '../../../proto/text/mqtt-names.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import type { ClientCalls } from '../client-types.ts';

@@ -1,8 +1,8 @@
 import { errorCatalogue } from '../../../proto/error-catalogue.ts';
 import type { ExplainQuery, Receiver, RouteExplanation } from '../../../proto/http/explain.ts';
 import { limits } from '../../../proto/limits.ts';
-import { firstLevel, nameOfAddress, reservedTopic } from '../../../proto/mqtt-names.ts';
-import { partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
+import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
+import { firstLevel, nameOfAddress, reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { SubscriptionRecord } from '../../core/catalog/catalog-record.ts';
 import { topicToBe } from '../../core/catalog/creation.ts';

@@ -1,5 +1,5 @@
-import { comparisonFeatureLevel } from '../../../proto/feature-level.ts';
-import type { Reason } from '../../../proto/verdict.ts';
+import type { Reason } from '../../../proto/diagnosis/verdict.ts';
+import { comparisonFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';

@@ -1,4 +1,4 @@
-import { workerName } from '../../../proto/worker-name.ts';
+import { workerName } from '../../../proto/diagnosis/worker-name.ts';
 import { hasLeft, mergeWorkers, sumOf, type Worker } from '../../core/diagnosis/merge-workers.ts';
 import type { Target } from '../directory.ts';
 import type { AttemptCounts, ConsumerView, WorkerView } from '../lists/view-types.ts';

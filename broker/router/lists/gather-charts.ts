@@ -1,7 +1,7 @@
-import { chartSpans, type Measure } from '../../../proto/chart-spans.ts';
-import { mergeErrors } from '../../../proto/error-pattern.ts';
+import { chartSpans, type Measure } from '../../../proto/diagnosis/chart-spans.ts';
+import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { errorWords } from '../../../proto/diagnosis/verdict.ts';
 import type { History } from '../../../proto/http/history.ts';
-import { errorWords } from '../../../proto/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isAllowed, isShownTo } from '../../core/catalog/resource-access.ts';

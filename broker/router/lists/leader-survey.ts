@@ -1,5 +1,5 @@
+import { fullness, type Health, type Symptoms } from '../../../proto/diagnosis/verdict.ts';
 import type { Traffic } from '../../../proto/http/shared.ts';
-import { fullness, type Health, type Symptoms } from '../../../proto/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import type {

@@ -1,9 +1,9 @@
+import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { Traffic } from '../../../proto/http/shared.ts';
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
-import type { ListSort } from '../../../proto/list-search.ts';
-import type { Reason } from '../../../proto/verdict.ts';
+import type { ListSort } from '../../../proto/text/list-search.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { Answers } from '../../runtime/queries/partition-query.ts';
 import type { QueueView, ViewsByKind } from './view-types.ts';

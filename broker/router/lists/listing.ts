@@ -1,5 +1,5 @@
-import { type GroupSort, type ListSearch, oldestScore, parseListSearch } from '../../../proto/list-search.ts';
-import { type Health, troubleScore } from '../../../proto/verdict.ts';
+import { type Health, troubleScore } from '../../../proto/diagnosis/verdict.ts';
+import { type GroupSort, type ListSearch, oldestScore, parseListSearch } from '../../../proto/text/list-search.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';

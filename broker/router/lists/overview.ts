@@ -1,7 +1,7 @@
 import { type AccessRule, type Action, accessTable } from '../../../proto/access-table.ts';
+import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { Rights, RightsQuery } from '../../../proto/http/users.ts';
 import type { WhyQuery } from '../../../proto/http/why.ts';
-import type { Reason } from '../../../proto/verdict.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { GroupRecord } from '../../core/catalog/catalog-record.ts';
 import { mayTakeName } from '../../core/catalog/creation.ts';

@@ -1,4 +1,4 @@
-import { fullQuotaText } from '../../../proto/verdict.ts';
+import { fullQuotaText } from '../../../proto/diagnosis/verdict.ts';
 import type { GroupRecord, QueueRecord, TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { isShownTo, withTopicPrivacy } from '../../core/catalog/resource-access.ts';

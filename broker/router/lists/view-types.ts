@@ -1,7 +1,7 @@
+import type { Reason, WebhookStop } from '../../../proto/diagnosis/verdict.ts';
+import type { WorkerIdentity } from '../../../proto/diagnosis/worker-name.ts';
 import type { Traffic } from '../../../proto/http/shared.ts';
 import type { GroupOptions, TopicOptions } from '../../../proto/options.ts';
-import type { Reason, WebhookStop } from '../../../proto/verdict.ts';
-import type { WorkerIdentity } from '../../../proto/worker-name.ts';
 import type { ConsumerPart, GroupCounts } from '../../runtime/queries/partition-query.ts';
 
 /** The fields that queues, subscriptions, topics and schedules have in common. */

@@ -1,8 +1,8 @@
 // Builds the views of queues, subscriptions and topics from their definitions and the figures of their partitions.
 
-import { firstLevel } from '../../../proto/mqtt-names.ts';
+import { type Reason, verdict } from '../../../proto/diagnosis/verdict.ts';
 import type { GroupOptions } from '../../../proto/options.ts';
-import { type Reason, verdict } from '../../../proto/verdict.ts';
+import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import {
   type GroupRecord,
   type SubscriptionStart as LoggedStart,

@@ -1,6 +1,7 @@
 // Finds and cancels the jobs of a queue by their dedup id.
-import { jobsByIdFeatureLevel } from '../../../proto/feature-level.ts';
+
 import type { CancelResult } from '../../../proto/http/jobs.ts';
+import { jobsByIdFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Action, type Actor, may } from '../../core/catalog/may.ts';
 import { formatMessageId } from '../../core/routing/message-id.ts';

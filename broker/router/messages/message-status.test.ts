@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { fromMessageUuid, sqsIdOf, toMessageUuid } from '../../../proto/message-uuid.ts';
+import { fromMessageUuid, sqsIdOf, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { backUp, restore } from '../../runtime/test/log-backups.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';

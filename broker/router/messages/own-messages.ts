@@ -1,5 +1,5 @@
 // Decides who the sender of a message is. A message stores only a name, and a freed name can have a new user.
-import { accountAgeFeatureLevel } from '../../../proto/feature-level.ts';
+import { accountAgeFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { UserRecord } from '../../core/catalog/catalog-record.ts';
 import type { Actor } from '../../core/catalog/may.ts';

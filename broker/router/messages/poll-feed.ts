@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { firstLevel } from '../../../proto/mqtt-names.ts';
+import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, type Thing } from '../../core/catalog/may.ts';
 import { mustReadPart, privateNamesOf, toMqttFilter } from '../../core/catalog/readers.ts';

@@ -1,5 +1,5 @@
-import { latestFeatureLevel } from '../../../proto/feature-level.ts';
-import { Entry } from '../../../proto/log-messages.ts';
+import { latestFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { Entry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import type { Directory } from '../directory.ts';

@@ -1,7 +1,7 @@
 import { BrowseQuery } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { Entry, type IEntry, type IMessage } from '../../../proto/log-messages.ts';
-import { fromMessageUuid, toMessageUuid } from '../../../proto/message-uuid.ts';
+import { Entry, type IEntry, type IMessage } from '../../../proto/log/log-messages.ts';
+import { fromMessageUuid, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { deadHeaderPrefix, decodeOptions, deliveryOptions } from '../../../proto/options.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';

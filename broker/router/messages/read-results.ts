@@ -1,6 +1,6 @@
-import { resultsFeatureLevel } from '../../../proto/feature-level.ts';
 import { EndsRequest } from '../../../proto/http/results.ts';
-import { hashText } from '../../../proto/partition-hash.ts';
+import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { hashText } from '../../../proto/log/partition-hash.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { formatMessageId, parseMessageId } from '../../core/routing/message-id.ts';
 import type { EndReport, MessageOrigin } from '../../runtime/queries/partition-query.ts';

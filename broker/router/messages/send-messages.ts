@@ -1,10 +1,10 @@
 import { crc32 } from 'node:zlib';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import { resultsFeatureLevel } from '../../../proto/feature-level.ts';
-import type { IMessage, IRetry } from '../../../proto/log-messages.ts';
-import { toMessageUuid } from '../../../proto/message-uuid.ts';
+import { resultsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { IMessage, IRetry } from '../../../proto/log/log-messages.ts';
+import { toMessageUuid } from '../../../proto/log/message-uuid.ts';
+import { hashText, partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { deliveryOptionsOf } from '../../../proto/options.ts';
-import { hashText, partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import { may } from '../../core/catalog/may.ts';

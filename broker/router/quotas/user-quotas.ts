@@ -1,4 +1,4 @@
-import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/feature-level.ts';
+import { sharesFeatureLevel, teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Filler, Quotas } from '../../../proto/quotas.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';

@@ -1,5 +1,5 @@
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
+import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { QueueRecord } from '../../core/catalog/catalog-record.ts';
 import { mustTakeName } from '../../core/catalog/creation.ts';

@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { Entry, type IEntry } from '../../../proto/log-messages.ts';
+import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';

@@ -1,5 +1,5 @@
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
-import type { IWill } from '../../../proto/log-messages.ts';
+import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { IWill } from '../../../proto/log/log-messages.ts';
 import type { NewConnection } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Actor } from '../../core/catalog/may.ts';

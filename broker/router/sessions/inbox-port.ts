@@ -1,4 +1,4 @@
-import { Entry } from '../../../proto/log-messages.ts';
+import { Entry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { ChangedInbox, InboxChange } from '../../core/partition/partition-input.ts';

@@ -1,4 +1,4 @@
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
+import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { storedActor } from '../../core/catalog/resource-access.ts';
 import { type ClientRecord, filterOf } from '../../core/session/client-record.ts';
 import type { MqttTopics } from '../mqtt-topics.ts';

@@ -1,5 +1,5 @@
 // Decides whether a token may take over an MQTT session of its user.
-import { parseShare } from '../../../proto/mqtt-names.ts';
+import { parseShare } from '../../../proto/text/mqtt-names.ts';
 import { covers, patternLevels } from '../../core/catalog/address-grants.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { type Actor, hasRight, may } from '../../core/catalog/may.ts';

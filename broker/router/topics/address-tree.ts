@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { addressTreeFeatureLevel } from '../../../proto/feature-level.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../proto/http/topics.ts';
 import { limits } from '../../../proto/limits.ts';
-import { firstLevel } from '../../../proto/mqtt-names.ts';
+import { addressTreeFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may } from '../../core/catalog/may.ts';
 import { mustReadPart, readableParts, toMqttFilter } from '../../core/catalog/readers.ts';

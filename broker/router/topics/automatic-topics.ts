@@ -1,8 +1,8 @@
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { IEntry, ITopicDefined } from '../../../proto/log-messages.ts';
-import { reservedTopic } from '../../../proto/mqtt-names.ts';
+import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { IEntry, ITopicDefined } from '../../../proto/log/log-messages.ts';
 import { type TopicOptions, topicOptions, withDefaults } from '../../../proto/options.ts';
+import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { topicToBe } from '../../core/catalog/creation.ts';

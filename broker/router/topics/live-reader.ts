@@ -1,12 +1,12 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Entry } from '../../../proto/log-messages.ts';
+import { Entry } from '../../../proto/log/log-messages.ts';
 import {
   firstLevel,
   matchesMqttFilter,
   nameOfAddress,
   reservedTopic,
   topicOfMqttFilter,
-} from '../../../proto/mqtt-names.ts';
+} from '../../../proto/text/mqtt-names.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { ReadablePart } from '../../core/catalog/readers.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';

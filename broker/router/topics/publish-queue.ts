@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
-import type { IMessage } from '../../../proto/log-messages.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
 import { payerOf } from '../../core/catalog/catalog-record.ts';
 import { messageSize } from '../../core/group/group-fold.ts';
 import { payerKey, payingPublisher } from '../../core/partition/over-quota.ts';

@@ -1,5 +1,5 @@
-import { mqttFeatureLevel } from '../../../proto/feature-level.ts';
-import { firstLevel } from '../../../proto/mqtt-names.ts';
+import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import { type Actor, may, publicTopics } from '../../core/catalog/may.ts';

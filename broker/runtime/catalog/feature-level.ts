@@ -1,5 +1,5 @@
-import { firstFeatureLevel, supportedFeatureLevel } from '../../../proto/feature-level.ts';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import { firstFeatureLevel, supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { CoalescedTask } from '../coalesced-task.ts';

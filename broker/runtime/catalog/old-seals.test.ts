@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
 import { defaultGroupOptions } from '../../core/group/group-options.ts';

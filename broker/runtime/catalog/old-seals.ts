@@ -1,4 +1,4 @@
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { definedAnew } from '../../core/catalog/catalog-record.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { HostedPartitions } from '../partition/hosted-partitions.ts';

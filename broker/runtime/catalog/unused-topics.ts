@@ -1,6 +1,6 @@
-import { teamsFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import { teamsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import type { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import type { TopicRecord } from '../../core/catalog/catalog-record.ts';
 import type { CatalogRunner, QueueRunner } from '../partition/partition-runner.ts';

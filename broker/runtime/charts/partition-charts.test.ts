@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { chartSpans } from '../../../proto/chart-spans.ts';
-import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
+import { chartSpans } from '../../../proto/diagnosis/chart-spans.ts';
+import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
 import { Random } from '../../test/simulation/random.ts';
 import { shortenLargest } from './keep-charts.ts';
 import { decodeCharts, encodeCharts, RecordingFold } from './partition-charts.ts';

@@ -1,6 +1,6 @@
 import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
-import { type IEntry, Outcome } from '../../../proto/log-messages.ts';
+import { type IEntry, Outcome } from '../../../proto/log/log-messages.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';
 import { failedTries } from '../../core/partition/activity.ts';

@@ -1,8 +1,8 @@
 // The counts of one queue, subscription or topic over a day. Only seconds with a change take memory, and older seconds
 // are merged into longer steps. A series is plain data, because it is saved and sent to other nodes.
 import { crc32 } from 'node:zlib';
-import { chartSpans } from '../../../proto/chart-spans.ts';
-import { errorPattern, firstLine, mergeErrors } from '../../../proto/error-pattern.ts';
+import { chartSpans } from '../../../proto/diagnosis/chart-spans.ts';
+import { errorPattern, firstLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { VarintReader } from '../../core/group/varint.ts';
 
 /** The counts of one step. `second` is its start since 1970, and `growth` the change of the backlog. */

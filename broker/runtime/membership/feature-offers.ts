@@ -1,4 +1,4 @@
-import { firstFeatureLevel } from '../../../proto/feature-level.ts';
+import { firstFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';

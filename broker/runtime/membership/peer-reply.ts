@@ -1,5 +1,5 @@
-import { encodeEach } from '../../../proto/encode-entries.ts';
-import { Message } from '../../../proto/log-messages.ts';
+import { encodeEach } from '../../../proto/log/encode-entries.ts';
+import { Message } from '../../../proto/log/log-messages.ts';
 import type { Grant } from '../../core/dispatch/lease.ts';
 import type { ReplyValue } from '../../core/partition/partition-input.ts';
 

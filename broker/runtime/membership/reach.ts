@@ -1,4 +1,4 @@
-import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { Coordinator } from '../../cluster/coordinator.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { CutOffWatch, cutOffMs } from '../../core/reach/cut-off-watch.ts';

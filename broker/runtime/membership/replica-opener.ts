@@ -1,4 +1,4 @@
-import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';
 import type { ReplicaIdentity } from '../../core/replica/replica-machine.ts';
 import type { EventLog } from '../events/event-log.ts';

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { type StorageAdapter, StorageError, type StorageIdentity } from '../../../storage-adapters/storage-adapter.ts';
 import { blankNote } from '../../core/recovery/member-note.ts';
 import { aloneTimeline, recoveryEpochAbove } from '../../core/recovery/timeline.ts';

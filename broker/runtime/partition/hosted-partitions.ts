@@ -1,13 +1,13 @@
 import { createHmac, randomInt } from 'node:crypto';
+import { limits } from '../../../proto/limits.ts';
 import {
   exceptionPartsFeatureLevel,
   marksFeatureLevel,
   packedDedupFeatureLevel,
   payloadBytesMaxAt,
   senderRuleFeatureLevel,
-} from '../../../proto/feature-level.ts';
-import { limits } from '../../../proto/limits.ts';
-import { catalogPartition } from '../../../proto/partition-hash.ts';
+} from '../../../proto/log/feature-level.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { PartitionState } from '../../../storage-adapters/storage-adapter.ts';
 import type { PeerNetwork } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';

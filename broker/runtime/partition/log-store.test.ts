@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { IEntry } from '../../../proto/log-messages.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import type { RowBatch } from '../../core/log/row-batch.ts';
 import { batchOf, partition, RunnerRig, settled } from '../test/runner-rig.ts';

@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
-import { leasesFeatureLevel } from '../../../proto/feature-level.ts';
 import { limits } from '../../../proto/limits.ts';
+import { leasesFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { countOf } from '../reply-count.ts';
 import { type After, withinTime } from '../time/clock.ts';
 import type { HostedPartitions } from './hosted-partitions.ts';

@@ -1,4 +1,4 @@
-import { Entry } from '../../../proto/log-messages.ts';
+import { Entry } from '../../../proto/log/log-messages.ts';
 import { withoutMark } from '../../core/routing/filter.ts';
 import type { Sighting } from './address-queries.ts';
 import type { Answers, QueryOf } from './partition-query.ts';

@@ -1,5 +1,5 @@
 // Counts failed messages by the cause of their errors, for the `why` of a queue and of the whole broker.
-import { causeIdOf, firstLine, mergeErrors } from '../../../proto/error-pattern.ts';
+import { causeIdOf, firstLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { type CausePart, scatter, spreadIndexes } from '../../core/diagnosis/failure-sample.ts';
 import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';

@@ -1,5 +1,5 @@
-import { streamOfEntry } from '../../../proto/encode-entries.ts';
-import { Entry, type ISettled, Outcome } from '../../../proto/log-messages.ts';
+import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
+import { Entry, type ISettled, Outcome } from '../../../proto/log/log-messages.ts';
 import { droppedReasons, listsMessage } from './message-event.ts';
 import type { MessageEnd } from './partition-query.ts';
 import { firstKept, type QuerySource, readEntries } from './query-source.ts';

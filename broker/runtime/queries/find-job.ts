@@ -1,4 +1,4 @@
-import { Entry } from '../../../proto/log-messages.ts';
+import { Entry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { Answers, QueryOf } from './partition-query.ts';
 import { polledJobsOf } from './polled-jobs.ts';

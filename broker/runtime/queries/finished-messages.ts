@@ -1,4 +1,4 @@
-import { Entry, Outcome } from '../../../proto/log-messages.ts';
+import { Entry, Outcome } from '../../../proto/log/log-messages.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { parseSearch } from '../../core/search/parse-search.ts';

@@ -1,8 +1,8 @@
 // The data that a partition's leader supplies for health verdicts.
-import { firstLine } from '../../../proto/error-pattern.ts';
-import { isSqsConsumer } from '../../../proto/sqs-workers.ts';
-import { fullness, type Health, type Symptoms } from '../../../proto/verdict.ts';
-import { workerName } from '../../../proto/worker-name.ts';
+import { firstLine } from '../../../proto/diagnosis/error-pattern.ts';
+import { isSqsConsumer } from '../../../proto/diagnosis/sqs-workers.ts';
+import { fullness, type Health, type Symptoms } from '../../../proto/diagnosis/verdict.ts';
+import { workerName } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../../core/dispatch/lease.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { needsDeadTo } from '../../core/group/moved-letters.ts';

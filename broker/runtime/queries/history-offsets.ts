@@ -1,6 +1,6 @@
 // Finds the messages of a group in the history of the log. The message index cannot, because it forgets ended messages.
-import type { IMessage } from '../../../proto/log-messages.ts';
-import { firstLevel } from '../../../proto/mqtt-names.ts';
+import type { IMessage } from '../../../proto/log/log-messages.ts';
+import { firstLevel } from '../../../proto/text/mqtt-names.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { firstKept, type QuerySource } from './query-source.ts';
 

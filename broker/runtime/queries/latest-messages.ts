@@ -1,4 +1,4 @@
-import { Entry, type IMessage } from '../../../proto/log-messages.ts';
+import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { may } from '../../core/catalog/may.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { QueryOf } from './partition-query.ts';

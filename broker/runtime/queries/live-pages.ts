@@ -1,4 +1,4 @@
-import { streamOfEntry } from '../../../proto/encode-entries.ts';
+import { streamOfEntry } from '../../../proto/log/encode-entries.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { TopicStream } from '../../core/group/topic-stream.ts';
 import { isRecoveryBetween } from '../../core/recovery/timeline.ts';

@@ -1,6 +1,6 @@
 import { limits } from '../../../proto/limits.ts';
-import { Entry, type IEntry } from '../../../proto/log-messages.ts';
-import { digestOfNumbered, digestOfTime } from '../../../proto/message-digest.ts';
+import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
+import { digestOfNumbered, digestOfTime } from '../../../proto/log/message-digest.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { EndSearch, endOfOutcome } from './end-search.ts';
 import { type AwaitedMessage, EndWaits, isLive } from './end-waits.ts';

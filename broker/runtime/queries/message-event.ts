@@ -1,4 +1,4 @@
-import { type IEntry, type ISettled, Outcome, PurgeScope } from '../../../proto/log-messages.ts';
+import { type IEntry, type ISettled, Outcome, PurgeScope } from '../../../proto/log/log-messages.ts';
 import type { MessageEvent } from './partition-query.ts';
 
 export const droppedReasons: Readonly<Record<number, string>> = {

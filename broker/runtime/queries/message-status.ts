@@ -1,4 +1,4 @@
-import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log-messages.ts';
+import { Entry, type IEntry, type IMessage, Outcome } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { type GroupFold, messageSize } from '../../core/group/group-fold.ts';

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { Entry, type IEntry } from '../../../proto/log-messages.ts';
+import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { QuerySource } from './query-source.ts';
 
 /** Long work lets the node's other work run after this time. */

@@ -1,6 +1,6 @@
-import type { GroupSort } from '../../../proto/list-search.ts';
+import type { Symptoms } from '../../../proto/diagnosis/verdict.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
-import type { Symptoms } from '../../../proto/verdict.ts';
+import type { GroupSort } from '../../../proto/text/list-search.ts';
 import type { Actor } from '../../core/catalog/may.ts';
 import type { FailureSample } from '../../core/diagnosis/failure-sample.ts';
 import type { WorkerReport } from '../../core/diagnosis/worker-counts.ts';

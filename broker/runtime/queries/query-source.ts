@@ -1,4 +1,4 @@
-import { Entry, type IEntry } from '../../../proto/log-messages.ts';
+import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import type { StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';

@@ -1,6 +1,6 @@
-import { type GroupSort, oldestScore, parseListSearch } from '../../../proto/list-search.ts';
-import { nameMatcher } from '../../../proto/name-matcher.ts';
-import { troubleScore } from '../../../proto/verdict.ts';
+import { troubleScore } from '../../../proto/diagnosis/verdict.ts';
+import { type GroupSort, oldestScore, parseListSearch } from '../../../proto/text/list-search.ts';
+import { nameMatcher } from '../../../proto/text/name-matcher.ts';
 import { may } from '../../core/catalog/may.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { GroupDefinition } from '../../core/group/group-definition.ts';

@@ -1,4 +1,4 @@
-import type { IRetainedBlock } from '../../../proto/log-messages.ts';
+import type { IRetainedBlock } from '../../../proto/log/log-messages.ts';
 import type { StoredKind } from '../../../proto/quotas.ts';
 import type { DefinitionIdentity } from '../../core/group/group-definition.ts';
 import { messageSize } from '../../core/group/group-fold.ts';

@@ -1,4 +1,4 @@
-import { causeIdOf, firstLine } from '../../../proto/error-pattern.ts';
+import { causeIdOf, firstLine } from '../../../proto/diagnosis/error-pattern.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { countErrors } from './count-errors.ts';
 import type { ErrorCounts } from './error-counts.ts';

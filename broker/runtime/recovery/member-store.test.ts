@@ -1,8 +1,8 @@
 import { crc32 } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeEntries } from '../../../proto/encode-entries.ts';
-import { Entry, type IEntry } from '../../../proto/log-messages.ts';
+import { encodeEntries } from '../../../proto/log/encode-entries.ts';
+import { Entry, type IEntry } from '../../../proto/log/log-messages.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { StorageError } from '../../../storage-adapters/storage-adapter.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
-import { encodeEntries } from '../../../proto/encode-entries.ts';
-import type { IEntry } from '../../../proto/log-messages.ts';
-import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { encodeEntries } from '../../../proto/log/encode-entries.ts';
+import type { IEntry } from '../../../proto/log/log-messages.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import {
   type PartitionState,
   type StorageAdapter,

@@ -1,4 +1,4 @@
-import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import type { RecoveryCalls } from '../../cluster/coordinator.ts';
 import { type CoordinatorView, isAccepted, judgeStore, type RecoveryRequest } from '../../core/recovery/judge-store.ts';
 import { isRestored, newestRecords } from '../../core/recovery/member-note.ts';

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { encodeEntries } from '../../../proto/encode-entries.ts';
+import { encodeEntries } from '../../../proto/log/encode-entries.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { recordOn } from '../../core/recovery/test/reports.ts';
 import type { VersionedRecord } from '../../core/replica/partition-record.ts';

@@ -1,4 +1,4 @@
-import { catalogPartition, partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { catalogPartition, partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { PartitionState, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import { CatalogFold } from '../../core/catalog/catalog-fold.ts';
 import { GroupFold } from '../../core/group/group-fold.ts';

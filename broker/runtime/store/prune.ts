@@ -1,4 +1,4 @@
-import { Entry } from '../../../proto/log-messages.ts';
+import { Entry } from '../../../proto/log/log-messages.ts';
 import type { IndexBlock, LogRow, PruneSlice, StorageAdapter } from '../../../storage-adapters/storage-adapter.ts';
 import type { GarbageRound } from '../../core/group/garbage.ts';
 import type { GroupFold } from '../../core/group/group-fold.ts';

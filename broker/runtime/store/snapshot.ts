@@ -1,5 +1,5 @@
-import { ReplicaState } from '../../../proto/log-messages.ts';
-import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { ReplicaState } from '../../../proto/log/log-messages.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { addRows, noRows } from '../../../storage-adapters/retained-checksum.ts';
 import {
   type Checkpoint,

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { cpSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
 import { type NodeSettings, startNode } from '../../main.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';

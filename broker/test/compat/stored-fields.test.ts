@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { newestRelease, unpackRelease } from './releases.ts';
 import { fieldsOfOptions, fieldsOfProto, formatFaults, loadOptionTables, type StoredField } from './stored-fields.ts';
 

@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { useQueue, useTopic } from './forwarded-calls.ts';
 import { type Operator, operateUnderLoad, type ThreeNodes } from './operator.ts';
 import type { Release } from './releases.ts';

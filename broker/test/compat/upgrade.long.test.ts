@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { levelFence } from '../../cluster/zookeeper/znode-paths.ts';
 import { mqttLogin } from '../faults/cluster/cluster-client.ts';
 import type { ServedNode } from '../faults/cluster/served-node.ts';

@@ -2,7 +2,7 @@
 import type { IConnectPacket } from 'mqtt-packet';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { supportedFeatureLevel } from '../../../proto/feature-level.ts';
+import { supportedFeatureLevel } from '../../../proto/log/feature-level.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { adminToken } from '../rig/test-users.ts';

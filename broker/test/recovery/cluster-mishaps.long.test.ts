@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { basename, join } from 'node:path';
 import * as assert from 'uvu/assert';
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { connect } from '../../../tui/client/client.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';

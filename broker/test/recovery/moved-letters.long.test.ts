@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { missingPackage, testUnless } from '../rig/test-unless.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { zookeeperPackages } from '../rig/with-zookeeper.ts';

@@ -1,5 +1,5 @@
 import * as assert from 'uvu/assert';
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { RecoveryPlan } from '../../core/recovery/plan-recovery.ts';
 import type { Router } from '../../router/router.ts';
 import { carryOut, prepareRecovery } from '../../runtime/recovery/recover-cluster.ts';

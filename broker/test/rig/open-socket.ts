@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
-import { decodeFrame, encodeFrame, type FrameHead, frameKinds } from '../../../proto/call-frames.ts';
-import { callSocket, MessageReader } from '../../../proto/call-socket.ts';
+import { decodeFrame, encodeFrame, type FrameHead, frameKinds } from '../../../proto/calls/call-frames.ts';
+import { callSocket, MessageReader } from '../../../proto/calls/call-socket.ts';
 import type { TestNode } from './with-node.ts';
 
 export type Body = string | Buffer;

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { type Chasqui, type ConnectOptions, connect, type NewServiceToken } from '../../../tui/client/client.ts';
 import { freePorts } from '../rig/free-ports.ts';
 import { patienceMs } from '../rig/wait-until.ts';

@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { leasesFeatureLevel } from '../../../proto/feature-level.ts';
-import { Entry } from '../../../proto/log-messages.ts';
+import { leasesFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { Entry } from '../../../proto/log/log-messages.ts';
 import type { Router } from '../../router/router.ts';
 import { Random } from './random.ts';
 import { calmCluster } from './scenarios/calm-cluster.ts';

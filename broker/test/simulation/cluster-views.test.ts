@@ -1,7 +1,7 @@
 // The calls that collect their answer from several nodes.
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mqttFeatureLevel } from '../../../proto/feature-level.ts';
+import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
 import type { NodeRouter } from '../../router/node-router.ts';
 import { calmCluster } from './scenarios/calm-cluster.ts';
 import type { SimulatedNode } from './simulated-node.ts';

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { levelNeededBy } from '../../../proto/feature-level.ts';
+import { levelNeededBy } from '../../../proto/log/feature-level.ts';
 import { type NodeOptions, nodeOptions } from '../../../tui/commands/serve/node-options.ts';
 import { withCommands } from '../../../tui/commands/test/with-commands.ts';
 import { planNode } from '../../../tui/commands/up/plan-node.ts';

@@ -1,7 +1,7 @@
 import type { Message, MessageAttributeValue, SendMessageCommandInput } from '@aws-sdk/client-sqs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { fromMessageUuid, toMessageUuid } from '../../../proto/message-uuid.ts';
+import { fromMessageUuid, toMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { errorOf, testsOnOneNode } from './sqs-node.ts';
 

@@ -90,7 +90,12 @@ export const rooms: readonly Room[] = [
   },
   {
     at: ['broker/cluster/zookeeper/'],
-    ours: ['broker/core/', 'broker/cluster/coordinator.ts', 'broker/runtime/time/clock.ts', 'proto/feature-level.ts'],
+    ours: [
+      'broker/core/',
+      'broker/cluster/coordinator.ts',
+      'broker/runtime/time/clock.ts',
+      'proto/log/feature-level.ts',
+    ],
     packages: ['node-zookeeper-client', 'type:pino'],
     node: true,
   },

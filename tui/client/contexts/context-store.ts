@@ -2,7 +2,7 @@ import { randomBytes, X509Certificate } from 'node:crypto';
 import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { textOf } from '../../../proto/text-file.ts';
+import { textOf } from '../../../proto/text/text-file.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { type ContextMark, isContextMark, markOf } from './context-mark.ts';
 import { contentOf, withFileLock } from './file-lock.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { link, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { textOf } from '../../../proto/text-file.ts';
+import { textOf } from '../../../proto/text/text-file.ts';
 
 const pollMs = 25;
 

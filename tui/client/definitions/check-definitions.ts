@@ -1,14 +1,14 @@
 // Checks definitions that a person wrote, and converts their values to the form of the REST API.
 
 import { rights } from '../../../proto/access-table.ts';
-import { patternFault } from '../../../proto/address-pattern.ts';
-import { isJsonContent } from '../../../proto/json-text.ts';
 import { type Labels, mergeLabels } from '../../../proto/options.ts';
 import { retryContradiction } from '../../../proto/retry-options.ts';
-import { parseRate, rateRule } from '../../../proto/typed-rate.ts';
-import { sizeOf } from '../../../proto/typed-size.ts';
-import { durationOf } from '../../../proto/typed-time.ts';
-import { webhookHeadersFault } from '../../../proto/webhook-headers.ts';
+import { patternFault } from '../../../proto/text/address-pattern.ts';
+import { isJsonContent } from '../../../proto/text/json-text.ts';
+import { parseRate, rateRule } from '../../../proto/text/typed-rate.ts';
+import { sizeOf } from '../../../proto/text/typed-size.ts';
+import { durationOf } from '../../../proto/text/typed-time.ts';
+import { webhookHeadersFault } from '../../../proto/text/webhook-headers.ts';
 import type { Issue } from '../chasqui-error.ts';
 import { canonicalMessage, isExactJson } from './schedule-message.ts';
 import {

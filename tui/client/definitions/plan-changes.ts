@@ -1,8 +1,8 @@
 // Compares definitions with a broker's. It does no I/O.
 
-import { everyUser, nameOfPattern } from '../../../proto/address-pattern.ts';
-import { firstLevel, reservedTopic } from '../../../proto/mqtt-names.ts';
 import { deadChainOf, withImpliedOptions } from '../../../proto/options.ts';
+import { everyUser, nameOfPattern } from '../../../proto/text/address-pattern.ts';
+import { firstLevel, reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { isSecretSent, Secret } from './secret.ts';
 import {
   type DefinitionSet,

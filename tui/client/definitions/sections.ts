@@ -2,7 +2,6 @@
 import type { Right } from '../../../proto/access-table.ts';
 import type { ScheduleMessage } from '../../../proto/http/schedules.ts';
 import { limits } from '../../../proto/limits.ts';
-import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/mosquitto-hash.ts';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
 import {
   changeableTopicOptions,
@@ -13,6 +12,7 @@ import {
 } from '../../../proto/options.ts';
 import { type QuotaSettings, quotaSettings } from '../../../proto/quotas.ts';
 import { scheduleMessageOptions, scheduleOptions } from '../../../proto/schedule-options.ts';
+import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/text/mosquitto-hash.ts';
 
 interface Owned {
   readonly name: string;

@@ -1,5 +1,5 @@
 import { decodeBase64, encodeUtf8 } from '../../../proto/bytes.ts';
-import { findValues, type Span } from '../../../proto/json-text.ts';
+import { findValues, type Span } from '../../../proto/text/json-text.ts';
 
 /** The payload fields of a message in the REST API. */
 export interface PayloadJson {

@@ -1,5 +1,5 @@
 import { isAnyArrayBuffer } from '../../../proto/bytes.ts';
-import { isJsonContent } from '../../../proto/json-text.ts';
+import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { ChasquiError, type Issue } from '../chasqui-error.ts';
 import { knownOptions } from '../known-options.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';

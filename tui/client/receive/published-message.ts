@@ -1,7 +1,7 @@
 import { decodeUtf8, joinBytes } from '../../../proto/bytes.ts';
 import type { FeedMessage as FeedMessageJson } from '../../../proto/http/feeds.ts';
-import { jobNameOf } from '../../../proto/job-name.ts';
-import { parseWithBigints } from '../../../proto/json-format.ts';
+import { jobNameOf } from '../../../proto/text/job-name.ts';
+import { parseWithBigints } from '../../../proto/text/json-format.ts';
 import { knownOptions } from '../known-options.ts';
 import { isRaw, payloadBytes } from './payload-bytes.ts';
 

@@ -1,3 +1,4 @@
+import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { FinishedPage, FinishedQuery } from '../../../proto/http/finished.ts';
 import type {
   BrowsedMessage,
@@ -11,7 +12,6 @@ import type {
 } from '../../../proto/http/messages.ts';
 import type { Consumer, PurgeRequest, PurgeResult, QueueOptionsPatch, WorkerInfo } from '../../../proto/http/queues.ts';
 import { limits } from '../../../proto/limits.ts';
-import type { Reason } from '../../../proto/verdict.ts';
 import { knownOptions, type Usage } from '../known-options.ts';
 import type { ReceiveOptions } from '../receive/fetcher.ts';
 import { LeaseKeeper } from '../receive/lease-keeper.ts';

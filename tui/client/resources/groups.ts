@@ -1,3 +1,4 @@
+import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import type { History, HistoryQuery } from '../../../proto/http/history.ts';
 import type { GroupPaths } from '../../../proto/http/paths.ts';
 import type {
@@ -9,7 +10,6 @@ import type {
   WorkerInfo,
   WorkerList,
 } from '../../../proto/http/queues.ts';
-import type { Reason } from '../../../proto/verdict.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson } from '../send/encode-json.ts';

@@ -7,7 +7,7 @@ import type {
 } from '../../../proto/http/messages.ts';
 import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
 import type { MessageEnd } from '../../../proto/http/results.ts';
-import { fromMessageUuid } from '../../../proto/message-uuid.ts';
+import { fromMessageUuid } from '../../../proto/log/message-uuid.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { callOptions, knownOptions, type Usage } from '../known-options.ts';
 import { encodeJson, isErrorOrPattern } from '../send/encode-json.ts';

@@ -1,8 +1,8 @@
 import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8, isAnyArrayBuffer } from '../../../proto/bytes.ts';
 import type { AckWithResult } from '../../../proto/http/messages.ts';
 import type { MessageEnd } from '../../../proto/http/results.ts';
-import { isJsonContent, isNestedDeeper } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
+import { isJsonContent, isNestedDeeper } from '../../../proto/text/json-text.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import { encodeJson, wrongField } from '../send/encode-json.ts';
 

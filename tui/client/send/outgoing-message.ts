@@ -1,6 +1,4 @@
 import { encodeUtf8, isAnyArrayBuffer, joinBytes, utf8Length } from '../../../proto/bytes.ts';
-import { jobNameHeader } from '../../../proto/job-name.ts';
-import { isJsonContent } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
 import type { OptionSpec } from '../../../proto/option-spec.ts';
 import {
@@ -10,7 +8,9 @@ import {
   queueMessageOptions,
   topicMessageOptions,
 } from '../../../proto/options.ts';
-import { parseTime } from '../../../proto/typed-time.ts';
+import { jobNameHeader } from '../../../proto/text/job-name.ts';
+import { isJsonContent } from '../../../proto/text/json-text.ts';
+import { parseTime } from '../../../proto/text/typed-time.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { TraceHeaders } from '../tracing.ts';
 import { encodeJson, wrongField } from './encode-json.ts';

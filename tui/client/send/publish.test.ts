@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { messagePaths, topicPaths } from '../../../proto/http/paths.ts';
-import { partitionOfQueue, partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue, partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import { rejection } from '../test/rejection.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';
 import { type Asked, problem, type Scripted } from '../test/scripted-node.ts';

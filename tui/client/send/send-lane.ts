@@ -1,9 +1,9 @@
 import { randomId } from '../../../proto/bytes.ts';
-import { openRequestsFeatureLevel } from '../../../proto/feature-level.ts';
 import type { Cluster } from '../../../proto/http/cluster.ts';
 import type { Receipt, Refused } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { digestOfNumbered } from '../../../proto/message-digest.ts';
+import { openRequestsFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { digestOfNumbered } from '../../../proto/log/message-digest.ts';
 import { ChasquiError, errorOfItem } from '../chasqui-error.ts';
 import { Aborter, toAbortSignal } from '../transport/aborter.ts';
 import type { AuthorizedCalls } from '../transport/authorized-calls.ts';

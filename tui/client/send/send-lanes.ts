@@ -1,4 +1,4 @@
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { notConfirmed } from './send-errors.ts';
 import { type Carrier, type ClusterFacts, SendLane, type SendLaneOptions } from './send-lane.ts';
 import type { Unsent } from './unsent.ts';

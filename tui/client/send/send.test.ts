@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { ChasquiError } from '../chasqui-error.ts';
 import { gate } from '../test/gate.ts';
 import { rejection } from '../test/rejection.ts';

@@ -1,6 +1,6 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { reservedTopic } from '../../../proto/mqtt-names.ts';
+import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { traceHeaders } from '../tracing.ts';
 import { markRequest } from '../transport/cloudflare-request.ts';

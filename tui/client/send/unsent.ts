@@ -1,6 +1,6 @@
 import type { Receipt } from '../../../proto/http/messages.ts';
 import { limits } from '../../../proto/limits.ts';
-import { partitionOfTopicMessage } from '../../../proto/partition-hash.ts';
+import { partitionOfTopicMessage } from '../../../proto/log/partition-hash.ts';
 import type { EncodedMessage } from './outgoing-message.ts';
 
 /** The destination of messages: a queue or a topic. */

@@ -1,5 +1,5 @@
 import { topicPaths } from '../../../proto/http/paths.ts';
-import { partitionOfQueue, partitionOfTopicMessage, partitionsOfTopic } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue, partitionOfTopicMessage, partitionsOfTopic } from '../../../proto/log/partition-hash.ts';
 import { type Asked, problem, type Scripted } from './scripted-node.ts';
 
 interface Sent {

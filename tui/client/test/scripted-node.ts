@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { freePorts } from '../../../broker/test/rig/free-ports.ts';
-import { callSocket } from '../../../proto/call-socket.ts';
+import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { type ErrorCode, errorCatalogue } from '../../../proto/error-catalogue.ts';
 import { clusterPaths, pollHeader, pollPaths } from '../../../proto/http/paths.ts';
 import { ScriptedSockets } from './scripted-sockets.ts';

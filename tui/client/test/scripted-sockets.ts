@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { decodeFrame, encodeFrame, type Frame, frameKinds } from '../../../proto/call-frames.ts';
+import { decodeFrame, encodeFrame, type Frame, frameKinds } from '../../../proto/calls/call-frames.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 
 /** A script, as far as a socket can follow it. */

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
-import { decodeFrame, encodeFrame, frameKinds, unpackDeliveries } from '../../../proto/call-frames.ts';
-import { callSocket, frameOf, MessageReader, opcodes } from '../../../proto/call-socket.ts';
+import { decodeFrame, encodeFrame, frameKinds, unpackDeliveries } from '../../../proto/calls/call-frames.ts';
+import { callSocket, frameOf, MessageReader, opcodes } from '../../../proto/calls/call-socket.ts';
 import { keepPayloadText } from '../receive/payload-bytes.ts';
 import { patienceMs } from './exchange-poll.ts';
 import { ExchangeError } from './http-exchange.ts';

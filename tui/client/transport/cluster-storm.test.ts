@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { clusterPaths } from '../../../proto/http/paths.ts';
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { dice } from '../test/dice.ts';
 import { ScriptedLog } from '../test/scripted-log.ts';

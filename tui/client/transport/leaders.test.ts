@@ -1,7 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { Asked } from '../test/scripted-node.ts';
 import { type ClusterRig, withCluster } from '../test/with-cluster.ts';
 

@@ -1,4 +1,4 @@
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { parseNodeAddress } from './node-address.ts';
 
 /** The partition that a call concerns, given directly or by a queue's name. */

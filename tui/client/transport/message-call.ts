@@ -1,6 +1,6 @@
+import { packedBatchType } from '../../../proto/calls/packed-batch.ts';
 import { messagePaths, queuePaths, subscriptionPaths } from '../../../proto/http/paths.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
-import { packedBatchType } from '../../../proto/packed-batch.ts';
 import type { Answer, OwnCallOptions, RestCall } from './call.ts';
 import type { ExchangeError, HttpAnswer, HttpRequest } from './http-exchange.ts';
 import type { Pool } from './pool.ts';

@@ -4,7 +4,7 @@ import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.t
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import type { ErrorCode } from '../../../proto/error-catalogue.ts';
 import { messagePaths, queuePaths } from '../../../proto/http/paths.ts';
-import { partitionOfQueue } from '../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import type { Chasqui } from '../chasqui.ts';
 import { connect } from '../connect.ts';
 import { ContextStore } from '../contexts/context-store.ts';

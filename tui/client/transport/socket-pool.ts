@@ -1,4 +1,4 @@
-import { callSocket } from '../../../proto/call-socket.ts';
+import { callSocket } from '../../../proto/calls/call-socket.ts';
 import type { CallSocket } from './call-socket.ts';
 import type { HttpAnswer } from './http-exchange.ts';
 import type { NodePool, SocketTry } from './message-call.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import * as tls from 'node:tls';
 // Imported by file name, because Bun replaces plain `undici` with its own incomplete version.
 import { Pool, ProxyAgent } from 'undici/index.js';
-import { callSocket } from '../../../proto/call-socket.ts';
+import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { proxyFor } from './env-proxy.ts';
 import type { OpenPool } from './pool.ts';
 import { type OpenConnections, RestPool } from './rest-pool.ts';

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { makeDevCertificates } from '../../../broker/offline/dev-certificates.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
-import { callSocket } from '../../../proto/call-socket.ts';
+import { callSocket } from '../../../proto/calls/call-socket.ts';
 import { ScriptedSockets } from '../test/scripted-sockets.ts';
 import { upgrade } from './upgrade.ts';
 

@@ -1,7 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { buildConnector } from 'undici/index.js';
-import { acceptKeyOf, callSocket } from '../../../proto/call-socket.ts';
+import { acceptKeyOf, callSocket } from '../../../proto/calls/call-socket.ts';
 import { CallSocket } from './call-socket.ts';
 import { userAgent } from './http-exchange.ts';
 

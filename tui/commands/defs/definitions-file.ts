@@ -1,9 +1,9 @@
 // Reads and writes a definitions file, YAML or JSON, and finds the line of a mistake in it.
 
 import { Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit, type YAMLError } from 'yaml';
-import { escapeBare } from '../../../proto/escape-bare.ts';
-import { importFeatureLevel } from '../../../proto/feature-level.ts';
-import { invalidLineOf, lineMatching, notText, textOf } from '../../../proto/text-file.ts';
+import { importFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { escapeBare } from '../../../proto/text/escape-bare.ts';
+import { invalidLineOf, lineMatching, notText, textOf } from '../../../proto/text/text-file.ts';
 import type { DefinitionSet, Issue } from '../../client/client.ts';
 import { checkDefinitions, fieldsOf, isMapping } from '../../client/internal.ts';
 import { sizeText } from '../../text/numbers.ts';

@@ -1,7 +1,12 @@
 // Converts the files of Mosquitto. A line without an exact equivalent is left out, so that it never allows more.
 import type { Right } from '../../../proto/access-table.ts';
-import { addressPatternFault, everyUser, isAddressPattern, topicOfPattern } from '../../../proto/address-pattern.ts';
-import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/mosquitto-hash.ts';
+import {
+  addressPatternFault,
+  everyUser,
+  isAddressPattern,
+  topicOfPattern,
+} from '../../../proto/text/address-pattern.ts';
+import { mosquittoHashPattern, mosquittoHashRule } from '../../../proto/text/mosquitto-hash.ts';
 import type { DefinitionSet } from '../../client/client.ts';
 import { type Item, itemsOf, type Kind, keyOf } from '../../client/internal.ts';
 import { Conversion, grantByHand } from './conversion.ts';

@@ -1,5 +1,5 @@
 import { rights as allRights, explainedActions, type Right } from '../../../proto/access-table.ts';
-import { everyUser, isAddressPattern, topicOfPattern } from '../../../proto/address-pattern.ts';
+import { everyUser, isAddressPattern, topicOfPattern } from '../../../proto/text/address-pattern.ts';
 import type { AccessDecision, CallOptions, Chasqui, Grant } from '../../client/client.ts';
 import { defined } from '../../operations/defined.ts';
 import { pageByPage } from '../../operations/page-by-page.ts';

@@ -1,4 +1,4 @@
-import { jobNameOf } from '../../../proto/job-name.ts';
+import { jobNameOf } from '../../../proto/text/job-name.ts';
 import type { BrowsedMessage, FinishedMessage, FinishedQuery } from '../../client/client.ts';
 import type { GroupView } from '../../operations/group-view.ts';
 import { reasonText } from '../../text/event-text.ts';

@@ -1,7 +1,7 @@
 // The advice of `why` for each cause of failures. It suggests a redrive or a retry at once only if no finding speaks
 // against it.
-import { type FailureCause, listedCausesMax } from '../../../proto/failure-causes.ts';
-import type { Reason } from '../../../proto/verdict.ts';
+import { type FailureCause, listedCausesMax } from '../../../proto/diagnosis/failure-causes.ts';
+import type { Reason } from '../../../proto/diagnosis/verdict.ts';
 import { thousandsText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';
 

@@ -1,5 +1,5 @@
+import { webhookStopText } from '../../../proto/diagnosis/verdict.ts';
 import { groupOptions, noEffectPrefix } from '../../../proto/options.ts';
-import { webhookStopText } from '../../../proto/verdict.ts';
 import type { Chasqui, QueueClient, SubscriptionClient } from '../../client/client.ts';
 import type { Groups } from '../../client/internal.ts';
 import { type GroupView, waitingIn } from '../../operations/group-view.ts';

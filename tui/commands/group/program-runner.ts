@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { isNestedDeeper } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
+import { isNestedDeeper } from '../../../proto/text/json-text.ts';
 import type { Backoff, Interruption, ReceivedMessage } from '../../client/client.ts';
 import { abandonMs, ackWithResult, after, backoffMs } from '../../client/internal.ts';
 import { countText, durationText } from '../../text/numbers.ts';

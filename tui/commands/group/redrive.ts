@@ -1,5 +1,5 @@
 import { limits } from '../../../proto/limits.ts';
-import { rateOf } from '../../../proto/typed-rate.ts';
+import { rateOf } from '../../../proto/text/typed-rate.ts';
 import type { RedriveResult, RedriveStep } from '../../client/client.ts';
 import type { GroupMessages } from '../../client/internal.ts';
 import { countText } from '../../text/numbers.ts';

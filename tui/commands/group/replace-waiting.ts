@@ -1,5 +1,5 @@
 // The steps of `resend --waiting`, which replaces a message that consumers may receive at any moment.
-import { searchTerm } from '../../../proto/search-term.ts';
+import { searchTerm } from '../../../proto/text/search-term.ts';
 import type { BrowsedMessage, BrowseQuery, MessageStatus } from '../../client/client.ts';
 import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';

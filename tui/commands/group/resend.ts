@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { compactJson, prettyJson } from '../../../proto/json-format.ts';
 import { deliveryOptionsOf, messageOptions } from '../../../proto/options.ts';
+import { compactJson, prettyJson } from '../../../proto/text/json-format.ts';
 import type { MessageStatus, Receipt } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
 import { defined } from '../../operations/defined.ts';

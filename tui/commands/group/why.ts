@@ -1,5 +1,5 @@
+import { type Cause, type Reason, verdict } from '../../../proto/diagnosis/verdict.ts';
 import { limits } from '../../../proto/limits.ts';
-import { type Cause, type Reason, verdict } from '../../../proto/verdict.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { healthFromCounts } from '../../operations/lists-and-totals.ts';
 import { shellLine } from '../../text/shell-line.ts';

@@ -1,7 +1,7 @@
 import { existsSync, ReadStream, statSync } from 'node:fs';
 import { Readable } from 'node:stream';
-import { isJsonContent } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
+import { isJsonContent } from '../../../proto/text/json-text.ts';
 import type { OutgoingJson, Receipt, Refused } from '../../client/client.ts';
 import { countText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';

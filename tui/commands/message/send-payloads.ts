@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { isJsonContent } from '../../../proto/json-text.ts';
 import { messageOptions } from '../../../proto/options.ts';
+import { isJsonContent } from '../../../proto/text/json-text.ts';
 import type { Receipt, Refused } from '../../client/client.ts';
 import { durationText } from '../../text/numbers.ts';
 import type { CommandContext } from '../command.ts';

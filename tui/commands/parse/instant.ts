@@ -1,4 +1,4 @@
-import { timeOf } from '../../../proto/typed-time.ts';
+import { timeOf } from '../../../proto/text/typed-time.ts';
 
 /** Converts user input, such as a date or `2h` (two hours before `now`), to RFC 3339. Undefined if it is not a time. */
 export function instantOf(typed: string, now: number): string | undefined {

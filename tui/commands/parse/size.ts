@@ -1,4 +1,4 @@
-import { sizeOf } from '../../../proto/typed-size.ts';
+import { sizeOf } from '../../../proto/text/typed-size.ts';
 import { usageError } from '../command-error.ts';
 
 /** Parses a size such as `1048576`, `1MiB` or `1M` to a number of bytes. */

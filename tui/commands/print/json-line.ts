@@ -1,7 +1,7 @@
 import { decodeUtf8 } from '../../../proto/bytes.ts';
-import { escapeBare } from '../../../proto/escape-bare.ts';
-import { onOneLine } from '../../../proto/json-format.ts';
-import { isJsonContent } from '../../../proto/json-text.ts';
+import { escapeBare } from '../../../proto/text/escape-bare.ts';
+import { onOneLine } from '../../../proto/text/json-format.ts';
+import { isJsonContent } from '../../../proto/text/json-text.ts';
 import { type PayloadJson, payloadBytes } from '../../client/internal.ts';
 import { isJson, utf8Of } from '../../text/payload-text.ts';
 import { safeJson } from '../../text/safe-text.ts';

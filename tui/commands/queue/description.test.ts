@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { levelNeededBy } from '../../../proto/feature-level.ts';
+import { levelNeededBy } from '../../../proto/log/feature-level.ts';
 import { withCommands } from '../test/with-commands.ts';
 
 const terminal = { stdout: true, stderr: true, columns: 120 };

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
-import { invalidLineOf, notText, textOf } from '../../../proto/text-file.ts';
+import { invalidLineOf, notText, textOf } from '../../../proto/text/text-file.ts';
 import { configFolder } from '../../client/internal.ts';
 import { usageError } from '../command-error.ts';
 import { parseSettings, type Setting } from './parse-settings.ts';

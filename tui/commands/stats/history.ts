@@ -1,4 +1,4 @@
-import { measures, spanNames } from '../../../proto/chart-spans.ts';
+import { measures, spanNames } from '../../../proto/diagnosis/chart-spans.ts';
 import type { History } from '../../client/client.ts';
 import { durationText } from '../../text/numbers.ts';
 import { safeText } from '../../text/safe-text.ts';

@@ -11,7 +11,7 @@ import { withExistingStore } from '../../../broker/offline/stopped-store.ts';
 import { storedLog } from '../../../broker/runtime/store/stored-rows.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings, withNode } from '../../../broker/test/rig/with-node.ts';
-import { catalogPartition } from '../../../proto/partition-hash.ts';
+import { catalogPartition } from '../../../proto/log/partition-hash.ts';
 import { connect } from '../../client/client.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 

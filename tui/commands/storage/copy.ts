@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { CopiedStore } from '../../../broker/offline/copy-store.ts';
-import { textOf } from '../../../proto/text-file.ts';
+import { textOf } from '../../../proto/text/text-file.ts';
 import { bytesText, countText } from '../../text/numbers.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';

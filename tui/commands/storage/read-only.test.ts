@@ -8,7 +8,7 @@ import { startNode } from '../../../broker/main.ts';
 import { withExistingStore } from '../../../broker/offline/stopped-store.ts';
 import { withTemporaryFolder } from '../../../broker/test/rig/temporary-folder.ts';
 import { testNodeSettings } from '../../../broker/test/rig/with-node.ts';
-import { Entry } from '../../../proto/log-messages.ts';
+import { Entry } from '../../../proto/log/log-messages.ts';
 import { runCommandLine } from '../test/with-commands.ts';
 
 const storage = (...args: string[]) => runCommandLine(['storage', ...args]);

@@ -1,5 +1,5 @@
-import { tokenIdIn } from '../../../proto/access-key-id.ts';
 import { limits } from '../../../proto/limits.ts';
+import { tokenIdIn } from '../../../proto/text/access-key-id.ts';
 import type { NewServiceToken, ServiceToken } from '../../client/client.ts';
 import { defined } from '../../operations/defined.ts';
 import { secretText } from '../../text/token-text.ts';

@@ -1,5 +1,5 @@
-import { prettyJson } from '../../../proto/json-format.ts';
 import { deliveryOptions } from '../../../proto/options.ts';
+import { prettyJson } from '../../../proto/text/json-format.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { optionSummary } from '../../text/option-text.ts';
 import { exportActions } from '../dialogs/export.ts';

@@ -1,4 +1,4 @@
-import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/mqtt-names.ts';
+import { matchesMqttFilter, nameOfAddress, parseShare } from '../../../proto/text/mqtt-names.ts';
 import type { MessageStatus } from '../../client/client.ts';
 import { resultOf } from '../../operations/result-of.ts';
 import { eventText, progressText, reasonText } from '../../text/event-text.ts';

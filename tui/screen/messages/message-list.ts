@@ -1,5 +1,5 @@
-import { jobNameOf } from '../../../proto/job-name.ts';
-import { searchTerm } from '../../../proto/search-term.ts';
+import { jobNameOf } from '../../../proto/text/job-name.ts';
+import { searchTerm } from '../../../proto/text/search-term.ts';
 import { reasonText } from '../../text/event-text.ts';
 import {
   bytesText,

@@ -1,4 +1,4 @@
-import { searchTerm } from '../../../proto/search-term.ts';
+import { searchTerm } from '../../../proto/text/search-term.ts';
 import type { Column } from '../lists/columns.ts';
 import { textWidth } from '../terminal/text-width.ts';
 import type { Message } from './message.ts';

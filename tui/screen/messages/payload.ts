@@ -1,8 +1,8 @@
 // Draws payloads. JSON is never parsed into values, because that would round long numbers.
 import { isUtf8 } from 'node:buffer';
-import { prettyJson } from '../../../proto/json-format.ts';
-import { isNestedDeeper, tokensOf } from '../../../proto/json-text.ts';
 import { limits } from '../../../proto/limits.ts';
+import { prettyJson } from '../../../proto/text/json-format.ts';
+import { isNestedDeeper, tokensOf } from '../../../proto/text/json-text.ts';
 import { isJson as isJsonText } from '../../text/payload-text.ts';
 import type { LazyLines } from '../lists/text-pane.ts';
 import type { Size } from '../terminal/box.ts';

@@ -1,4 +1,4 @@
-import { jsonField, meantJsonTerm } from '../../../proto/search-term.ts';
+import { jsonField, meantJsonTerm } from '../../../proto/text/search-term.ts';
 import type { Message } from './message.ts';
 import { fieldsOf, formatsOf, jsonFields } from './payload.ts';
 

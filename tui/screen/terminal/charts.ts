@@ -1,4 +1,4 @@
-import type { Measure } from '../../../proto/chart-spans.ts';
+import type { Measure } from '../../../proto/diagnosis/chart-spans.ts';
 import { shortRateText, shortText } from '../../text/numbers.ts';
 import { clamp, type Size } from './box.ts';
 import { curveRows, type Label, labelLine, type Stroke, scaleLabel, timeTicks, unknown, zoneName } from './curves.ts';

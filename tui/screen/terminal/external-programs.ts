@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { exactTextOf } from '../../../proto/text-file.ts';
+import { exactTextOf } from '../../../proto/text/text-file.ts';
 import type { Terminal } from '../screen.ts';
 
 export const showInPager = (terminal: Terminal, bytes: Uint8Array): Promise<void> =>

@@ -1,6 +1,6 @@
 // The parts that the views of queues, subscriptions and topics share.
 
-import { type ListSort, parseListSearch, trafficSecondsMax } from '../../../proto/list-search.ts';
+import { type ListSort, parseListSearch, trafficSecondsMax } from '../../../proto/text/list-search.ts';
 import { type Listed, type ListWindow, listWindow } from '../../operations/lists-and-totals.ts';
 import { bytesText } from '../../text/numbers.ts';
 import { isCommandName } from '../dialogs/command-names.ts';

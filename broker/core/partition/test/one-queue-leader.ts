@@ -1,5 +1,5 @@
-import type { IRetry } from '../../../../proto/log-messages.ts';
-import { hashText } from '../../../../proto/partition-hash.ts';
+import type { IRetry } from '../../../../proto/log/log-messages.ts';
+import { hashText } from '../../../../proto/log/partition-hash.ts';
 import type { Grant } from '../../dispatch/lease.ts';
 import { defaultGroupOptions, type GroupOptions } from '../../group/group-options.ts';
 import type { PartitionSizes } from '../leader-state.ts';

@@ -1,4 +1,4 @@
-import { Entry, type IEntry } from '../../../../proto/log-messages.ts';
+import { Entry, type IEntry } from '../../../../proto/log/log-messages.ts';
 import { assert } from '../../assert.ts';
 import type { DefinitionChange } from '../../catalog/definition-changes.ts';
 import { GroupFold } from '../../group/group-fold.ts';

@@ -10,7 +10,7 @@ import {
   LatestQuery,
 } from '../../../../proto/http/feeds.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { parseTime } from '../../../../proto/typed-time.ts';
+import { parseTime } from '../../../../proto/text/typed-time.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { BrokerError } from '../../../core/broker-error.ts';
 import { invalidField } from '../../../router/input-checks.ts';

@@ -1,5 +1,6 @@
 import type { FastifyReply } from 'fastify';
 import { type Static, Type } from 'typebox';
+import { packedBatchType, receiptRunsType } from '../../../../proto/calls/packed-batch.ts';
 import {
   PackedResults,
   PublishToTopic,
@@ -8,7 +9,6 @@ import {
   SendToQueue,
 } from '../../../../proto/http/messages.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { packedBatchType, receiptRunsType } from '../../../../proto/packed-batch.ts';
 import type { Identity } from '../../../auth/auth.ts';
 import { routesOf } from '../describe-route.ts';
 import { isPacked, send } from '../message-calls.ts';

@@ -2,7 +2,7 @@ import { ExplainQuery, RouteExplanation } from '../../../../proto/http/explain.t
 import { PurgeResult } from '../../../../proto/http/queues.ts';
 import * as schemas from '../../../../proto/http/topics.ts';
 import { limits } from '../../../../proto/limits.ts';
-import { parseTime } from '../../../../proto/typed-time.ts';
+import { parseTime } from '../../../../proto/text/typed-time.ts';
 import { invalidField } from '../../../router/input-checks.ts';
 import type { ReadTopic } from '../../../router/topics/topic-types.ts';
 import { routesOf } from '../describe-route.ts';

@@ -1,5 +1,5 @@
 import { queuePaths, subscriptionPaths, topicPaths } from '../../../../proto/http/paths.ts';
-import { partitionOfQueue, partitionOfTopicMessage } from '../../../../proto/partition-hash.ts';
+import { partitionOfQueue, partitionOfTopicMessage } from '../../../../proto/log/partition-hash.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Random } from '../../simulation/random.ts';
 import type { ClusterClient } from './cluster-client.ts';

@@ -1,5 +1,5 @@
 import { queuePaths, topicPaths } from '../../../../proto/http/paths.ts';
-import { partitionOfQueue } from '../../../../proto/partition-hash.ts';
+import { partitionOfQueue } from '../../../../proto/log/partition-hash.ts';
 import { waitUntil } from '../../rig/wait-until.ts';
 import type { Anomaly } from '../cluster/anomaly.ts';
 import { type ClusterClient, now } from '../cluster/cluster-client.ts';

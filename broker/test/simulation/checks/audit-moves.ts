@@ -1,5 +1,5 @@
-import { Entry, type IEntry, type IMessage, Outcome } from '../../../../proto/log-messages.ts';
-import { toMessageUuid } from '../../../../proto/message-uuid.ts';
+import { Entry, type IEntry, type IMessage, Outcome } from '../../../../proto/log/log-messages.ts';
+import { toMessageUuid } from '../../../../proto/log/message-uuid.ts';
 import { payloadOf } from '../naive-queue.ts';
 import type { AuditedCluster } from './audited.ts';
 

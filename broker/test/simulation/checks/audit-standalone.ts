@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { catalogPartition } from '../../../../proto/partition-hash.ts';
+import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import { MemoryStorageAdapter } from '../../../../storage-adapters/memory-storage-adapter.ts';
 import { placesOf } from '../../../core/routing/place.ts';
 import type { QueueRunner } from '../../../runtime/partition/partition-runner.ts';

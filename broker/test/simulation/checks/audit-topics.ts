@@ -1,4 +1,4 @@
-import { partitionsOfTopic } from '../../../../proto/partition-hash.ts';
+import { partitionsOfTopic } from '../../../../proto/log/partition-hash.ts';
 import type { MessageStatus } from '../../../router/messages/message-types.ts';
 import type { ReadTopic, TopicMessage } from '../../../router/topics/topic-types.ts';
 import type { NaiveDefinition } from '../naive-catalog.ts';

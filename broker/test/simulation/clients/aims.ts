@@ -1,4 +1,4 @@
-import { partitionOfQueue, partitionsOfTopic } from '../../../../proto/partition-hash.ts';
+import { partitionOfQueue, partitionsOfTopic } from '../../../../proto/log/partition-hash.ts';
 import type { World } from '../world.ts';
 import type { TakeAim } from './producer.ts';
 

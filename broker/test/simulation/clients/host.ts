@@ -1,4 +1,4 @@
-import type { IEntry } from '../../../../proto/log-messages.ts';
+import type { IEntry } from '../../../../proto/log/log-messages.ts';
 import { Grants } from '../../../auth/grants.ts';
 import type { Router } from '../../../router/router.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';

@@ -1,4 +1,4 @@
-import { catalogPartition } from '../../../../proto/partition-hash.ts';
+import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import { type CommandRule, ScenarioFault, type ScenarioWorld } from '../../replication/scenario.ts';
 import { type DiskCopy, emptyDisk } from '../simulated-disk.ts';
 import type { SimulatedNode } from '../simulated-node.ts';

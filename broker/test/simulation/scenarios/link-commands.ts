@@ -1,4 +1,4 @@
-import { catalogPartition } from '../../../../proto/partition-hash.ts';
+import { catalogPartition } from '../../../../proto/log/partition-hash.ts';
 import type { NodeRuntime } from '../../../runtime/node-runtime.ts';
 import { type CommandRule, ScenarioFault } from '../../replication/scenario.ts';
 import type { Simulation } from '../simulation.ts';

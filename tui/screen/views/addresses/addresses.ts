@@ -1,5 +1,5 @@
 import { limits } from '../../../../proto/limits.ts';
-import { topicOfName } from '../../../../proto/mqtt-names.ts';
+import { topicOfName } from '../../../../proto/text/mqtt-names.ts';
 import type { AddressesQuery, AddressPage, AddressRow } from '../../../client/client.ts';
 import { hasCode } from '../../../operations/has-code.ts';
 import { paceText, shortDurationText, thousandsText } from '../../../text/numbers.ts';

@@ -1,5 +1,5 @@
 // Draws the edges and bars of the map, and their labels.
-import { errorWords, type Reason } from '../../../../proto/verdict.ts';
+import { errorWords, type Reason } from '../../../../proto/diagnosis/verdict.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { counted, shortRateText, shortText } from '../../../text/numbers.ts';
 import { timingText } from '../../../text/schedule-text.ts';

@@ -1,6 +1,7 @@
 // The lanes of the map: which queues, topics and subscriptions it shows, and in which order.
-import type { ListSort } from '../../../../proto/list-search.ts';
-import { causes, type Reason, rankOf } from '../../../../proto/verdict.ts';
+
+import { causes, type Reason, rankOf } from '../../../../proto/diagnosis/verdict.ts';
+import type { ListSort } from '../../../../proto/text/list-search.ts';
 import type { Chasqui, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { type Listed, listWindow } from '../../../operations/lists-and-totals.ts';

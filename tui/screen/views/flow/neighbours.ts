@@ -1,5 +1,5 @@
 // The things outside the broker that the node knows of: senders, workers, schedules, MQTT devices and subscribers.
-import { topicOfMqttFilter } from '../../../../proto/mqtt-names.ts';
+import { topicOfMqttFilter } from '../../../../proto/text/mqtt-names.ts';
 import type { Schedule, Topic } from '../../../client/client.ts';
 import type { PollCall } from '../../polls.ts';
 import type { Screen } from '../../screen.ts';

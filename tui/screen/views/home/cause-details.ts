@@ -1,7 +1,7 @@
 // The pane that shows the selected cause large.
-import { causeIdOf } from '../../../../proto/error-pattern.ts';
-import type { FailureCause } from '../../../../proto/failure-causes.ts';
-import { errorWords, failingMin, type Reason } from '../../../../proto/verdict.ts';
+import { causeIdOf } from '../../../../proto/diagnosis/error-pattern.ts';
+import type { FailureCause } from '../../../../proto/diagnosis/failure-causes.ts';
+import { errorWords, failingMin, type Reason } from '../../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause } from '../../../client/client.ts';
 import { groupsText } from '../../../operations/broker-causes.ts';
 import { counted, shortDurationText, thousandsText, timeOfDayText } from '../../../text/numbers.ts';

@@ -1,5 +1,5 @@
 // The rows of "Needs attention": the broker's causes, and the few problems that only the screen's other data shows.
-import { rankOf, severityOf } from '../../../../proto/verdict.ts';
+import { rankOf, severityOf } from '../../../../proto/diagnosis/verdict.ts';
 import type { BrokerCause } from '../../../client/client.ts';
 import { brokerCauses } from '../../../operations/broker-causes.ts';
 import { hasCode } from '../../../operations/has-code.ts';

@@ -1,5 +1,5 @@
 // The chart data of a queue, subscription, topic or the whole broker, as its pane shows it.
-import { type ChartSpan, measures, spanNames } from '../../../../proto/chart-spans.ts';
+import { type ChartSpan, measures, spanNames } from '../../../../proto/diagnosis/chart-spans.ts';
 import type { History, Traffic } from '../../../client/client.ts';
 import { hasCode } from '../../../operations/has-code.ts';
 import { shortText, timeOfDayText } from '../../../text/numbers.ts';

@@ -1,5 +1,5 @@
 // The views of queues and of subscriptions. Both are called groups, and they differ in little more than a filter.
-import type { FailureCause } from '../../../../proto/failure-causes.ts';
+import type { FailureCause } from '../../../../proto/diagnosis/failure-causes.ts';
 import { groupOptions } from '../../../../proto/options.ts';
 import type { Chasqui, Consumer } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { causes, type Health, type Reason, troubleScore, verdict } from '../../../../proto/verdict.ts';
+import { causes, type Health, type Reason, troubleScore, verdict } from '../../../../proto/diagnosis/verdict.ts';
 import { lookOf, troublesIn } from './verdict.ts';
 
 const reason = (cause: string): Reason => ({ cause, since: null, facts: {}, sentence: '' });

@@ -1,4 +1,4 @@
-import { type Cause, type Reason, rankOf, type Severity, severityOf } from '../../../../proto/verdict.ts';
+import { type Cause, type Reason, rankOf, type Severity, severityOf } from '../../../../proto/diagnosis/verdict.ts';
 import type { Queue, Subscription } from '../../../client/client.ts';
 import { keysOf, type Meaning } from '../../keys.ts';
 import { isLeaderless } from '../../messages/message.ts';

@@ -1,5 +1,5 @@
-import { parseShare, topicOfMqttFilter } from '../../../../proto/mqtt-names.ts';
 import { topicOptions } from '../../../../proto/options.ts';
+import { parseShare, topicOfMqttFilter } from '../../../../proto/text/mqtt-names.ts';
 import type { MqttClient, Topic } from '../../../client/client.ts';
 import { waitingIn } from '../../../operations/group-view.ts';
 import { bytesText, counted, durationText, thousandsText } from '../../../text/numbers.ts';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseSearch } from '../broker/core/search/parse-search.ts';
-import type { IMessage } from './log-messages.ts';
+import { parseSearch } from '../../broker/core/search/parse-search.ts';
+import type { IMessage } from '../log/log-messages.ts';
 import { meantJsonTerm, searchTerm } from './search-term.ts';
 
 const finds = (term: string, message: IMessage) => parseSearch(term, 0)({ id: '1-1', timestamp: 0, message });

@@ -1,5 +1,5 @@
+import { type Health, hasConsumers } from '../diagnosis/verdict.ts';
 import { nameMatcher } from './name-matcher.ts';
-import { type Health, hasConsumers } from './verdict.ts';
 
 /** The values by which queues and subscriptions can be sorted. */
 export const groupSorts = [

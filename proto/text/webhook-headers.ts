@@ -1,4 +1,4 @@
-import { limits } from './limits.ts';
+import { limits } from '../limits.ts';
 
 /** The headers that the broker sets, or that change how a request is sent or read. */
 const reserved =

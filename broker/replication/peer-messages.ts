@@ -1,5 +1,5 @@
-import './protobuf-setup.ts';
-import { chasqui } from './generated/peer.js';
+import '../../proto/log/protobuf-setup.ts';
+import { chasqui } from '../../proto/generated/peer.js';
 
 export const { Frame, CallRequest, CallAnswer, SnapshotRequest, SnapshotPiece, Part } = chasqui.peer.v1;
 export type Frame = chasqui.peer.v1.Frame;

@@ -13,8 +13,8 @@
  * Bodies are those of the REST calls, so a call can be repeated there as it is. A refusal's body is a `Problem`.
  */
 
+import type { Delivery } from '../http/messages.ts';
 import { allocateFrame, FrameError, opcodes, type Sender, sealFrame } from './call-socket.ts';
-import type { Delivery } from './http/messages.ts';
 
 export const frameKinds = {
   /** `POST /v1/messages` with a packed batch. The answer's `results` have runs. */

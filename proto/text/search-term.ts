@@ -1,7 +1,7 @@
 // The text of a search for messages: how it splits into terms, and how a term is written.
 // Release 0.3.0 must refuse every term that it does not know. If it read `!json.id:42` as a word, it would select all
 // messages. So the pattern of a term never changes, and a field's name is never in quotation marks.
-import { limits } from './limits.ts';
+import { limits } from '../limits.ts';
 
 /** One term of a search, as typed. */
 export interface Term {

@@ -1,6 +1,6 @@
 import './protobuf-setup.ts';
+import { chasqui } from '../generated/log.js';
 import { EntryReader } from './entry-reader.ts';
-import { chasqui } from './generated/log.js';
 
 /** Encodes and decodes the entries of a log. */
 export const Entry = {

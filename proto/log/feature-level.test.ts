@@ -1,10 +1,10 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { OptionTable } from '../option-spec.ts';
+import { groupOptions } from '../options.ts';
+import { wrappedHashPrefix } from '../text/mosquitto-hash.ts';
 import { levelNeededBy } from './feature-level.ts';
 import type { IEntry } from './log-messages.ts';
-import { wrappedHashPrefix } from './mosquitto-hash.ts';
-import type { OptionTable } from './option-spec.ts';
-import { groupOptions } from './options.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 /** A feature level, and fields that came with it. */

@@ -1,10 +1,10 @@
-import { everyUser, isAddressPattern } from './address-pattern.ts';
-import { limits } from './limits.ts';
+import { limits } from '../limits.ts';
+import type { OptionTable } from '../option-spec.ts';
+import { groupOptions, topicOptions } from '../options.ts';
+import { everyUser, isAddressPattern } from '../text/address-pattern.ts';
+import { wrappedHashPrefix } from '../text/mosquitto-hash.ts';
+import { hasFreePeriod } from '../text/typed-rate.ts';
 import type { IEntry } from './log-messages.ts';
-import { wrappedHashPrefix } from './mosquitto-hash.ts';
-import type { OptionTable } from './option-spec.ts';
-import { groupOptions, topicOptions } from './options.ts';
-import { hasFreePeriod } from './typed-rate.ts';
 
 /**
  * The highest feature level that this release understands. A level is a set of entry kinds and fields in the log. Nothing of

@@ -1,4 +1,4 @@
-import { encodeUtf8 } from './bytes.ts';
+import { encodeUtf8 } from '../bytes.ts';
 import { tokensOf } from './json-text.ts';
 
 /**

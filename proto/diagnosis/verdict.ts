@@ -1,7 +1,8 @@
 // The rules that say why a queue or subscription is stuck. Causes and the names of facts are the contract.
+
+import { type Filler, fillerText } from '../quotas.ts';
 import { commonestError } from './error-pattern.ts';
 import type { FailureCause } from './failure-causes.ts';
-import { type Filler, fillerText } from './quotas.ts';
 
 /** One finding about a queue or subscription. */
 export interface Reason {

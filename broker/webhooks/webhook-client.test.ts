@@ -126,8 +126,11 @@ test('a process without a free file blames neither the address nor the name of a
       import { WebhookClient } from '${new URL('webhook-client.js', import.meta.url)}';
       const client = new WebhookClient(new AddressGuard(['127.0.0.1']), () => () => {}, 2);
       const { stdout } = process;
-      try { for (;;) openSync('/dev/null', 'r'); } catch {}
-      const post = (host) => client.post({ url: new URL('http://' + host + ':${port}'), headers: {}, body: '' });
+      // Node may still close a file of its own start, so each post uses up the files again.
+      const post = (host) => {
+        try { for (;;) openSync('/dev/null', 'r'); } catch {}
+        return client.post({ url: new URL('http://' + host + ':${port}'), headers: {}, body: '' });
+      };
       stdout.write(JSON.stringify([await post('127.0.0.1'), await post('localhost')]));`;
     const script = 'ulimit -n 128 && exec "$0" --input-type=module -e "$1"';
     const { stdout } = await promisify(execFile)('sh', ['-c', script, process.execPath, program]);

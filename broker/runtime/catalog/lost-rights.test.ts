@@ -32,7 +32,7 @@ async function withHolder(
     apply(entry);
   }
   const ended: LeaseHolder[] = [];
-  const machine = { holders: [{ group: 1, user: 'bob', token: undefined, hasOtherToken: false }] };
+  const machine = { holders: [{ group: 1, user: 'bob', token: undefined }] };
   const runner = {
     machine,
     isServing: true,
@@ -61,7 +61,7 @@ test('leases end once when their holder has lost the right, and not before', () 
     apply(grant());
     await look();
     await look();
-    assert.equal(ended, [{ group: 1, user: 'bob', token: undefined }]);
+    assert.equal(ended, [{ group: 1, user: 'bob', token: undefined, hasOtherToken: false }]);
     assert.is(changes(), 2, 'once at the start, once for the grant');
   }));
 

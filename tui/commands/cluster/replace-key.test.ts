@@ -89,7 +89,8 @@ test('streams, MQTT connections, leases and unfinished requests of signed tokens
       await run('queue send q 1');
       const create = async (words: string): Promise<string> => (await run(`token create ${words}`)).rows[0].token;
       const signed = await create('signed --consume --publish');
-      const short = await create('short --consume --short');
+      // A lease would wait for another token of its user that may settle it.
+      const short = await create('short --watch --publish --short');
       assert.is((await run(`queue receive q --lease 1h --token ${signed}`)).rows.length, 1);
       const follow = (token: string) => followEvents(`${url}/v1/feed?queue=q`, { token });
       const endingStream = await follow(signed);
@@ -109,7 +110,8 @@ test('streams, MQTT connections, leases and unfinished requests of signed tokens
       await waitUntil('the stream ends', () => endingStream.hasEnded);
       assert.is(await endingDevice!.closed(), 0x87);
       for (const one of devices) await one.ping().then(() => one.disconnect());
-      await waitUntil('the lease ends', async () => (await run(`queue receive q --token ${short}`)).rows.length === 1);
+      await run(`login --data ${folder}/data`);
+      await waitUntil('the lease ends', async () => (await run('queue receive q')).rows.length === 1);
       assert.not.ok(stream.hasEnded);
       stream.vanish();
     },

@@ -86,6 +86,8 @@ test('demo consumers keep up with demo producers, and each fault has its own tim
       assert.ok(mostWaiting < 5 * perSecond, `${name}: ${mostWaiting} messages waited, more than five seconds of work`);
     }
     await traffic;
+    // The last jobs must fail while time is still virtual, or their retries would keep the process alive.
+    await pass(5);
   }));
 
 test.run();

@@ -93,9 +93,11 @@ test('the queues, the topics and the feed stay in their places when trouble come
     ] as const) {
       await client.queues.purge('orders');
       await ui.resize(width, height);
+      await ui.press('<ctrl-r>');
       await ui.until(/Nothing needs attention/);
       const calm = places();
       await client.queue('orders').send({ payload: 1 });
+      await ui.press('<ctrl-r>');
       await ui.until(/No consumers +orders/);
       assert.equal(places(), calm);
     }
@@ -132,9 +134,11 @@ test('a while after the last cause was repaired, the chart is back without a key
   withScreen({ given: (client) => client.queues.create({ name: 'orders' }) }, async (ui, client) => {
     await ui.resize(80, 24);
     await client.queue('orders').send({ payload: 1 });
+    await ui.press('<ctrl-r>');
     await ui.until(/▸ ! No consumers +orders/);
     await ui.press('g');
     await client.queues.purge('orders');
+    await ui.press('<ctrl-r>');
     await ui.until(/Needs attention.*Nothing needs attention\./s);
     const now = performance.now.bind(performance);
     performance.now = () => now() + 11_000;

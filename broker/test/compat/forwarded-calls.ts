@@ -12,7 +12,9 @@ export async function useQueue(call: Call, name: string): Promise<void> {
   await call('PATCH', queue, { leaseMs: 600_000 });
   const messages = [1, 2, 3, 4, 5].map((n) => ({ payload: { n }, key: 'k', headers: { a: 'b' }, ttlMs: 3_600_000 }));
   await call('POST', `${queue}/messages`, { messages });
-  const [acked, nacked, rejected, extended, released] = (await call('POST', `${queue}/receive`, { max: 5 })).messages;
+  // A leader that is handing over grants no lease, so the call must wait.
+  const received = await call('POST', `${queue}/receive`, { max: 5, waitMs: 20_000 });
+  const [acked, nacked, rejected, extended, released] = received.messages;
   assert.equal([acked.payload, acked.key, acked.headers, acked.attempt], [{ n: 1 }, 'k', { a: 'b' }, 1]);
   const { results } = await call('POST', `${queue}/settle`, {
     ack: [acked.lease],

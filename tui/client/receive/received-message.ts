@@ -3,7 +3,7 @@ import { limits } from '../../../proto/limits.ts';
 import { knownOptions, type Usage } from '../known-options.ts';
 import { type AckOptions, encodeResult } from '../resources/results.ts';
 import { wrongField } from '../send/encode-json.ts';
-import { wholeDelay } from '../send/outgoing-message.ts';
+import { wholeDelay } from '../send/whole-delay.ts';
 import { cut } from './failure-text.ts';
 import type { ProgressReporter } from './progress-reporter.ts';
 import { PublishedMessage } from './published-message.ts';

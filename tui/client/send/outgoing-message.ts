@@ -14,6 +14,7 @@ import { parseTime } from '../../../proto/text/typed-time.ts';
 import { ChasquiError } from '../chasqui-error.ts';
 import type { TraceHeaders } from '../tracing.ts';
 import { encodeJson, wrongField } from './encode-json.ts';
+import { wholeDelay } from './whole-delay.ts';
 
 /** A message to send. docs/commands.md#options explains its options. */
 export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
@@ -207,6 +208,3 @@ function warnOfNoZone(isDay: boolean): true {
 function unknownField(_value: unknown, name: string): never {
   throw wrongField(`/${name}`, 'is not a field of a message');
 }
-
-/** Rounds a delay such as `due - Date.now()` up to whole milliseconds. A time that has passed means now. */
-export const wholeDelay = (ms: number): number => (Number.isFinite(ms) ? Math.max(0, Math.ceil(ms)) : ms);

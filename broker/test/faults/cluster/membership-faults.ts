@@ -5,6 +5,8 @@ import type { ServedNode } from './served-node.ts';
 import type { Fault, Storm } from './storm.ts';
 
 const againMs = 500;
+/** Moving a node's replicas takes at least a minute, and other faults hold it up. */
+const moveMs = 600_000;
 
 export const nodeAdded: Fault = async (storm) => {
   if (storm.cluster.more === 0) return false;
@@ -28,12 +30,12 @@ export const nodeReplaced: Fault = async (storm, random) => {
   if (node === undefined) return false;
   const { name } = cluster.addNode();
   return draining(storm, node, `${node.name}, replaced by ${name}`, async () => {
-    // Keep waiting even after fault injection ends: moving the replicas takes at least a minute.
+    // Keep waiting even after fault injection ends.
     const hasGivenUp = async () => {
       await storm.map.refresh();
       return !storm.map.keepsAny(node.name);
     };
-    await waitUntil(`${node.name} keeps nothing`, hasGivenUp, { everyMs: againMs });
+    await waitUntil(`${node.name} keeps nothing`, hasGivenUp, { everyMs: againMs, deadlineMs: moveMs });
     await node.stop();
     cluster.remove(node);
     storm.tell(`${node.name} is gone for good`);

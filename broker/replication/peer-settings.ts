@@ -31,10 +31,15 @@ export const peerSettings = {
   /** Short replication messages are joined up to this size. A longer message is split into parts. */
   pieceBytesMax: 256 * 1024,
   /**
-   * The size of those parts. Each counts as a heartbeat, so a slow link is not taken for a dead one. A part must pass well
-   * within the heartbeats' timeout, also while the connections to several peers compete for the link.
+   * The least size of those parts. Each counts as a heartbeat, so a slow link is not taken for a dead one. A part must
+   * pass well within the heartbeats' timeout, also while the connections to several peers compete for the link.
    */
-  partBytes: 16 * 1024,
+  partBytesMin: 16 * 1024,
+  /**
+   * Small parts cost CPU time, so parts grow on a link that has proved fast: to this share of the bytes that it took in
+   * the last heartbeat interval, and at most to `pieceBytesMax`.
+   */
+  partShare: 1 / 16,
   /** Size limit of a replication message after its pieces are reassembled. */
   messageBytesMax: 32 * 1024 * 1024,
   /** Size limit of a request or response between nodes. The largest batch of messages fits, with its headers. */

@@ -11,7 +11,7 @@ const settings = {
   bufferedBytesMax: 10_000,
   writtenBytesMax: 2_000,
   pieceBytesMax: 1_000,
-  partBytes: 1_000,
+  partBytesMin: 1_000,
   messageBytesMax: 100_000,
 };
 const vitals: Vitals = {
@@ -35,7 +35,7 @@ interface Side {
   beat(): void;
 }
 
-function side(): Side {
+function side(changes: Partial<typeof settings> = {}): Side {
   let beat = () => {};
   const state: Omit<Side, 'stream' | 'beat'> = {
     heard: [],
@@ -59,7 +59,7 @@ function side(): Side {
       over: (end) => state.ends.push(end),
     },
     {
-      settings,
+      settings: { ...settings, ...changes },
       vitals: () => vitals,
       clock: {
         now: () => 0,
@@ -124,6 +124,28 @@ test('a long message is sent in parts and arrives whole, between others', async 
     sent.map((message) => [1, message]),
   );
   assert.is(a.stream.bufferedBytes, 0);
+});
+
+test('parts grow on a link that has just carried much, and shrink again when it has not', async () => {
+  const a = side({ partBytesMin: 100 });
+  const b = side();
+  const largestPart = async (): Promise<number> => {
+    a.stream.send(1, append(8_000));
+    await turn();
+    const largest = Math.max(...a.onTheWay.map(({ bytes }) => bytes.length));
+    await deliver(a, b);
+    return Math.floor(largest / 100) * 100;
+  };
+  assert.is(await largestPart(), 100);
+  a.beat();
+  assert.is(await largestPart(), 500);
+  await largestPart();
+  await largestPart();
+  a.beat();
+  assert.is(await largestPart(), settings.pieceBytesMax);
+  a.beat();
+  a.beat();
+  assert.is(await largestPart(), 100);
 });
 
 test('both sides know while a long message is on its way, and only then', async () => {

@@ -71,6 +71,8 @@ export class PeerStream {
   #heartbeat: Uint8Array | undefined;
   /** Bytes that were handed to the connection, and that it has not accepted yet. */
   #writtenBytes = 0;
+  /** Bytes that the connection has accepted in the current heartbeat interval, and in the one before. */
+  #taken = { current: 0, last: 0 };
 
   constructor(wire: StreamWire, owner: StreamOwner, tools: StreamTools) {
     const { settings, clock } = tools;
@@ -132,6 +134,7 @@ export class PeerStream {
   #beat(): void {
     const { missedHeartbeatsMax, heartbeatMs } = this.#tools.settings;
     this.#missed += 1;
+    this.#taken = { current: 0, last: this.#taken.current };
     if (this.#missed > missedHeartbeatsMax)
       this.end('silent', `Nothing came for ${missedHeartbeatsMax * heartbeatMs} ms.`);
     else this.#sayAlive();
@@ -164,6 +167,7 @@ export class PeerStream {
       this.#writtenBytes += next.length;
       this.#wire.write(asBuffer(next), () => {
         this.#writtenBytes -= next.length;
+        this.#taken.current += next.length;
         this.#flush();
       });
     }
@@ -173,7 +177,7 @@ export class PeerStream {
   #nextFrame(): Uint8Array | undefined {
     const first = this.#frames[0];
     if (first === undefined) return undefined;
-    const { pieceBytesMax, partBytes } = this.#tools.settings;
+    const { pieceBytesMax, partBytesMin, partShare } = this.#tools.settings;
     let count = 1;
     let bytes = first.length;
     while (count < this.#frames.length && bytes + this.#frames[count]!.length <= pieceBytesMax) {
@@ -182,7 +186,8 @@ export class PeerStream {
     const together = this.#frames.splice(0, count);
     this.#waitingBytes -= bytes;
     if (bytes <= pieceBytesMax) return count === 1 ? first : Buffer.concat(together, bytes);
-    this.#parts = encodeParts(first, partBytes);
+    const partBytes = Math.max(partBytesMin, Math.floor(this.#taken.last * partShare));
+    this.#parts = encodeParts(first, Math.min(partBytes, pieceBytesMax));
     return this.#parts.next().value;
   }
 }

@@ -35,7 +35,7 @@ export interface Message extends DeliveryOptions {
   readonly dedupId?: string | undefined;
   /** For a queue with `dedupUntil: 'end'`: replaces the waiting message with this `dedupId`. */
   readonly replace?: boolean | undefined;
-  /** With `replace`: the longest time for which replacements may put the job off. */
+  /** The longest time for which sends with `replace` may put the job off. */
   readonly maxDelayMs?: number | undefined;
   /** For a topic: keeps the message as the latest of its address. An empty payload clears the address. */
   readonly retain?: boolean | undefined;

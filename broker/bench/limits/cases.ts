@@ -82,7 +82,7 @@ async function stalledOnRetained(trial: Trial): Promise<void> {
 }
 
 async function stalledMembers(trial: Trial): Promise<void> {
-  const members = await trial.connectDevices(trial.count(200), '$share/farm/films/#');
+  const members = await trial.connectDevices(trial.count(200), '$share/renderers/films/#');
   for (const { socket } of members) socket.pause();
   const sender = await trial.connectDevice();
   const messages = trial.count(50);

@@ -34,7 +34,7 @@ export interface PublishMessage {
   readonly replace?: 'own' | 'any';
   /** The first offset that `replace: 'own'` may match. Earlier messages are older than the user's account. */
   readonly ownFrom?: number;
-  /** With `replace`: the longest time for which a series of replacements may put the job off. */
+  /** The longest time for which sends with `replace` may put the job off. */
   readonly maxDelayMs?: number;
   /** Set by the leader: the date at which the `maxDelayMs` of this message's series ends. */
   readonly dueBy?: number;
@@ -229,7 +229,7 @@ export interface TakenBack {
 
 export type ReplyValue =
   | { readonly type: 'published'; readonly outcomes: readonly PublishOutcome[]; readonly copies: number }
-  /** With `neededBytes` there are no grants: messages are ready, and the consumer must reserve this room first. */
+  /** The leased messages. If `neededBytes` is set there are none, because the consumer must reserve that room first. */
   | { readonly type: 'received'; readonly grants: readonly Grant[]; readonly neededBytes?: number }
   | { readonly type: 'settled'; readonly outcomes: readonly SettleOutcome[] }
   | { readonly type: 'inboxesChanged'; readonly inboxes: readonly ChangedInbox[] }

@@ -41,7 +41,7 @@ const tooLargeForLevel: Refused = {
   detail: 'Over 1 MiB needs feature level 6. Run the new release on every node, without --max-feature-level.',
 };
 
-/** So few senders take little memory, whatever their size. */
+/** The number of senders that need no limit of bytes, because so few take little memory. */
 const sendersWithoutRule = 16;
 
 const tooManyRetained: Refused = {

@@ -29,7 +29,7 @@ export interface MessageToSend extends MessageContent, DeliveryOptions {
   readonly dedupId?: string | undefined;
   /** Replaces the waiting message with this `dedupId`, in a queue with `dedupUntil: 'end'`. */
   readonly replace?: boolean | undefined;
-  /** With `replace`: the longest time for which replacements may put the job off. */
+  /** The longest time for which sends with `replace` may put the job off. */
   readonly maxDelayMs?: number | undefined;
   /** The sequence number, counted from 0 per producer and partition. Only with `producerId`. */
   readonly sequence: number | undefined;

@@ -38,7 +38,7 @@ export interface OutgoingMessage<Payload = unknown> extends MessageOptions {
    * one runs after it.
    */
   readonly replace?: boolean | undefined;
-  /** With `replace`: the job is due at most this many milliseconds after the first of the sends that replace each other. */
+  /** The longest time for which sends with `replace` may put the job off, in ms from the first of them. */
   readonly maxDelayMs?: number | undefined;
 
   // The fields below are inherited. They are repeated only so that editors show their documentation.

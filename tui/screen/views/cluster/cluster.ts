@@ -24,7 +24,7 @@ export const clusterView: ScreenView = {
 
 const onlyNode = 'This is the only node, so no other can take over its work.';
 const partitionRows = 4;
-/** With so many rows to spare, the panes take only the rows that they need. */
+/** The number of spare rows from which the panes take only the rows that they need. */
 const emptyRowsMin = 10;
 
 function clusterPage(screen: Screen): Page {

@@ -168,6 +168,13 @@ test('a delivery by the same leader while the earlier lease was good is leased t
   assert.equal(story.ended(1), ['leasedTwice']);
 });
 
+test('a redelivery after the count of leases has wrapped around is not taken for the earlier lease', () => {
+  const story = confirmedOne();
+  story.came('a-1', 1, { nonce: 2 ** 52 + 2 ** 20 - 1 });
+  story.settled(story.came('a-1', 1, { nonce: 2 ** 52 + 3, forMs: 10_000 }));
+  assert.equal(story.ended(1), []);
+});
+
 test('two leases that both acked a message are told', () => {
   const story = confirmedOne();
   const first = story.came('a-1', 1);

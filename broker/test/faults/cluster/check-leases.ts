@@ -36,7 +36,7 @@ function* findLeasedTwice(deliveries: readonly Delivery[], settled: readonly Set
   for (const leased of Map.groupBy(deliveries, ({ lease }) => leaseOrigin(lease).leaderEpoch).values()) {
     const inOrder = leased
       .map((delivery) => ({ delivery, nonce: leaseOrigin(delivery.lease).nonce }))
-      .sort((a, b) => a.nonce - b.nonce);
+      .sort((a, b) => byLeaseCount(a.nonce, b.nonce));
     for (const [index, { delivery }] of inOrder.entries()) {
       const earlier = inOrder[index - 1]?.delivery;
       if (earlier === undefined || delivery.receivedAt >= earlier.leaseUntil) continue;
@@ -51,6 +51,11 @@ function* findLeasedTwice(deliveries: readonly Delivery[], settled: readonly Set
       };
     }
   }
+}
+
+/** Orders the nonces of one message. They end in the leader's count of leases, which wraps around at 2^20. */
+function byLeaseCount(a: number, b: number): number {
+  return Math.abs(a - b) > 2 ** 19 ? b - a : a - b;
 }
 
 function* findSettledTwice(place: string, settled: readonly Settlement[]): Generator<Anomaly> {

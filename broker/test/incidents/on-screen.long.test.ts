@@ -50,6 +50,7 @@ const expected: Readonly<Record<string, OnScreen>> = {
   },
   'no workers': { names: /No consumers, 50 waiting.*Start the workers/, keys: '<enter>', answer: /▸ ! +invoices/ },
   'a blocked key': { names: /Blocked key "order-7"/, keys: 'R', answer: /1 message ready now/ },
+  'a key at its limit': { names: /Key "acme" is at its limit.*O options/, keys: 'O', answer: /queue update exports/ },
   "a webhook's target down": { names: /is down.*HTTP 503/, keys: '<enter>', answer: /▸ ✖ +shipments/ },
   'a full quota': { names: /quota of bob is full.*topic camera/, keys: '<enter>', answer: /▸ .*bob/ },
   'a used-up memory budget': { names: /memory budget "uploads".*Send fewer large requests/, ...nodesShown },

@@ -30,6 +30,7 @@ const repairKeys: Readonly<Record<string, readonly Action['key'][]>> = {
   webhook_stopped: ['options'],
   dead_not_moved: ['options'],
   rate_limited: ['options'],
+  key_at_limit: ['options'],
   dedup_full: ['options'],
   failing: ['retry'],
   blocked_key: ['retry'],

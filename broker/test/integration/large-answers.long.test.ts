@@ -74,19 +74,19 @@ function addressOf({ data }: Node, scheme: string): string {
   return addresses.find((address) => address.startsWith(scheme))!;
 }
 
-async function subscribeAll(node: Node): Promise<void> {
+async function subscribeAll(node: Node, prefix = 's', leaseMs = 3_600_000): Promise<void> {
   await call(node, 'POST', '/topics', { name: 'firmware', partitions: 1 });
-  const subscription = { filter: 'firmware/#', leaseMs: 3_600_000 };
-  await Promise.all(clients.map((n) => call(node, 'PUT', `/subscriptions/s${n}`, subscription)));
+  const subscription = { filter: 'firmware/#', leaseMs };
+  await Promise.all(clients.map((n) => call(node, 'PUT', `/subscriptions/${prefix}${n}`, subscription)));
 }
 
 const publish = (node: Node) =>
   openRest(node, '/topics/firmware/messages', firmware, { 'idempotency-key': randomUUID() }).then(text);
 
 /** Publishes one message when all subscriptions have a waiting consumer. */
-async function publishToWaiting(node: Node): Promise<void> {
+async function publishToWaiting(node: Node, prefix = 's'): Promise<void> {
   for (const n of clients) {
-    const consumers = async () => (await call(node, 'GET', `/subscriptions/s${n}/consumers`)).consumers;
+    const consumers = async () => (await call(node, 'GET', `/subscriptions/${prefix}${n}/consumers`)).consumers;
     await waitUntil('a consumer waits', async () =>
       (await consumers()).some((one: { waiting: number }) => one.waiting),
     );
@@ -102,15 +102,15 @@ async function expectCalm(name: string, node: Node, work: () => Promise<unknown>
 }
 
 /** Repeats a long poll whose time runs out on a busy machine. */
-async function pollUntilMessage(node: Node, n: string): Promise<void> {
-  const response = await openRest(node, `/subscriptions/s${n}/receive`, { waitMs });
+async function pollUntilMessage(node: Node, name: string): Promise<void> {
+  const response = await openRest(node, `/subscriptions/${name}/receive`, { waitMs });
   if (Number(response.headers['content-length']) > size) return readMessage(response);
   response.resume();
-  return pollUntilMessage(node, n);
+  return pollUntilMessage(node, name);
 }
 
-const receiveWaiting = (node: Node) =>
-  Promise.all([...clients.map((n) => pollUntilMessage(node, n)), publishToWaiting(node)]);
+const receiveWaiting = (node: Node, prefix = 's') =>
+  Promise.all([...clients.map((n) => pollUntilMessage(node, prefix + n)), publishToWaiting(node, prefix)]);
 
 /** Opens the streams as two users, because each may have 100. */
 async function readStreams(node: NodeProcess, pathOf: (n: string) => string): Promise<void> {
@@ -235,9 +235,12 @@ test('connections that read nothing are closed while others wait, and sends go o
 test('200 waiting receives of 4 MiB stay within 1 GB at each node of a cluster, whichever leads', () =>
   withCluster(async ({ nodes, token }) => {
     const all = Array.from(nodes.values(), ({ address, pid, data }): Node => ({ address, pid, data, token }));
-    await subscribeAll(all[0]!);
     // At least one of two nodes forwards the receives.
-    for (const node of all.slice(0, 2)) await expectCalm('cluster', node, () => receiveWaiting(node));
+    for (const [at, node] of all.slice(0, 2).entries()) {
+      // A busy machine may lose a forwarded answer. Its message comes again only when the lease has ended.
+      await subscribeAll(node, `n${at}-`, 30_000);
+      await expectCalm('cluster', node, () => receiveWaiting(node, `n${at}-`));
+    }
   }));
 
 test.run();

@@ -15,7 +15,7 @@ interface EarlyRequest {
 /**
  * Keeps the open requests of a producer in the order of their sequence numbers. A request that has overtaken another
  * waits for it, because the producer table would call the overtaken numbers stale. Only requests with `decidedBelow`
- * take part (docs/format.md).
+ * take part. Waiting requests exist only in the leader's memory.
  */
 export class RequestOrder extends PartitionPart {
   readonly #producers: KnownProducers;

@@ -5,10 +5,10 @@ import { type OptionSpec, type OptionTable, optionHeadings, optionHelp, optionHi
 import { mapOptions, type OptionPatch, type OptionValue } from '../../proto/options.ts';
 import { notText, textOf } from '../../proto/text/text-file.ts';
 import { flagKey, optionLabel, optionName, typedText, type ValuesByName } from '../text/option-text.ts';
-import { CommandError } from './command-error.ts';
+import { isJson } from '../text/payload-text.ts';
+import { CommandError, usageError } from './command-error.ts';
 import { byHeading } from './help-groups.ts';
 import { choice, duration, type FormHints, integer, type Option, repeated, size, text } from './option.ts';
-import { headerPairs, parseHeaders } from './parse/headers.ts';
 import type { TableColumn } from './print/view.ts';
 
 type FlagKey<Name> = Name extends `${infer Key}Ms`
@@ -142,4 +142,26 @@ export function optionColumns(table: OptionTable): TableColumn<{ readonly option
     isOptional: true,
     cell: ({ options }) => typedText(spec, options[name]),
   }));
+}
+
+/** Parses the `name=value` pairs of --header into message headers. @throws CommandError `usage` */
+function parseHeaders(pairs: readonly string[], place = '--header: '): Record<string, string> | undefined {
+  if (pairs.length === 0) return undefined;
+  const headers = new Map<string, string>();
+  for (const pair of pairs) {
+    const at = pair.indexOf('=');
+    if (at < 1) throw usageError(`${place}"${pair}" is not name=value.`);
+    const name = pair.slice(0, at);
+    if (headers.has(name)) throw usageError(`${place}"${name}" is given twice; a message has one value for each name.`);
+    headers.set(name, pair.slice(at + 1));
+  }
+  return Object.fromEntries(headers);
+}
+
+/** Reads the headers of a form as values of --header. An emptied field gives `''`. @throws CommandError `usage` */
+function headerPairs(typed: string): string[] {
+  if (typed === '') return [''];
+  const lines = typed.split('\n').filter((line) => line.trim() !== '');
+  const unquoted = (value: string) => (value.startsWith('"') && isJson(value) ? JSON.parse(value) : value);
+  return Object.entries(parseHeaders(lines, '') ?? {}).map(([name, value]) => `${name.trim()}=${unquoted(value)}`);
 }

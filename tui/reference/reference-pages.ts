@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
+import { type AccessRule, accessTable } from '../../proto/access-table.ts';
+import { keyTable } from '../screen/keys.ts';
+import { keyLabel } from '../screen/terminal/input.ts';
+import { fieldKeys } from '../screen/terminal/text-field.ts';
+import { codesPage } from './codes-page.ts';
 import { commandsPage } from './commands-page.ts';
-import { errorsSection } from './errors-section.ts';
-import { eventsSection } from './events-section.ts';
-import { keysSection } from './keys-section.ts';
-import { page } from './markdown.ts';
-import { metricsSection } from './metrics-section.ts';
+import { code, page, prose, table } from './markdown.ts';
 import { optionsSection } from './options-section.ts';
-import { rightsSection } from './rights-section.ts';
 import { sdkPage } from './sdk-page.ts';
 import { settingsSection } from './settings-section.ts';
 
@@ -15,11 +15,6 @@ export const referenceFolder = 'docs';
 
 const begin = '<!-- made by npm run reference -->';
 const end = '<!-- end of what is made -->';
-
-const codesOpening = page(
-  '# Look up an error, an event or a metric',
-  'This page lists the [errors](#errors) that a client can get, the [events](#events) that a node reports, and the [metrics](#metrics) that it serves. It is generated from the code. [Troubleshooting](troubleshooting.md) says what to do about a problem.',
-);
 
 /** A page that is written by hand, with `section` between its two marks. */
 function withSection(file: string, section: string): string {
@@ -30,8 +25,47 @@ function withSection(file: string, section: string): string {
 /** The pages that are made from the tables of the program, by file. */
 export const referencePages: Readonly<Record<string, () => string | Promise<string>>> = {
   'access.md': () => withSection('access.md', rightsSection()),
-  'codes.md': () => [codesOpening, errorsSection(), eventsSection(), metricsSection()].join('\n'),
+  'codes.md': codesPage,
   'commands.md': async () => [await commandsPage(), optionsSection(), settingsSection()].join('\n'),
   'keys.md': () => withSection('keys.md', keysSection()),
   'sdk.md': sdkPage,
 };
+
+/** The table of rights, with one row for all actions with the same rule. */
+function rightsSection(): string {
+  const rows = Map.groupBy(Object.values<AccessRule>(accessTable), ({ who, right = 'none' }) => `${who}/${right}`);
+  const rights = table(
+    ['what', 'who may', 'if it is private', 'right'],
+    [...rows.values()].map((rules) => {
+      const { who, right } = rules[0]!;
+      const isAboutThings = who === 'owner' || right !== undefined;
+      const open = { everyone: 'every user', owner: 'its owner, admins', admin: 'admins' }[who];
+      const hidden = rules[0] === accessTable.create ? open : isAboutThings ? 'its owner, admins' : '';
+      return [rules.map(({ title }) => title).join('; '), open, hidden, right ?? 'none'];
+    }),
+  );
+  return page(rights);
+}
+
+const row = (keys: readonly string[], meaning: string) => [
+  keys.map((key) => code(keyLabel(key))).join(' '),
+  prose(meaning),
+];
+
+function keysSection(): string {
+  return page(
+    'A key has the same meaning in every view. Rare actions have no key: press `:` and type their name. When the screen asks a question, choose an answer with the arrow keys and press Enter, or press Esc to cancel. Letters such as `y` do not answer a question.',
+    table(
+      ['key', 'meaning'],
+      [
+        ['`0` to `9`', 'Open the view with this number'],
+        ...Object.values(keyTable).map(({ keys, meaning }) => row(keys, meaning)),
+      ],
+    ),
+    '### In a text field',
+    table(
+      ['key', 'meaning'],
+      fieldKeys.map(({ keys, help }) => row(keys, help)),
+    ),
+  );
+}

@@ -8,18 +8,19 @@ import {
   type Values,
   type VerbOutcome,
 } from '../commands/verb.ts';
-import { type VerbName, verbs } from '../commands/verbs.ts';
+import { parseDuration, type VerbName, verbs } from '../commands/verbs.ts';
+import { defined } from '../operations/defined.ts';
 import { optionName } from '../text/option-text.ts';
 import type { BackgroundJob } from './activity.ts';
 import { errorText } from './broker-connection.ts';
 import { formField, openForm } from './dialogs/form.ts';
-import { nextRuns } from './dialogs/next-runs.ts';
 import { ask, askIfProtected, declining, protectedText } from './dialogs/question.ts';
 import { showSecret } from './dialogs/secret.ts';
+import { allPages } from './lists/all-pages.ts';
 import type { Action } from './page.ts';
+import type { PollCall, Reading } from './polls.ts';
 import type { Screen } from './screen.ts';
 import { truncateText } from './terminal/text-width.ts';
-import { refuseIfSubscribed } from './topic-in-use.ts';
 
 /** A use of one of the command line's verbs. */
 export interface VerbUse {
@@ -242,3 +243,38 @@ async function execute(screen: Screen, prepared: Prepared, signal: AbortSignal, 
 }
 
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** Throws if the node would refuse to delete the topic. If that is not certain, the node decides later. */
+async function refuseIfSubscribed({ client }: Screen, topic: string, signal: AbortSignal): Promise<void> {
+  const all = await allPages('subscriptions', (page) => client.subscriptions.list(page, { signal }));
+  const reader = all.find(({ filter }) => filter.split('/', 1)[0] === topic);
+  if (reader === undefined) return;
+  // A subscription whose owner may not read the topic is deleted with it.
+  const query = { username: reader.owner, action: 'browse', name: reader.filter } as const;
+  const access = await client.grants.explain(query, { signal }).catch(() => undefined);
+  const wayOut = 'Delete it first: press 3, then d. :topic purge deletes only the messages.';
+  if (access?.decisions.some(({ allowed }) => allowed))
+    throw new Error(`The subscription ${reader.name} reads ${topic}. ${wayOut}`);
+}
+
+/** Asks the node for the next runs of the schedule in a form, and formats them in the schedule's time zone. */
+function nextRuns(screen: Screen, typed: Values, before: Values): Reading<string> {
+  // A new interval replaces the old cron expression with its zone, and the other way round.
+  const isReplaced = (name: string, by: string) =>
+    typed[name] === before[name] && typed[by] && typed[by] !== before[by];
+  const read = (name: string, by: string) => (!isReplaced(name, by) && typed[name]?.trim()) || undefined;
+  const cron = read('cron', 'every');
+  const timezone = read('timezone', 'every');
+  const every = read('every', 'cron');
+  if (!cron && !every) return { value: 'Fill in Cron or Every to see the next runs.' };
+  const fetch = async (call: PollCall) => {
+    const timing = defined({ cron, timezone, everyMs: every ? parseDuration(every) : undefined });
+    const { nextTimes } = await screen.client.schedules.times(timing, call);
+    const timeZone = timezone ?? 'UTC';
+    const hasSeconds = nextTimes.some((instant) => !instant.endsWith(':00.000Z'));
+    const format = (date: Date, time = date.toLocaleString('sv', { timeZone })) =>
+      hasSeconds ? time : `${date.toLocaleString('en', { timeZone, weekday: 'short' })} ${time.slice(0, -3)}`;
+    return `Next runs in ${timeZone}:\n${nextTimes.map((instant) => format(new Date(instant))).join(', ')}`;
+  };
+  return screen.read(`next runs ${[cron, timezone, every].join('\n')}`, fetch, { delayMs: 100, everyMs: 5_000 });
+}

@@ -1,8 +1,10 @@
 import { mqttFeatureLevel } from '../../../proto/log/feature-level.ts';
+import { trafficSecondsMax } from '../../../proto/text/list-search.ts';
 import type { ClientsQuestion } from '../../cluster/peer-network.ts';
 import { BrokerError } from '../../core/broker-error.ts';
 import { type Actor, may, mustBeAllowed } from '../../core/catalog/may.ts';
 import { NamedRecords } from '../../core/catalog/named-records.ts';
+import { RateMeter } from '../../core/dispatch/rate-meter.ts';
 import { type ClientRecord, clientName } from '../../core/session/client-record.ts';
 import type { TrafficSpan } from '../../runtime/queries/partition-query.ts';
 import { withinTime } from '../../runtime/time/clock.ts';
@@ -18,9 +20,36 @@ import type { Directory } from '../directory.ts';
 import type { StatsView } from '../lists/list-types.ts';
 import { pageOfNames, wordSearch } from '../lists/page-of-names.ts';
 import type { ClientSessions } from '../sessions/client-sessions.ts';
-import { DeliveryMeter } from './delivery-meter.ts';
 import { DroppedPublishes, type DropReport, dropReportsMax } from './dropped-publishes.ts';
 import { dropsOfShares, explainClient, explainFilters, getsMessages } from './explain-client.ts';
+
+/** Counts the messages that a node sends to the MQTT clients of one user. A burst reads the clock only once. */
+class DeliveryMeter extends RateMeter {
+  #pending = 0;
+  readonly #flush: () => void;
+  /** The counts of the latest seconds that had deliveries, oldest first. */
+  readonly #seconds = new Map<number, number>();
+
+  constructor(runtime: { readonly now: number }) {
+    super();
+    this.#flush = () => {
+      this.add(this.#pending, runtime.now);
+      const second = Math.floor(runtime.now / 1000);
+      this.#seconds.set(second, (this.#seconds.get(second) ?? 0) + this.#pending);
+      if (this.#seconds.size > trafficSecondsMax + 1) this.#seconds.delete(this.#seconds.keys().next().value!);
+      this.#pending = 0;
+    };
+  }
+
+  /** The deliveries in each second of [from, until), in seconds since 1970. */
+  countsIn(from: number, until: number): number[] {
+    return Array.from({ length: until - from }, (_, at) => this.#seconds.get(from + at) ?? 0);
+  }
+
+  count(): void {
+    if (this.#pending++ === 0) queueMicrotask(this.#flush);
+  }
+}
 
 /** A node that takes longer to list its connections counts as down. */
 const answerMs = 3_000;
@@ -150,7 +179,7 @@ export class RoutedClients implements ClientCalls {
       const { now } = this.#directory.runtime;
       const busy = [...this.#meters].filter(([name, { lastAt }]) => name === (user ?? name) && now - lastAt < 300_000);
       return [
-        ...busy.map(([, meter]) => ({ perSecond: meter.rate(now), counts: meter.history(span.from, span.until) })),
+        ...busy.map(([, meter]) => ({ perSecond: meter.rate(now), counts: meter.countsIn(span.from, span.until) })),
         ...this.dropped.recent(user).map((dropped) => ({ perSecond: 0, counts: [], dropped })),
       ];
     }

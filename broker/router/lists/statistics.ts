@@ -49,7 +49,7 @@ async function chosenQueues(
 }
 
 /**
- * Sums the statistics of all queues, topics and subscriptions that the caller may see. If `seconds` of traffic history
+ * Sums the statistics of all queues, topics and subscriptions that the caller may see. If `seconds` of chart data
  * are requested, unavailable partitions are skipped and counted instead of failing the call.
  */
 async function nodeTotals(directory: Directory, actor: Actor, seconds: number | undefined): Promise<StatsView['node']> {

@@ -3,7 +3,6 @@ import { limits } from '../../../proto/limits.ts';
 import { reservedTopic } from '../../../proto/text/mqtt-names.ts';
 import { ChasquiError, closedError } from '../chasqui-error.ts';
 import { traceHeaders } from '../tracing.ts';
-import { markRequest } from '../transport/cloudflare-request.ts';
 import { after, onAbort } from '../transport/timers.ts';
 import type { CallOptions } from '../transport/transport.ts';
 import { type EncodedMessage, encodeMessage, encodePath, type OutgoingMessage } from './outgoing-message.ts';
@@ -237,4 +236,22 @@ async function readBlob(message: OutgoingMessage): Promise<OutgoingMessage> {
 
 function isList(one: OutgoingMessage | readonly OutgoingMessage[]): one is readonly OutgoingMessage[] {
   return Array.isArray(one);
+}
+
+/**
+ * Returns a function that tells whether the code still runs for the same incoming request. Only Cloudflare Workers
+ * have such requests: their timers and fetches end with them, and no other request may touch their streams.
+ */
+function markRequest(): () => boolean {
+  if (globalThis.navigator?.userAgent !== 'Cloudflare-Workers') return () => true;
+  let mark = new Response('');
+  return () => {
+    try {
+      mark.clone();
+      mark = new Response(''); // Clones of one stream would pile up.
+      return true;
+    } catch {
+      return false;
+    }
+  };
 }

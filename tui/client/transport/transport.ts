@@ -3,9 +3,9 @@ import { takesProcessHeader } from '../../../proto/http/paths.ts';
 import type { Problem } from '../../../proto/http/shared.ts';
 import { callSafely } from '../callbacks.ts';
 import { ChasquiError, closedError, errorOfProblem, isProblem } from '../chasqui-error.ts';
+import { warnOnce } from '../known-options.ts';
 import { type Backoff, backoffMs, duringFailover } from './backoff.ts';
 import { type Answer, callFields, type RestCall } from './call.ts';
-import { checkCall } from './check-call.ts';
 import { exchangePoll } from './exchange-poll.ts';
 import { foreignFailure } from './foreign-answer.ts';
 import { ExchangeError, exchange, type HttpAnswer, type HttpRequest, userAgent } from './http-exchange.ts';
@@ -413,4 +413,24 @@ function queryText(query: RestCall['query']): string {
     for (const one of Array.isArray(value) ? value : [value]) parameters.append(name, String(one));
   }
   return parameters.size === 0 ? '' : `?${parameters}`;
+}
+
+/** The options with which a program tries to choose some messages. The digits come from a text or a list. */
+const choice = /^(\d+|(message|job)?ids?|search|filter|key|state|scope|before|if_?empty)$/i;
+
+/**
+ * Warns about the options of a program that have reached a REST call, because its method does not know them.
+ * @throws ChasquiError `invalid_request` if a call that cannot be repeated would act on more than the program meant.
+ */
+function checkCall(call: { method: string; path: string; repeatable: unknown }, fields: object): void {
+  for (const name in call) {
+    if (Object.hasOwn(fields, name) || call[name as 'path'] === undefined) continue;
+    const what = /^\d+$/.test(name) ? 'a text or a list in place of its options' : `the option ${JSON.stringify(name)}`;
+    const advice = 'Write { signal, timeoutMs, requestId } as the last argument, and everything else before it.';
+    if (call.repeatable === false && choice.test(name)) {
+      const detail = `${call.method} ${call.path} does not take ${what}, and would act on everything. ${advice}`;
+      throw new ChasquiError('invalid_request', { detail });
+    }
+    warnOnce(`${call.method} ${call.path} ignores ${what}. ${advice}`);
+  }
 }

@@ -13,7 +13,6 @@ import { optionName } from '../../text/option-text.ts';
 import { usageError } from '../command-error.ts';
 import { byHeading } from '../help-groups.ts';
 import { choice, duration, flag, integer, type Option, type OptionSet, repeated, text } from '../option.ts';
-import { parseOrigin } from './allowed-origin.ts';
 
 type SettingFlags<T extends SettingTable> = { readonly [Name in keyof T]: Option<SettingValue<T[Name]>> };
 type Values = Readonly<Record<string, unknown>>;
@@ -99,4 +98,13 @@ function isAddressOrRange(text: string): boolean {
   if (family === 0 || more.length > 0) return false;
   if (bits === undefined) return true;
   return /^\d{1,3}$/.test(bits) && Number(bits) <= (family === 4 ? 32 : 128);
+}
+
+/** Parses a value of `--allow-origin` to the form that browsers send. @throws CommandError `usage` */
+export function parseOrigin(text: string): string {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url !== undefined && url.href === `${url.origin}/` && !text.includes('*')) return url.origin;
+  throw usageError(
+    `--allow-origin: "${text}" is not an origin. Name each web site without a path or *, such as https://app.example.com.`,
+  );
 }

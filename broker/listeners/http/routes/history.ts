@@ -6,7 +6,7 @@ const facts = {
   answers: { 200: { description: 'A figure for each step, oldest first', schema: History } },
 };
 
-/** The routes for the history of queues, subscriptions, topics and the whole broker. */
+/** The routes for the chart data of queues, subscriptions, topics and the whole broker. */
 export const historyRoutes = [
   ...(['queue', 'subscription', 'topic'] as const).map((kind) =>
     routesOf(`${kind}s`)(`GET /v1/${kind}s/:name/history`, `${kind}History`, {

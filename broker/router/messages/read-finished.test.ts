@@ -1,5 +1,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
+import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { FinishedMessage } from './read-finished.ts';
@@ -74,6 +76,39 @@ test('each subscription has its own finished messages, from all partitions', () 
     assert.equal((await listAll(rig, 2, undefined, 'subscriptions')).map(({ key }) => key).sort(), [...'abcdef']);
     assert.equal((await subscriptions.finished(ann, 'other', { limit: 9 })).items, []);
   }));
+
+test('after a checkpoint, finished messages are still listed, found by dedup id and shown as the latest', async () => {
+  const storage = new MemoryStorageAdapter();
+  await withRuntime(
+    async (rig) => {
+      const { router } = rig;
+      await router.createQueue(ann, 'q', { dedupUntil: 'end' });
+      await router.topics.create(ann, 'news', { partitions: 3 });
+      await router.subscriptions.put(ann, 'q', { filter: 'news/eu' }, {});
+      await send(rig, 1, { queue: 'q', dedupId: 'first' });
+      // More entries than one slice of a search examines lie between the first job and the others.
+      const neighbour = [...'abcdefghijklmnop'].find((name) => partitionOfQueue(name, 3) === partitionOfQueue('q', 3))!;
+      await router.createQueue(ann, neighbour, {});
+      for (let batch = 0; batch < 40; batch++) await send(rig, 500, { queue: neighbour });
+      await send(rig, 2, { queue: 'q' });
+      for (const path of ['eu', 'us', 'eu']) await send(rig, 1, { key: 'a', topic: { name: 'news', path } });
+      for (const kind of ['queues', 'subscriptions'] as const)
+        await router[kind].settle(ann, 'q', { ...noLeases, ack: await receive(rig, 9, kind) });
+    },
+    { storage },
+  );
+  await withRuntime(
+    async (rig) => {
+      assert.equal(numbersOf(await listAll(rig, 2)), [1, 0, 0]);
+      const addresses = (await listAll(rig, 9, undefined, 'subscriptions')).map(({ address }) => address);
+      assert.equal(addresses, ['news/eu', 'news/eu']);
+      assert.is((await rig.router.findJob(ann, 'q', 'first'))?.state, 'acked');
+      assert.is(await rig.router.findJob(ann, 'q', 'never'), undefined);
+      assert.is((await rig.router.latest(ann, { subscription: 'q', since: 0, limit: 9 })).length, 2);
+    },
+    { storage },
+  );
+});
 
 test('finished messages are shown only to users who may read the queue', () =>
   withRuntime(async ({ router }) => {

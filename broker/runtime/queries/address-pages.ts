@@ -1,9 +1,9 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { withoutMark } from '../../core/routing/filter.ts';
 import type { Sighting } from './address-queries.ts';
+import { lastMatches } from './find-matches.ts';
 import type { Answers, QueryOf } from './partition-query.ts';
 import { type QuerySource, readAtOnce, readEntries, topicIn } from './query-source.ts';
-import { lastMatches } from './topic-pages.ts';
 
 /** The most messages of one slice, and their usual size at most. */
 const slice = { rows: 2_000, bytes: 4 * 1024 * 1024 };

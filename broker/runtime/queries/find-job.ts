@@ -1,9 +1,10 @@
 import { Entry } from '../../../proto/log/log-messages.ts';
 import { BrokerError } from '../../core/broker-error.ts';
+import { lastCandidates } from './history-offsets.ts';
 import type { Answers, QueryOf } from './partition-query.ts';
 import { polledJobsOf } from './polled-jobs.ts';
 import { firstKept, groupIn, type QuerySource } from './query-source.ts';
-import { lastMatches, readLast } from './topic-pages.ts';
+import { readLast } from './topic-pages.ts';
 
 /** The messages in one read, and the reads in one query. Other work runs between two reads. */
 const rowsAtOnce = 200;
@@ -28,17 +29,16 @@ async function search(source: QuerySource, query: QueryOf<'job'>): Promise<Answe
   if (holder !== undefined) return { offset: holder.offset };
   let below = query.below ?? groupIn(source, group).nextMatchFrom;
   for (let read = 0; read < readsMax; read++) {
-    const from = firstKept(source.log);
-    const offsets = below > from ? await lastMatches(source, group, { from, below }, rowsAtOnce) : [];
-    if (offsets.length === 0) {
+    const { offsets, next } = await lastCandidates(source, group, { from: firstKept(source.log), below }, rowsAtOnce);
+    if (next === undefined) {
       // A deposed leader does not know the newest messages, and must not deny that they exist.
       if (await source.isStillLeader()) return {};
       throw new BrokerError('partition_unavailable');
     }
-    const rows = await readLast(source, offsets);
+    const rows = offsets.length === 0 ? [] : await readLast(source, offsets);
     const found = rows.findLast(({ bytes }) => Entry.decode(bytes).message?.dedupId === dedupId);
     if (found !== undefined) return { offset: found.offset };
-    below = offsets[0]!;
+    below = offsets[0] ?? next;
   }
   return { below };
 }

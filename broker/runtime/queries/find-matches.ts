@@ -1,7 +1,7 @@
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import type { MatchRun } from '../../core/group/known-matches.ts';
 import { storedMatches } from '../store/stored-matches.ts';
-import type { QuerySource } from './query-source.ts';
+import { type QuerySource, readAtOnce, topicIn } from './query-source.ts';
 
 const scanLimit = 1_000;
 
@@ -48,4 +48,30 @@ export async function waitingInOrder(
     }
   }
   return offsets;
+}
+
+export type Range = Readonly<Record<'from' | 'below', number>>;
+
+/**
+ * The offsets of the last `count` messages of a queue, subscription or topic in [from, below), ascending. It widens its
+ * search until it has enough. The index that it reads may have forgotten a group's messages below the group's cursor.
+ */
+export async function lastMatches(source: QuerySource, id: number, range: Range, count: number): Promise<number[]> {
+  const first = Math.max(range.from, source.log.fold.groups.has(id) ? 0 : topicIn(source, id).trimmed);
+  for (let width = 4 * count; ; width *= 8) {
+    const from = Math.max(first, range.below - width);
+    const found = await lastBetween(source, id, { ...range, from }, count);
+    if (found.length >= count || from === first) return found;
+  }
+}
+
+async function lastBetween(source: QuerySource, id: number, { from, below }: Range, count: number): Promise<number[]> {
+  let last: number[] = [];
+  for (let position = from; position < below; ) {
+    const run = await matchesFrom(source, id, position, Math.max(count, readAtOnce.rows));
+    if (run === undefined) break;
+    last = [...last, ...run.offsets.filter((offset) => offset < below)].slice(-count);
+    position = run.offsets.at(-1)! + 1;
+  }
+  return last;
 }

@@ -3,10 +3,11 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { parseSearch } from '../../core/search/parse-search.ts';
 import { endOfOutcome } from './end-search.ts';
+import { lastCandidates, ownRows } from './history-offsets.ts';
 import { endSearchOf } from './message-ends.ts';
 import type { Answers, FinishedRow, QueryOf } from './partition-query.ts';
 import { buildPage, firstKept, groupIn, type QuerySource, searchedRow } from './query-source.ts';
-import { lastMatches, readLast } from './topic-pages.ts';
+import { readLast } from './topic-pages.ts';
 
 /** The number of messages that are examined before other work may run. */
 const examinedAtOnce = 200;
@@ -21,25 +22,26 @@ export function finishedMessages(source: QuerySource, query: QueryOf<'finished'>
   const start = from || groupIn(source, query.group).nextMatchFrom;
   return buildPage<FinishedRow>(start, until, async (below, page) => {
     const count = Math.min(examinedAtOnce, until.looks - page.looks);
-    const matches = await lastMatches(source, query.group, { from: firstKept(source.log), below }, count);
+    const slice = await lastCandidates(source, query.group, { from: firstKept(source.log), below }, count);
+    const matches = slice.offsets;
     const group = groupIn(source, query.group);
     const ended = matches.filter((offset) => !group.isRetained(offset));
     const unread = [...ended];
     const rows = ended.length === 0 ? [] : await readLast(source, unread);
-    const found = rows
+    const found = ownRows(source, group.id, rows)
       .toReversed()
       .map((row) => ({ offset: row.offset, bytes: row.bytes, ...endOfOutcome(outcomeOf(group, row)) }))
       .filter((row) => isFound(searchedRow(source.partition, row, { reason: row.reason ?? row.state })));
     const listed = await withEntries(source, group, found.slice(0, until.rows - page.rows.length));
     // The next slice begins at the first message that was not read, or did not fit into the page.
-    const oldestRead = unread.length < ended.length ? unread[0] : matches[0];
+    const oldestRead = unread.length < ended.length ? unread[0] : slice.next;
     const next = listed.length < found.length ? listed.at(-1)!.offset : oldestRead;
     page.rows.push(...listed);
-    page.looks += matches.filter((offset) => offset >= (next ?? 0)).length;
+    // A slice without messages counts in full, because the other entries of the partition took time too.
+    page.looks += matches.filter((offset) => offset >= (next ?? 0)).length || (next ? count : 0);
     for (const { bytes } of rows) page.bytes += bytes.length;
     for (const { result } of listed) page.bytes += result?.payload.length ?? 0;
-    const isLast = matches.length < count && next === matches[0];
-    return isLast ? undefined : next || undefined;
+    return next || undefined;
   });
 }
 

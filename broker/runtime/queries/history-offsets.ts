@@ -1,8 +1,13 @@
 // Finds the messages of a group in the history of the log. The message index cannot, because it forgets ended messages.
-import type { IMessage } from '../../../proto/log/log-messages.ts';
+import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { firstLevel } from '../../../proto/text/mqtt-names.ts';
+import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
-import { firstKept, type QuerySource } from './query-source.ts';
+import { lastMatches, type Range } from './find-matches.ts';
+import { firstKept, groupIn, type QuerySource } from './query-source.ts';
+
+/** The most log entries in one read, and in one call of `lastCandidates`. */
+const examinedMax = { read: 4_096, call: 16_384 };
 
 /** The offset from which the log has every message of a group, and the fold knows how each ended. */
 export const historyFrom = ({ log }: QuerySource, group: DeliveryGroup): number =>
@@ -23,3 +28,43 @@ export async function candidatesIn(source: QuerySource, group: DeliveryGroup, fr
 /** Whether a message from `candidatesIn` belongs to the group. */
 export const belongsTo = ({ log }: QuerySource, group: DeliveryGroup, { address }: IMessage): boolean =>
   !group.isSubscription || log.fold.subscriptionsOf(address ?? '').includes(group);
+
+/** Removes the candidates that a subscription's filter does not match. Other ids keep all their rows. */
+export function ownRows(source: QuerySource, id: number, rows: readonly ReadRow[]): readonly ReadRow[] {
+  const group = source.log.fold.groups.get(id);
+  if (!group?.isSubscription) return rows;
+  return rows.filter(({ bytes }) => belongsTo(source, group, Entry.decode(bytes).message ?? {}));
+}
+
+interface LastCandidates {
+  /** Ascending. Empty does not mean that no earlier ones exist. */
+  readonly offsets: number[];
+  /** The offset below which the search goes on. Undefined if the whole range is searched. */
+  readonly next: number | undefined;
+}
+
+/** Finds the last candidates of a group in [from, below), at most `count`. It examines a limited part of the log. */
+export async function lastCandidates(
+  source: QuerySource,
+  id: number,
+  { from, below }: Range,
+  count: number,
+): Promise<LastCandidates> {
+  const indexedFrom = () => Math.max(from, groupIn(source, id).cursor);
+  const matches = below > indexedFrom() ? await lastMatches(source, id, { from: indexedFrom(), below }, count) : [];
+  // The cursor may have moved during that read, and the index may have gaps below it.
+  const indexed = matches.filter((offset) => offset >= indexedFrom());
+  if (indexed.length > 0) return { offsets: indexed, next: indexed[0] };
+
+  const start = Math.min(below, indexedFrom());
+  let until = start;
+  for (let width = 4 * count; start - until < examinedMax.call; width *= 8) {
+    const group = groupIn(source, id);
+    const first = Math.max(from, historyFrom(source, group), until - Math.min(width, examinedMax.read));
+    if (first >= until) return { offsets: [], next: undefined };
+    const offsets = (await candidatesIn(source, group, first, until)).slice(-count);
+    if (offsets.length > 0) return { offsets, next: offsets[0] };
+    until = first;
+  }
+  return { offsets: [], next: until };
+}

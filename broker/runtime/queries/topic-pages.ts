@@ -2,7 +2,8 @@ import { BrokerError } from '../../core/broker-error.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
 import { parseSearch } from '../../core/search/parse-search.ts';
-import { matchesFrom } from './find-matches.ts';
+import { lastMatches, matchesFrom } from './find-matches.ts';
+import { lastCandidates, ownRows } from './history-offsets.ts';
 import type { Answers, QueryOf, TopicSelection } from './partition-query.ts';
 import { buildPage, isFull, type QuerySource, readAtOnce, searchedRow, topicIn } from './query-source.ts';
 
@@ -48,10 +49,7 @@ export async function* rowsBackwards(source: QuerySource, of: number | undefined
   let below = of === undefined ? log.highWatermark : (subject?.nextMatchFrom ?? 0);
   // One entry comes first, because most polls end at the newest.
   for (let count = 1; below > 0; count = sliceRows) {
-    const offsets =
-      of === undefined
-        ? Array.from({ length: Math.min(count, below) }, (_, index) => below - 1 - index).reverse()
-        : await lastMatches(source, of, { from: 0, below }, sliceRows);
+    const offsets = of === undefined ? offsetsBefore(below, count) : await lastOffsetsOf(source, of, below);
     const cached = offsets.flatMap((offset) => {
       const bytes = source.cached(offset);
       return bytes === undefined ? [] : [{ offset, bytes }];
@@ -59,9 +57,17 @@ export async function* rowsBackwards(source: QuerySource, of: number | undefined
     const rows = cached.length === offsets.length ? cached : await readLast(source, offsets);
     // Older entries are pruned.
     if (rows.length === 0 && offsets.length !== 1) return;
-    for (const { offset, bytes } of rows.toReversed()) yield { offset, bytes };
+    for (const { offset, bytes } of ownRows(source, of ?? 0, rows).toReversed()) yield { offset, bytes };
     below = offsets[0]!;
   }
+}
+
+const offsetsBefore = (below: number, count: number): number[] =>
+  Array.from({ length: Math.min(count, below) }, (_, index) => below - 1 - index).reverse();
+
+async function lastOffsetsOf(source: QuerySource, id: number, below: number): Promise<number[]> {
+  if (!source.log.fold.groups.has(id)) return lastMatches(source, id, { from: 0, below }, sliceRows);
+  return (await lastCandidates(source, id, { from: 0, below }, sliceRows)).offsets;
 }
 
 /**
@@ -79,32 +85,6 @@ export async function readNewest(source: QuerySource, query: QueryOf<'newest'>):
     if (found.length >= limit || examined.rows >= examinedMax || examined.bytes >= readAtOnce.bytes) break;
   }
   return found.slice(0, limit);
-}
-
-type Range = Readonly<Record<'from' | 'below', number>>;
-
-/**
- * The offsets of the last `count` messages of a queue, subscription or topic in [from, below), ascending. It widens its
- * search until it has enough.
- */
-export async function lastMatches(source: QuerySource, id: number, range: Range, count: number): Promise<number[]> {
-  const first = Math.max(range.from, source.log.fold.groups.has(id) ? 0 : topicIn(source, id).trimmed);
-  for (let width = 4 * count; ; width *= 8) {
-    const from = Math.max(first, range.below - width);
-    const found = await lastBetween(source, id, { ...range, from }, count);
-    if (found.length >= count || from === first) return found;
-  }
-}
-
-async function lastBetween(source: QuerySource, id: number, { from, below }: Range, count: number): Promise<number[]> {
-  let last: number[] = [];
-  for (let position = from; position < below; ) {
-    const run = await matchesFrom(source, id, position, Math.max(count, readAtOnce.rows));
-    if (run === undefined) break;
-    last = [...last, ...run.offsets.filter((offset) => offset < below)].slice(-count);
-    position = run.offsets.at(-1)! + 1;
-  }
-  return last;
 }
 
 /**

@@ -71,6 +71,11 @@ export class DueMessages extends PartitionPart {
   override restore(): void {
     for (const group of this.leader.fold.groups.values()) {
       for (const { offset, at } of group.scheduled) this.add(at, group.id, offset);
+      if (group.uniqueIds === undefined) continue;
+      // The previous leader may have ended between a job's failure and the entry that drops it for its replacement.
+      for (const { offset } of group.retrying) {
+        if (group.uniqueIds.successorOf(offset) !== undefined) this.leader.postponeDrop(group.id, offset);
+      }
     }
   }
 

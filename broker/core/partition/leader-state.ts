@@ -10,6 +10,7 @@ import type { GroupFold } from '../group/group-fold.ts';
 import type { PartitionLog } from '../log/partition-log.ts';
 import { LastEnds } from './last-ends.ts';
 import { LimitedGroups } from './limited-groups.ts';
+import { LongestWaits } from './longest-waits.ts';
 import type { InputOf, PartitionEffect, Reader, ReplyValue } from './partition-input.ts';
 import { PendingOperations } from './pending-operations.ts';
 import { expiredEntry, settledEntry } from './settle-entries.ts';
@@ -61,6 +62,7 @@ export class LeaderState implements DispatchHost {
   readonly payloadBytesMax: PartitionSizes['payloadBytesMax'];
   readonly limited: LimitedGroups;
   readonly lastEnds = new LastEnds();
+  readonly longestWaits = new LongestWaits();
   readonly workerCounts = new WorkerCounts();
   readonly rateLimits = new RateLimits();
   readonly leaseDeadlines = new Deadlines<Lease>(256);
@@ -80,6 +82,8 @@ export class LeaderState implements DispatchHost {
   /** The earliest date at which any message may expire, in ms. */
   sweepAt = Number.POSITIVE_INFINITY;
   readonly #deadMax: number;
+  /** The offsets of replaced jobs that could not be dropped at once, by group id. */
+  readonly #postponedDrops = new Map<number, Set<number>>();
   /** The time of the input being handled, in ms since 1970. It goes back only when the clock is set. */
   now = 0;
   #effects: PartitionEffect[] = [];
@@ -160,15 +164,49 @@ export class LeaderState implements DispatchHost {
     return offset;
   }
 
-  /** Drops an unleased message whose unique id has a later holder, so that a stale job does not delay its replacement. */
+  /**
+   * Drops an unleased message whose unique id has a later holder, so that a stale job does not delay its replacement.
+   * A replacement with a `maxDelayMs` leaves the message its first attempt.
+   */
   dropIfReplaced(dispatcher: GroupDispatcher, offset: number): void {
     const { group } = dispatcher;
     const successor = group.uniqueIds?.successorOf(offset);
     // An uncommitted entry may be ending the successor. Then no job would be left.
     if (successor === undefined || dispatcher.isTaken(successor) || dispatcher.isTaken(offset)) return;
-    if (dispatcher.held || this.isHandingOver || this.removing.has(group.id)) return;
+    if (this.longestWaits.has(successor) && !this.hasFailed(group, offset)) return;
+    if (!this.#mayDrop(group.id)) {
+      this.postponeDrop(group.id, offset);
+      return;
+    }
     const messages = [{ ...group.uniqueIds!.get(offset)!, isReturned: !group.isWaitingInOrder(offset) }];
     this.endUnleased(dispatcher, messages, settledEntry(group.id, Outcome.DROPPED_CANCELLED, messages, ''));
+  }
+
+  /** Notes a replaced job for the next call of `dropPostponed`. */
+  postponeDrop(group: number, offset: number): void {
+    this.#postponedDrops.set(group, (this.#postponedDrops.get(group) ?? new Set<number>()).add(offset));
+  }
+
+  /** Drops the noted jobs of all groups that are no longer blocked. */
+  dropPostponed(): void {
+    for (const [id, offsets] of this.#postponedDrops) {
+      if (!this.#mayDrop(id)) continue;
+      this.#postponedDrops.delete(id);
+      const group = this.fold.groups.get(id);
+      if (group === undefined) continue;
+      const dispatcher = this.dispatcherOf(group);
+      for (const offset of offsets) this.dropIfReplaced(dispatcher, offset);
+      this.dropIfIdle(dispatcher);
+    }
+  }
+
+  #mayDrop(group: number): boolean {
+    return !this.dispatchers.get(group)?.held && !this.isHandingOver && !this.removing.has(group);
+  }
+
+  /** Whether a committed message has had a failed attempt, or a temporary nack. */
+  hasFailed(group: DeliveryGroup, offset: number): boolean {
+    return Boolean(group.attemptsOfLive(offset)) || this.lastEnds.isPostponed({ group: group.id, offset });
   }
 
   forgetPhantom(dispatcher: GroupDispatcher, offset: number): void {

@@ -63,6 +63,15 @@ test('an overdue job keeps its place while no worker is free, and the newest sen
   assert.equal(offsetsOf(leader.receive(9)), [sent.at(-1)]);
 });
 
+test('an overdue job that a worker releases keeps its first attempt', () => {
+  const leader = uniqueQueue();
+  const overdue = debounce(leader);
+  leader.pass(26_000);
+  debounce(leader);
+  leader.settle(leader.receive(1), { kind: 'release' });
+  assert.equal(offsetsOf(leader.receive(9)), [overdue]);
+});
+
 test('a job that waits for a retry is replaced, and its replacement begins a new wait', () => {
   const leader = uniqueQueue();
   debounce(leader);

@@ -8,6 +8,10 @@ import { limits } from '../../../proto/limits.ts';
 export class LongestWaits {
   readonly #dueBy = new Map<number, number>();
 
+  has(offset: number): boolean {
+    return this.#dueBy.has(offset);
+  }
+
   /** The latest due time of a replacement for a waiting message. */
   dueByOf(offset: number, dueAt: number): number {
     return this.#dueBy.get(offset) ?? dueAt;

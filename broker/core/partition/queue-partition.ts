@@ -143,6 +143,7 @@ export class QueuePartition {
     this.#leader.now = now;
     this.activity.since = this.#leader.now;
     for (const part of this.#allParts) part.restore();
+    this.#leader.dropPostponed();
     return this.#leader.takeEffects();
   }
 
@@ -416,6 +417,7 @@ export class QueuePartition {
 
   /** Retries postponed requests after a commit or rollback, then serves waiting consumers. */
   #continue(): void {
+    this.#leader.dropPostponed();
     this.#retry('definitions');
     this.#retry('operations');
     this.#retry('publishes');

@@ -101,6 +101,38 @@ for (const [what, fail] of Object.entries(failures)) {
   });
 }
 
+const obstacles: typeof failures = {
+  'while another message is being deleted'(leader, grants) {
+    leader.send({ dedupId: 'other', dueAt: leader.now + 60_000 });
+    const [other] = leader.group.uniqueIds!.holdersOf('other');
+    leader.slowDown();
+    leader.settle(grants, nack);
+    leader.ask({ ...other!, type: 'deleteMessage', group: 1, by: 'u' });
+    leader.store();
+  },
+  'during a hand-over'(leader, grants) {
+    leader.ask({ type: 'handOver' });
+    leader.settle(grants, nack);
+    leader.failOver();
+  },
+  'just before a crash'(leader, grants) {
+    leader.slowDown();
+    leader.settle(grants, nack);
+    leader.failOver(1);
+  },
+};
+for (const [when, fail] of Object.entries(obstacles)) {
+  test(`a job that fails ${when} does not delay its replacement`, () => {
+    const leader = uniqueQueue({ retryDelayMs: 3_600_000 });
+    leader.send(plain);
+    const grants = leader.receive(1);
+    const next = told(leader.send(replacing));
+    fail(leader, grants);
+    leader.pass(100);
+    assert.equal([offsetsOf(leader.receive(9)), leader.group.live], [next, 1]);
+  });
+}
+
 test('a replacement that arrives while the failure is uncommitted does not wait for the retry', () => {
   const leader = uniqueQueue({ retryDelayMs: 3_600_000 });
   leader.send(plain);

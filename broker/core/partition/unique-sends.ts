@@ -4,7 +4,6 @@ import type { DeliveryGroup } from '../group/delivery-group.ts';
 import { messageSize } from '../group/group-fold.ts';
 import { senderOf, type UniqueIdHolder } from '../group/unique-ids.ts';
 import type { LeaderState } from './leader-state.ts';
-import { LongestWaits } from './longest-waits.ts';
 import type { PublishMessage, Refused } from './partition-input.ts';
 
 /** A holder of an id. It has `dueAt` if this leader noted it before its commit. */
@@ -43,7 +42,6 @@ export class UniqueSends {
   readonly #leader: LeaderState;
   /** The holders of each id whose newest message was uncommitted when it was noted. In the order of these messages. */
   readonly #recent = new Map<string, readonly Known[]>();
-  readonly #waits = new LongestWaits();
 
   constructor(leader: LeaderState) {
     this.#leader = leader;
@@ -89,12 +87,8 @@ export class UniqueSends {
   /** The date by which a waiting job must be due. Undefined if it has had an attempt, which ended its wait. */
   #dueByOf(queue: DeliveryGroup, { offset, dueAt = 0 }: Known): number | undefined {
     const isCommitted = offset < this.#leader.log.highWatermark;
-    if (isCommitted && this.#hasFailed(queue, offset)) return undefined;
-    return this.#waits.dueByOf(offset, isCommitted ? (queue.scheduled.get(offset)?.at ?? 0) : dueAt);
-  }
-
-  #hasFailed(queue: DeliveryGroup, offset: number): boolean {
-    return Boolean(queue.attemptsOfLive(offset)) || this.#leader.lastEnds.isPostponed({ group: queue.id, offset });
+    if (isCommitted && this.#leader.hasFailed(queue, offset)) return undefined;
+    return this.#leader.longestWaits.dueByOf(offset, isCommitted ? (queue.scheduled.get(offset)?.at ?? 0) : dueAt);
   }
 
   /** Shortens the delay of a send to its `maxDelayMs`, and to the date of the job that it replaces. */
@@ -126,15 +120,11 @@ export class UniqueSends {
     });
   }
 
-  /**
-   * Drops the message that a replacement waits for, if it has no lease by the time that the replacement is committed.
-   * A replacement with a `maxDelayMs` leaves it its first attempt.
-   */
-  #dropBlockerOf(queue: DeliveryGroup, offset: number, hasMaxDelay: boolean): void {
+  /** Drops the message that a replacement waits for, if it has no lease by the time that the replacement is committed. */
+  #dropBlockerOf(queue: DeliveryGroup, offset: number): void {
     const drop = () => {
       const blocker = this.#leader.liveGroup(queue.id)?.uniqueIds?.blockerOf(offset);
-      if (blocker === undefined || (hasMaxDelay && !this.#hasFailed(queue, blocker))) return;
-      this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
+      if (blocker !== undefined) this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
     };
     this.#leader.pending.add(offset, drop, () => {});
   }
@@ -147,16 +137,16 @@ export class UniqueSends {
       if (holders.at(-1)!.offset >= this.#leader.log.highWatermark) break;
       this.#recent.delete(key);
     }
-    if (others.length > 0) this.#dropBlockerOf(queue, offset, dueBy !== undefined);
-    if (message.replaces) this.#waits.forget(message.replaces.offset!);
-    if (dueBy !== undefined) this.#waits.add(offset, dueBy, this.#leader.now);
+    if (others.length > 0) this.#dropBlockerOf(queue, offset);
+    if (message.replaces) this.#leader.longestWaits.forget(message.replaces.offset!);
+    if (dueBy !== undefined) this.#leader.longestWaits.add(offset, dueBy, this.#leader.now);
     const holder = { offset, size: messageSize(message), sender: senderOf(message), dueAt: message.dueAt ?? 0 };
     this.#recent.set(keyOf(message), [...others, holder]);
   }
 
   forgetAll(): void {
     this.#recent.clear();
-    this.#waits.forgetAll();
+    this.#leader.longestWaits.forgetAll();
   }
 
   #holders({ uniqueIds }: DeliveryGroup, message: IMessage): readonly Known[] {

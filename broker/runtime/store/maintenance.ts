@@ -8,6 +8,7 @@ import type { HistoryLimits } from '../../core/log/history-span.ts';
 import type { PartitionLog } from '../../core/log/partition-log.ts';
 import type { Clock } from '../time/clock.ts';
 import type { EarlyTrim } from './early-trims.ts';
+import { ignoreFullDisk } from './journal.ts';
 import { type PrunedStorage, Pruner } from './prune.ts';
 
 export interface MaintenanceSettings {
@@ -48,6 +49,8 @@ const sweepMs = 30_000;
 const sweepShare = 20;
 /** The longest pause between two periodic scans. A scan during which the node was frozen seems to have taken long. */
 const sweepMsMax = 3_600_000;
+/** A trim that is not committed after this time is requested again, because a full disk may have refused its entry. */
+const trimAgainMs = 10_000;
 /** After a restore or a recovery, the history is kept this long at most for moved letters that wait to be sent again. */
 const movesKeptMs = 3_600_000;
 /** The time limit for the last checkpoints, because a stopping node refuses all clients meanwhile. */
@@ -75,8 +78,8 @@ interface Progress {
   checkpointAt: number;
   /** The size of the largest part or the header of the last checkpoint. The next one probably writes it again. */
   largestPartBytes: number;
-  /** The offset in the latest request to trim the log's history. It prevents asking for the same trim twice. */
-  trimRequested: number;
+  /** The latest request to trim the log's history. While it may still be committed, no request may name a lower offset. */
+  trimRequest?: { readonly below: number; readonly at: number };
   /** Obsolete log entries that failed checkpoints left behind. The next checkpoint deletes them. */
   readonly unpruned: GarbageRound[];
   /** The earliest time of the next periodic scan for messages that no topic or subscription needs any more. */
@@ -147,7 +150,7 @@ export class Maintenance {
     const checkpointAt = this.#clock.steady();
     const checkpointBytes = partition.log.span.totalBytes;
     const checkpoint = { checkpointOffset, checkpointBytes, checkpointAt };
-    this.#progress.set(partition, { ...checkpoint, largestPartBytes: 0, trimRequested: 0, unpruned: [], sweepAt: 0 });
+    this.#progress.set(partition, { ...checkpoint, largestPartBytes: 0, unpruned: [], sweepAt: 0 });
   }
 
   /** Stops checkpointing and pruning a partition. Resolves when no work on it is running. */
@@ -194,14 +197,24 @@ export class Maintenance {
   }
 
   async #round(everything: boolean): Promise<void> {
+    let fullDisk: unknown;
+    // A checkpoint that does not fit must not stop the deletes that make room for it.
+    const goOn = (error: unknown) => {
+      if (error instanceof PruningAborted) return;
+      ignoreFullDisk(error);
+      fullDisk = error;
+    };
     for (const [partition, progress] of this.#progress) {
+      const { log } = partition;
       if (!everything) this.#maybeTrim(partition, progress);
-      if (everything ? partition.log.highWatermark > progress.checkpointOffset : this.#isDue(partition, progress)) {
-        await this.#checkpoint(partition, progress).catch(ignoreAborted);
-      } else if (this.#isSweepDue(partition, progress)) {
-        await this.#sweep(partition, progress, partition.log.fold as GroupFold).catch(ignoreAborted);
+      const isDue = everything ? log.highWatermark > progress.checkpointOffset : this.#isDue(partition, progress);
+      if (isDue) await this.#checkpoint(partition, progress).catch(goOn);
+      const lacksRoom = fullDisk !== undefined;
+      if ((!isDue || lacksRoom) && this.#isSweepDue(partition, progress, lacksRoom)) {
+        await this.#sweep(partition, progress, log.fold as GroupFold).catch(goOn);
       }
     }
+    if (fullDisk !== undefined) throw fullDisk;
   }
 
   #isDue({ log }: MaintainedPartition, progress: Progress): boolean {
@@ -218,17 +231,19 @@ export class Maintenance {
   }
 
   /** Whether the periodic scan for deletable topic messages is due. */
-  #isSweepDue({ log: { fold } }: MaintainedPartition, { sweepAt }: Progress): boolean {
+  #isSweepDue({ log: { fold } }: MaintainedPartition, { sweepAt }: Progress, lacksRoom: boolean): boolean {
     // Even a few messages may be large. After a start their number is unknown (infinite), and the first scan follows a
-    // checkpoint instead.
+    // checkpoint instead, unless the disk has no room for checkpoints.
     if (!(fold instanceof GroupFold) || this.#finishBy !== undefined) return false;
     const { sharedEnded } = fold.garbage;
+    if (lacksRoom) return sharedEnded > 0;
     return sharedEnded > 0 && Number.isFinite(sharedEnded) && (this.isLowOnSpace || this.#clock.steady() >= sweepAt);
   }
 
-  /** Asks the leader to drop log history beyond the size or age limit, once per offset. It takes effect at commit. */
+  /** Asks the leader to drop log history beyond the size or age limit. It takes effect at commit. */
   #maybeTrim(partition: MaintainedPartition, progress: Progress): void {
-    const { span, fold } = partition.log;
+    const { log } = partition;
+    const { span, fold } = log;
     const hasMessages = fold instanceof GroupFold;
     const history = hasMessages ? this.#keeper.limits() : this.#settings.history;
     if (history === undefined) return;
@@ -239,10 +254,14 @@ export class Maintenance {
     const now = this.#clock.now();
     const bytesMax = isLowOnSpace ? Math.min(history.bytes, this.#settings.history.bytes / shortHistory) : undefined;
     const point = span.dueTrim(now, bytesMax);
-    if (point === undefined || point.offset <= progress.trimRequested) return;
-    progress.trimRequested = point.offset;
+    if (point === undefined) return;
+    const { below = 0, at = 0 } = progress.trimRequest ?? {};
+    const isNew = point.offset > below;
+    const wasRefused = this.#clock.steady() - at >= trimAgainMs && log.logEnd === log.highWatermark;
+    if (!isNew && !wasRefused) return;
+    progress.trimRequest = { below: point.offset, at: this.#clock.steady() };
     partition.tell({ type: 'trim', below: point.offset });
-    if (!hasMessages || !span.isEarly(point, now)) return;
+    if (!isNew || !hasMessages || !span.isEarly(point, now)) return;
     this.#keeper.trimmedEarly({ partition: partition.partition, keptMs: Math.max(0, now - point.at), isLowOnSpace });
   }
 
@@ -343,10 +362,6 @@ function isWorthCheckpoint({ fold, floor, trimmed }: PartitionLog<Fold>, progres
   if (largestPartBytes < largeCheckpoint.bytes || unpruned.length > 0 || !(fold instanceof GroupFold)) return true;
   const entries = Math.max(0, trimmed - floor) + fold.garbage.count;
   return entries * largeCheckpoint.bytesPerEntry >= largestPartBytes;
-}
-
-function ignoreAborted(error: unknown): void {
-  if (!(error instanceof PruningAborted)) throw error;
 }
 
 /** The first offset still needed by each group in the checkpoint. */

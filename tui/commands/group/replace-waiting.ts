@@ -68,21 +68,35 @@ export async function keptTimes(
   return { ...due, ttlMs: Math.max(1, Date.parse(expiresAt) - Date.parse(at)) };
 }
 
-/** The fields that make a send replace a unique job atomically. Undefined for other messages. */
-export async function replacingFields(queued: QueuedMessage | undefined, context: CommandContext) {
-  if (queued === undefined) return undefined;
-  const { message, place } = queued;
-  const { id, dedupId, publishedAt } = message;
+/** The dedup id of a message, if its queue keeps jobs unique. */
+async function uniqueIdOf({ message: { dedupId }, place }: QueuedMessage, context: CommandContext) {
   if (dedupId === '') return undefined;
   const { options } = await (await context.client()).queues.info(place.name, context.call);
   if (options.dedupUntil !== 'end') return undefined;
-  if (dedupId === undefined) {
-    throw new CommandError('upgrade_needed', 'This node does not report the dedup id of a unique job. Upgrade it.');
+  if (dedupId !== undefined) return dedupId;
+  throw new CommandError('upgrade_needed', 'This node does not report the dedup id of a unique job. Upgrade it.');
+}
+
+/** Warns that the sender of a unique job loses it to the user who corrects it. Undefined if that does not apply. */
+export async function newSenderText(queued: QueuedMessage, context: CommandContext): Promise<string | undefined> {
+  if ((await uniqueIdOf(queued, context)) === undefined) return undefined;
+  const { publishedBy } = queued.message;
+  const { username } = await (await context.client()).users.me(context.call);
+  if (username === publishedBy) return undefined;
+  return `The correction will be your job. To cancel or replace it, ${publishedBy} must own the queue or have the right admin.`;
+}
+
+/** The fields that make a send replace a unique job atomically. Undefined for other messages. */
+export async function replacingFields(queued: QueuedMessage | undefined, context: CommandContext) {
+  const dedupId = queued && (await uniqueIdOf(queued, context));
+  if (queued === undefined || dedupId === undefined) return undefined;
+  const { id } = queued.message;
+  // `replace` drops the newest job with the id. That is another one if this job was redriven, or has a successor.
+  const newest = await (await context.client()).queue(queued.place.name).find(dedupId, context.call);
+  if (newest !== undefined && newest.id !== id && ['ready', 'scheduled', 'leased'].includes(newest.state)) {
+    const detail = `The newer job ${newest.id} has the dedup id of ${id}. Edit that one, or delete it.`;
+    throw new CommandError('message_gone', detail);
   }
-  // `replace` drops the newest message with the id. A leader of release 0.3.0 may keep one behind a failed job.
-  for await (const other of browsed(place.name, { state: 'scheduled', search: `after:${publishedAt}` }, context))
-    if (other.blockedBy === id)
-      throw new CommandError('message_gone', `The newer job ${other.id} follows ${id}. Edit that one, or delete it.`);
   return { dedupId, replace: true };
 }
 

@@ -23,6 +23,7 @@ import type { GroupKind } from './group-kind.ts';
 import { deadLetter } from './manage-commands.ts';
 import {
   keptTimes,
+  newSenderText,
   overtakingText,
   type QueuedMessage,
   removeOriginal,
@@ -108,8 +109,10 @@ export const resend = (kind: GroupKind) =>
       return 'payload' in letter ? { ...values, payload: prettyJson(values.payload!) } : values;
     },
     async question({ args, options, context }) {
-      const keepsKey = options.waiting && options.key === undefined;
-      return keepsKey ? overtakingText(await waitingMessage(args.name, args.id, context), context) : undefined;
+      if (!options.waiting) return undefined;
+      const queued = await waitingMessage(args.name, args.id, context);
+      const overtaking = options.key === undefined ? await overtakingText(queued, context) : undefined;
+      return [overtaking, await newSenderText(queued, context)].filter(Boolean).join(' ') || undefined;
     },
     view: () => text(resentText),
     async *run({ args, options, context }) {

@@ -75,18 +75,15 @@ test('a job is found by its dedup id, and cancelled', () => {
   });
 });
 
-test('the correction of a unique job does not drop a newer job that an older leader keeps behind it', () =>
+test('the correction of a redriven job does not drop the newer job that has its dedup id', () =>
   withQueues(queueWith({ dedupUntil: 'end' }, [{ payload: 1, dedupId: 'page-7' }]), async (ui, client) => {
+    const queue = client.queue('orders');
     await ui.press('<tab>E0');
-    const { messages } = client.queues;
-    const browse = messages.browse.bind(messages);
-    const first = (await browse('orders')).messages[0]!;
-    messages.browse = async (name, query, call) =>
-      query?.state === 'scheduled'
-        ? { messages: [{ ...first, id: '1-99', blockedBy: first.id }] }
-        : browse(name, query, call);
-    assert.match(await ui.press('<enter>'), 'The newer job 1-99');
-    assert.equal(await payloadsOf(client), [1]);
+    await (await queue.receiveBatch())[0]!.reject('bad');
+    await queue.redrive();
+    const newer = await queue.send({ payload: 2, dedupId: 'page-7' });
+    assert.match(await ui.press('<enter>'), `The newer job ${newer.id}`);
+    assert.equal(await payloadsOf(client), [1, 2]);
   }));
 
 test('nothing is sent if the original has run while it was edited', () =>

@@ -1,4 +1,4 @@
-// Decides what an answer means for the message and for the target. docs/webhooks.md has the rules as a table.
+// Decides what an answer means for the message and for the target. docs/queue-rules.md has the rules as a table.
 import { backoffMs } from '../core/backoff.ts';
 import type { Delivery, SettleRequest } from '../router/messages/message-types.ts';
 import type { TargetAnswer } from './webhook-client.ts';

@@ -14,7 +14,7 @@ import {
   followFeed,
   type OpenFeed,
 } from './receive/follow-feed.ts';
-import { Job } from './receive/job.ts';
+import { JobRun } from './receive/job.ts';
 import { type HandleOptions, PayloadCheck } from './receive/payload-schema.ts';
 import { Settlers } from './receive/settler.ts';
 import { Grants, ServiceTokens } from './resources/access.ts';
@@ -295,7 +295,7 @@ export class Chasqui implements AsyncDisposable {
    */
   close(): Promise<void> {
     this.#closed ??= this.#leave();
-    return Job.isCallerOf(this.#closing.signal) ? Promise.resolve() : this.#closed;
+    return JobRun.isCallerOf(this.#closing.signal) ? Promise.resolve() : this.#closed;
   }
 
   [Symbol.asyncDispose](): Promise<void> {

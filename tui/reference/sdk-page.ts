@@ -4,8 +4,8 @@ import { code, page, sectionLinks, table } from './markdown.ts';
 
 /** A function, class, interface or type of the SDK, as the compiler wrote it into a `.d.ts` file. */
 interface Declaration {
+  readonly file: string;
   readonly comment: string;
-  readonly kind: string;
   /** The text up to the members, or all of it for a function or a type. */
   readonly head: string;
   readonly members: readonly { readonly comment: string; readonly text: string }[];
@@ -22,6 +22,8 @@ const memberForm = new RegExp(String.raw`^ {4}${comment}(\S[\s\S]*?);\n(?= {4}[^
 const hiddenMember = /^(#private|constructor|protected|static|private|readonly '~)/;
 /** The page begins with these. Every declaration that they mention follows. */
 const entries = ['connect', 'Chasqui', 'QueueClient', 'TopicClient', 'SubscriptionClient', 'ChasquiError', 'Reject'];
+/** Public types that no declaration mentions. */
+const unmentioned = ['Interruption'];
 
 /** The names of types, except a type parameter and the SDK's inner workings. */
 const linked = /^(?!(Result|RestCall|RestCalls)$)[A-Z]/;
@@ -38,17 +40,18 @@ function proseOf(text = ''): string {
     .replace(/@param (\w+)/g, '`$1`:');
 }
 
-function readDeclarations(): Map<string, Declaration> {
+/** Reads the declarations by name. A name has several if a function is overloaded, or if several files declare it. */
+function readDeclarations(): Map<string, Declaration[]> {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort();
-  const found = new Map<string, Declaration>();
+  const found = new Map<string, Declaration[]>();
   for (const file of files.filter((one) => one.endsWith('.d.ts') && !/test|browser/.test(one))) {
     for (const [, about, text, kind, name] of readFileSync(join(folder, file), 'utf8').matchAll(declarationForm)) {
       const bodyStart = kind === 'class' || kind === 'interface' ? text!.search(/ \{\n(?![\s\S]*^\}.)/m) : text!.length;
       const members = [...text!.slice(bodyStart).matchAll(memberForm)]
         .map(([, own, member]) => ({ comment: proseOf(own), text: oneLine(member!) }))
         .filter((member) => !hiddenMember.test(member.text));
-      if (!found.has(name!))
-        found.set(name!, { comment: proseOf(about), kind: kind!, head: oneLine(text!.slice(0, bodyStart)), members });
+      const head = oneLine(text!.slice(0, bodyStart));
+      found.set(name!, [...(found.get(name!) ?? []), { file, comment: proseOf(about), head, members }]);
     }
   }
   return found;
@@ -59,10 +62,13 @@ const shorten = (text: string): string =>
 
 export function sdkPage(): string {
   const all = readDeclarations();
-  const shown = new Set(entries);
+  const shown = new Set([...entries, ...unmentioned]);
   const sections: string[] = [];
   for (const name of shown) {
-    const { comment, head, members } = all.get(name)!;
+    const { file, comment, head, members } = all.get(name)![0]!;
+    const namesake = all.get(name)!.find((other) => other.file !== file);
+    if (namesake)
+      throw new Error(`${file} and ${namesake.file} both declare ${name}. Rename the one that is not public.`);
     const words = [head, ...members.map(({ text }) => text)].join(' ').match(/\b[A-Za-z]\w+/g)!;
     const used = [...new Set(words)].filter((word) => word !== name && all.has(word) && linked.test(word));
     for (const word of used) shown.add(word);

@@ -11,7 +11,7 @@ import type { Search, SearchedMessage } from './searched-message.ts';
 import { numberTest, textTest, type WholeTerm } from './value-tests.ts';
 
 /**
- * Compiles a search. A message must match every term, and `!` negates a term. `docs/queues.md` lists the terms.
+ * Compiles a search. A message must match every term, and `!` negates a term. `docs/queue-rules.md#search-for-messages` lists the terms.
  *
  * @throws BrokerError `invalid_search`, with the position
  */

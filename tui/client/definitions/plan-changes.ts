@@ -170,7 +170,7 @@ function conflictOf(change: Change, item: Item, state: BrokerState, find: Lookup
   const conflicts: [applies: unknown, reason: string][] = [
     [
       action === 'update' && fixed.length > 0,
-      `${fixed.join(' and ')} cannot be changed. Delete the ${kind} first, or use another name.`,
+      `${fixed.join(' and ')} cannot be changed. Write the present value, delete the ${kind} first, or use another name.`,
     ],
     [!state.isAdmin && needsAdmin(kind), `Only an admin can apply ${kind}s.`],
     [!state.isAdmin && isHandedOver, 'Only an admin can choose the owner.'],

@@ -20,10 +20,10 @@ export type JobEnd = { result?: unknown; error?: unknown; abandoned?: Promise<un
 
 /** The job whose handler has led to the running code. Browsers cannot tell. */
 const AsyncStore = globalThis.process?.getBuiltinModule?.('node:async_hooks').AsyncLocalStorage;
-const runningJob = AsyncStore && new AsyncStore<Job>();
+const runningJob = AsyncStore && new AsyncStore<JobRun>();
 
 /** One call of a handler, with its signal and its time limit. */
-export class Job {
+export class JobRun {
   readonly aborter = new AbortController();
   /** Set when the handler's time is up. Its return then acks nothing. */
   overdue: Interruption | undefined;
@@ -89,9 +89,9 @@ export class JobContext {
   };
   declare readonly signal: AbortSignal;
   readonly fail: (message: ReceivedMessage, error: unknown) => void;
-  readonly #job: Job;
+  readonly #job: JobRun;
 
-  constructor(job: Job, fail: JobContext['fail']) {
+  constructor(job: JobRun, fail: JobContext['fail']) {
     this.#job = job;
     this.fail = fail;
     Object.defineProperty(this, 'signal', JobContext.#signal);

@@ -186,6 +186,22 @@ test('after stop(), a job is still aborted by the signal or by the grace time, a
   }
 });
 
+test('stop() does not wait for the end of a lease when no node answers the ack', () =>
+  withWorker(async ({ queue, jobs, options, errors, pass }) => {
+    queue.leaseMs = 3_600_000;
+    queue.settle = () => problem('partition_unavailable');
+    queue.push(1);
+    const end = gate();
+    const worker = jobs.work(() => end.opened, options);
+    await waitUntil('a job runs', () => worker.running === 1);
+    const stopped = worker.stop();
+    end.open();
+    await waitUntil('the job has ended', () => worker.running === 0);
+    await pass(120_000);
+    await stopped;
+    assert.match(String(errors[0]), 'The worker stopped before a node answered');
+  }));
+
 test('stop() ends a worker that has not reached a node yet', () =>
   withClient(
     () => problem('shutting_down'),

@@ -9,7 +9,7 @@ import { Aborter } from '../transport/aborter.ts';
 import { type Backoff, backoffMs } from '../transport/backoff.ts';
 import { after, eitherSignal, holdProcess, onAbort, sleep, soon } from '../transport/timers.ts';
 import { failureText } from './failure-text.ts';
-import { interruption, Job, JobContext, type JobEnd } from './job.ts';
+import { interruption, JobContext, type JobEnd, JobRun } from './job.ts';
 import type { LeaseKeeper } from './lease-keeper.ts';
 import { inOwnTurn, inThisTurn } from './own-turn.ts';
 import { type Prefetcher, releaseAll } from './prefetcher.ts';
@@ -82,7 +82,7 @@ export class Worker implements WorkerControls {
   /** The number of places that are taken: by a running handler, or by a job whose settlement has not left. */
   #taken = 0;
   /** The running jobs, by their first message. */
-  readonly #jobs = new BusyMap<ReceivedMessage, Job>();
+  readonly #jobs = new BusyMap<ReceivedMessage, JobRun>();
   /** The number of acks without an answer. */
   #unconfirmed = 0;
   /** The number of jobs that wait for their turn of the event loop. */
@@ -197,6 +197,7 @@ export class Worker implements WorkerControls {
     this.#stopping = true;
     this.#taking.abort();
     this.#cancelBatchWait?.();
+    this.#parts?.settler.hurry();
     this.#replan();
   }
 
@@ -214,7 +215,6 @@ export class Worker implements WorkerControls {
         if (stopGraceMs !== undefined) job.expire(reason);
         else job.aborter.abort(timeoutMs === undefined ? cause : reason);
     };
-    this.#parts?.settler.hurry();
     if (stopGraceMs === undefined) interrupt();
     else this.#cancelGrace = after(stopGraceMs, interrupt);
   }
@@ -316,7 +316,7 @@ export class Worker implements WorkerControls {
   }
 
   async #handle(messages: readonly ReceivedMessage[]): Promise<void> {
-    const job = new Job(this.#options.closing);
+    const job = new JobRun(this.#options.closing);
     this.#jobs.set(messages[0]!, job);
     for (const message of messages)
       this.#keeper.hold(message, (error) => void this.#lost(job, messages, message, error));
@@ -346,7 +346,7 @@ export class Worker implements WorkerControls {
   }
 
   /** Turns a return into a failure if the lease is lost and the handler was told: it may have left its work undone. */
-  #unlessCutShort(message: ReceivedMessage, end: JobEnd, { hasSignal, aborter }: Job): JobEnd {
+  #unlessCutShort(message: ReceivedMessage, end: JobEnd, { hasSignal, aborter }: JobRun): JobEnd {
     if ('error' in end || message.settled || this.#keeper.holds(message)) return end;
     if (!hasSignal || !aborter.signal.aborted) return end;
     const { reason } = aborter.signal;
@@ -354,7 +354,7 @@ export class Worker implements WorkerControls {
   }
 
   /** Fires the signal of a job that has lost its last lease. */
-  async #lost(job: Job, all: readonly ReceivedMessage[], last: ReceivedMessage, error: ChasquiError): Promise<void> {
+  async #lost(job: JobRun, all: readonly ReceivedMessage[], last: ReceivedMessage, error: ChasquiError): Promise<void> {
     if (all.some((message) => !message.settled && this.#keeper.holds(message))) return;
     // An error with a cause means that no node answers.
     const isDeleted = error.cause === undefined && (await this.#options.isDeleted(last));
@@ -372,7 +372,7 @@ export class Worker implements WorkerControls {
   }
 
   /** Reports a failure, and settles the message unless the handler has done so. */
-  #conclude(message: ReceivedMessage, end: JobEnd, job: Job): Promise<void> | undefined {
+  #conclude(message: ReceivedMessage, end: JobEnd, job: JobRun): Promise<void> | undefined {
     const report = (error: unknown) => this.#options.onError(error, message);
     if ('error' in end) report(end.error);
     else if (this.#options.results && !message.settled) {
@@ -382,7 +382,7 @@ export class Worker implements WorkerControls {
     return this.#settle(message, end, job, report);
   }
 
-  #settle(message: ReceivedMessage, end: JobEnd, { overdue }: Job, report: (error: unknown) => void) {
+  #settle(message: ReceivedMessage, end: JobEnd, { overdue }: JobRun, report: (error: unknown) => void) {
     const { onDone, backoff } = this.#options;
     const isHeld = this.#keeper.drop(message);
     // A handler that gives up because of the stop costs the message no attempt.

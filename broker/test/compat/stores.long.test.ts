@@ -324,4 +324,38 @@ test('a data folder of commit 8cfcedac opens after kill -9 with its unique jobs,
     }
   }));
 
+test('a data folder of feature level 7 opens after kill -9 with its limits, taken-back jobs, blocks and packed keys', () =>
+  withFolderOn('2026-12-29T06:00Z', async (data) => {
+    execFileSync('tar', ['-xzf', 'broker/test/compat/store-format-2-level-7.tgz', '-C', data]);
+    const node = await startNode(testNodeSettings(data, { partitions: 256 }));
+    try {
+      const nodes = node.addresses[0]!;
+      const token = await adminToken(nodes, data);
+      await using admin = await connect({ nodes, token });
+      const { historyMs, historyBytes } = await admin.clusterSettings();
+      assert.equal([historyMs, historyBytes], [86_400_000, 16 * 2 ** 20]);
+      for (const [name, scheduled] of Object.entries({ checkpointed: 4_200, logged: 2_000 })) {
+        const queue = admin.queue(name);
+        const leased = await admin.messages.receive(name, { max: 3 });
+        assert.equal(leased.map(({ payload }) => payload).sort(), ['a1', 'b1']);
+        assert.is((await queue.browse({ state: 'dead' })).messages[0]!.reason, 'taken_back');
+        assert.is((await queue.find('unwanted'))?.state, 'dropped');
+
+        assert.is((await admin.queue(`${name}-keys`).info()).counts.scheduled, scheduled);
+        const retry = await fetch(`${nodes}/v1/queues/${name}-keys/messages`, {
+          method: 'POST',
+          headers: {
+            authorization: `Bearer ${token}`,
+            'content-type': 'application/json',
+            'idempotency-key': '7'.padStart(128, '0'),
+          },
+          body: JSON.stringify({ messages: [{ payload: 0, deliverAt: '2027-12-01T00:00:00Z' }] }),
+        });
+        assert.match(await retry.text(), '"duplicate":true');
+      }
+    } finally {
+      await node.close();
+    }
+  }));
+
 test.run();

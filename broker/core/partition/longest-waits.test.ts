@@ -63,6 +63,17 @@ test('an overdue job keeps its place while no worker is free, and the newest sen
   assert.equal(offsetsOf(leader.receive(9)), [sent.at(-1)]);
 });
 
+test('overdue jobs keep their places when several ids are debounced in one batch', () => {
+  const leader = uniqueQueue();
+  for (let second = 0; second < 60; second++) {
+    const times = { dueAt: leader.now + 10_000, maxDelayMs: 25_000 };
+    leader.send(...['a', 'b'].map((dedupId) => ({ dedupId, replace: 'own' as const, ...times })));
+    leader.pass(1_000);
+  }
+  const [a, b] = offsetsOf(leader.receive(9));
+  assert.is(b, a! + 1);
+});
+
 test('an overdue job that a worker releases keeps its first attempt', () => {
   const leader = uniqueQueue();
   const overdue = debounce(leader);

@@ -121,10 +121,12 @@ export class UniqueSends {
   }
 
   /** Drops the message that a replacement waits for, if it has no lease by the time that the replacement is committed. */
-  #dropBlockerOf(queue: DeliveryGroup, offset: number): void {
+  #dropBlockerOf(queue: DeliveryGroup, offset: number, hasMaxDelay: boolean): void {
     const drop = () => {
       const blocker = this.#leader.liveGroup(queue.id)?.uniqueIds?.blockerOf(offset);
-      if (blocker !== undefined) this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
+      // The leader may have forgotten the longest wait of an overdue replacement by now.
+      if (blocker === undefined || (hasMaxDelay && !this.#leader.hasFailed(queue, blocker))) return;
+      this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
     };
     this.#leader.pending.add(offset, drop, () => {});
   }
@@ -137,7 +139,7 @@ export class UniqueSends {
       if (holders.at(-1)!.offset >= this.#leader.log.highWatermark) break;
       this.#recent.delete(key);
     }
-    if (others.length > 0) this.#dropBlockerOf(queue, offset);
+    if (others.length > 0) this.#dropBlockerOf(queue, offset, dueBy !== undefined);
     if (message.replaces) this.#leader.longestWaits.forget(message.replaces.offset!);
     if (dueBy !== undefined) this.#leader.longestWaits.add(offset, dueBy, this.#leader.now);
     const holder = { offset, size: messageSize(message), sender: senderOf(message), dueAt: message.dueAt ?? 0 };

@@ -36,7 +36,7 @@ export function findJob(directory: Directory, actor: Actor, name: string, dedupI
     const port = directory.ports.ofQueue(record);
     const query = { type: 'job', group: record.id, dedupId } as const;
     let found = await port.query(query);
-    while (found.below !== undefined) found = await port.query({ ...query, below: found.below });
+    while (found.below !== undefined) found = await port.query({ ...query, ...found });
     return found.offset === undefined ? undefined : describe(directory, actor, port, found.offset);
   });
 }

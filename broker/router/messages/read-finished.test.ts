@@ -2,6 +2,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { partitionOfQueue } from '../../../proto/log/partition-hash.ts';
 import { MemoryStorageAdapter } from '../../../storage-adapters/memory-storage-adapter.ts';
+import { settled } from '../../runtime/test/runner-rig.ts';
 import { type RuntimeRig, withRuntime } from '../../runtime/test/with-runtime.ts';
 import { refusalOf } from '../../test/rig/refusal-of.ts';
 import type { FinishedMessage } from './read-finished.ts';
@@ -104,11 +105,33 @@ test('after a checkpoint, finished messages are still listed, found by dedup id 
       assert.equal(addresses, ['news/eu', 'news/eu']);
       assert.is((await rig.router.findJob(ann, 'q', 'first'))?.state, 'acked');
       assert.is(await rig.router.findJob(ann, 'q', 'never'), undefined);
+      await send(rig, 1, { queue: 'q', dedupId: 'never' });
+      await rig.router.queues.settle(ann, 'q', { ...noLeases, ack: await receive(rig, 1) });
+      assert.is((await rig.router.findJob(ann, 'q', 'never'))?.state, 'acked');
+      assert.is((await rig.router.findJob(ann, 'q', 'first'))?.state, 'acked');
       assert.is((await rig.router.latest(ann, { subscription: 'q', since: 0, limit: 9 })).length, 2);
     },
     { storage },
   );
 });
+
+test('a subscription that began in the past does not list the messages that were purged before it existed', () =>
+  withRuntime(async (rig) => {
+    const { topics, subscriptions } = rig.router;
+    for (const name of ['kept', 'purged']) {
+      await topics.create(ann, name, { partitions: 3 });
+      for (let count = 0; count < 3; count++) await send(rig, 1, { topic: { name, path: 'x' } });
+    }
+    await topics.purge(ann, 'purged');
+    await subscriptions.put(ann, 'q', { filter: '*/x', start: 'earliest' }, {});
+    rig.clock.tick(1_000);
+    await settled();
+    for (let count = 0; count < 3; count++) await send(rig, 1, { topic: { name: 'purged', path: 'x' } });
+    for (let ack = await receive(rig, 9, 'subscriptions'); ack.length > 0; ack = await receive(rig, 9, 'subscriptions'))
+      await subscriptions.settle(ann, 'q', { ...noLeases, ack });
+    const addresses = (await listAll(rig, 9, undefined, 'subscriptions')).map(({ address }) => address);
+    assert.equal(addresses.sort(), [...Array(3).fill('kept/x'), ...Array(3).fill('purged/x')]);
+  }));
 
 test('finished messages are shown only to users who may read the queue', () =>
   withRuntime(async ({ router }) => {

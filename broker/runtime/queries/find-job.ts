@@ -14,22 +14,24 @@ const readsMax = 25;
 export async function findJob(source: QuerySource, query: QueryOf<'job'>): Promise<Answers['job']> {
   const { group, dedupId } = query;
   const polled = polledJobsOf(source);
-  const at = source.log.highWatermark;
-  const found = await search(source, query);
-  if (found.below !== undefined) return found;
-  const offset = found.offset ?? polled?.lastFound(source.log, group, dedupId);
-  if (offset === undefined) return {};
-  polled?.keepFound(group, dedupId, offset, at);
-  return { offset };
+  const at = query.at ?? source.log.highWatermark;
+  // A page may poll an id, so the log is searched only as far back as the last search began.
+  const last = polled?.lastSearch(source.log, group, dedupId);
+  const found = await search(source, query, last?.at ?? 0);
+  if (found.below !== undefined) return { ...found, at };
+  const offset = found.offset ?? last?.offset;
+  polled?.keepSearch(group, dedupId, { offset, at });
+  return offset === undefined ? {} : { offset };
 }
 
-async function search(source: QuerySource, query: QueryOf<'job'>): Promise<Answers['job']> {
+async function search(source: QuerySource, query: QueryOf<'job'>, searchedBelow: number): Promise<Answers['job']> {
   const { group, dedupId } = query;
   const holder = groupIn(source, group).uniqueIds?.holdersOf(dedupId).at(-1);
   if (holder !== undefined) return { offset: holder.offset };
   let below = query.below ?? groupIn(source, group).nextMatchFrom;
   for (let read = 0; read < readsMax; read++) {
-    const { offsets, next } = await lastCandidates(source, group, { from: firstKept(source.log), below }, rowsAtOnce);
+    const from = Math.max(searchedBelow, firstKept(source.log));
+    const { offsets, next } = await lastCandidates(source, group, { from, below }, rowsAtOnce);
     if (next === undefined) {
       // A deposed leader does not know the newest messages, and must not deny that they exist.
       if (await source.isStillLeader()) return {};

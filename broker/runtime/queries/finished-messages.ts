@@ -3,7 +3,7 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { parseSearch } from '../../core/search/parse-search.ts';
 import { endOfOutcome } from './end-search.ts';
-import { lastCandidates, ownRows } from './history-offsets.ts';
+import { isOwnRow, lastCandidates } from './history-offsets.ts';
 import { endSearchOf } from './message-ends.ts';
 import type { Answers, FinishedRow, QueryOf } from './partition-query.ts';
 import { buildPage, firstKept, groupIn, type QuerySource, searchedRow } from './query-source.ts';
@@ -28,7 +28,8 @@ export function finishedMessages(source: QuerySource, query: QueryOf<'finished'>
     const ended = matches.filter((offset) => !group.isRetained(offset));
     const unread = [...ended];
     const rows = ended.length === 0 ? [] : await readLast(source, unread);
-    const found = ownRows(source, group.id, rows)
+    const found = rows
+      .filter((row) => isOwnRow(source, group.id, row))
       .toReversed()
       .map((row) => ({ offset: row.offset, bytes: row.bytes, ...endOfOutcome(outcomeOf(group, row)) }))
       .filter((row) => isFound(searchedRow(source.partition, row, { reason: row.reason ?? row.state })));

@@ -29,11 +29,17 @@ export async function candidatesIn(source: QuerySource, group: DeliveryGroup, fr
 export const belongsTo = ({ log }: QuerySource, group: DeliveryGroup, { address }: IMessage): boolean =>
   !group.isSubscription || log.fold.subscriptionsOf(address ?? '').includes(group);
 
-/** Removes the candidates that a subscription's filter does not match. Other ids keep all their rows. */
-export function ownRows(source: QuerySource, id: number, rows: readonly ReadRow[]): readonly ReadRow[] {
-  const group = source.log.fold.groups.get(id);
-  if (!group?.isSubscription) return rows;
-  return rows.filter(({ bytes }) => belongsTo(source, group, Entry.decode(bytes).message ?? {}));
+/** Whether a row from `lastCandidates` belongs to the group with this id. True for the id of a topic. */
+export function isOwnRow(source: QuerySource, id: number, { offset, bytes }: ReadRow): boolean {
+  const { groups, topics } = source.log.fold;
+  const group = groups.get(id);
+  if (!group?.isSubscription) return true;
+  const { timestamp, message } = Entry.decode(bytes);
+  if (!message || !belongsTo(source, group, message)) return false;
+  const { fill, createdAt } = group.definition;
+  if (fill === undefined || (timestamp ?? 0) > createdAt) return true;
+  // A subscription that began in the past did not get the messages that its topics had dropped by then.
+  return offset >= (topics.get(message.stream ?? 0)?.trimmed ?? 0);
 }
 
 interface LastCandidates {

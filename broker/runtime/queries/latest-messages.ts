@@ -1,6 +1,7 @@
 import { Entry, type IMessage } from '../../../proto/log/log-messages.ts';
 import { may } from '../../core/catalog/may.ts';
 import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
+import { isOwnRow } from './history-offsets.ts';
 import type { QueryOf } from './partition-query.ts';
 import type { QuerySource } from './query-source.ts';
 import { rowsBackwards } from './topic-pages.ts';
@@ -15,7 +16,7 @@ export async function readLatest(source: QuerySource, query: QueryOf<'latest'>):
   for await (const row of rowsBackwards(source, query.of)) {
     const { timestamp, message } = Entry.decode(row.bytes);
     if (timestamp && timestamp < query.since) break;
-    if (message && isShown(source, query, row.offset, message)) found.push(row);
+    if (message && isShown(source, query, row.offset, message) && isOwnRow(source, query.of ?? 0, row)) found.push(row);
     examined.rows += 1;
     examined.bytes += row.bytes.length;
     if (found.length >= query.limit || examined.rows >= examinedMax.rows || examined.bytes >= examinedMax.bytes) break;

@@ -172,8 +172,14 @@ export type PartitionQuery =
   | { readonly type: 'locate'; readonly group: number; readonly offset: number }
   /** Gets the offset after the last unique job that was published before a time, or 0. Needs feature level 7. */
   | { readonly type: 'endOfOlderJobs'; readonly group: number; readonly before: number }
-  /** Finds the newest message of a queue with a dedup id. `below` continues a search. Needs feature level 7. */
-  | { readonly type: 'job'; readonly group: number; readonly dedupId: string; readonly below?: number }
+  /** Finds the newest message of a queue with a dedup id. `below` and `at` continue a search. Needs feature level 7. */
+  | {
+      readonly type: 'job';
+      readonly group: number;
+      readonly dedupId: string;
+      readonly below?: number;
+      readonly at?: number;
+    }
   /** Lists a page of a topic's messages, from offset `from` on. */
   | (TopicSelection & { readonly type: 'topicPage'; readonly from: number; readonly until: PageLimits })
   /** Lists a page of retained messages, topic by topic. In the first topic it starts at the address `from`. */
@@ -448,8 +454,8 @@ export interface Answers extends AddressAnswers {
    */
   readonly locate: { readonly from: number; readonly size: number };
   readonly endOfOlderJobs: number;
-  /** The job's offset, or the offset below which the search must go on. Neither if the history has no such job. */
-  readonly job: { readonly offset?: number; readonly below?: number };
+  /** The job's offset if there is one. An unfinished search gives the offset below which it goes on, and `at` which it began. */
+  readonly job: { readonly offset?: number; readonly below?: number; readonly at?: number };
   readonly topicPage: PageOf<ReadRow>;
   readonly newest: readonly ReadRow[];
   readonly latest: readonly ReadRow[];

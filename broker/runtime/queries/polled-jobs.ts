@@ -2,13 +2,20 @@
 import { limits } from '../../../proto/limits.ts';
 import { firstKept, type QuerySource } from './query-source.ts';
 
+interface Search {
+  /** The newest job with the id, if there was one. */
+  readonly offset: number | undefined;
+  /** The commit position at which the search began. */
+  readonly at: number;
+}
+
 /** A leader's memory of the unfinished jobs that `status` and `find` were asked for. The oldest are forgotten first. */
 class PolledJobs {
   /** The log entries of messages that are older than the history, by offset. */
   readonly #entries = new Map<number, Uint8Array>();
   #bytes = 0;
-  /** For each queue and dedup id: the newest job, and the commit position at which it was the newest. */
-  readonly #found = new Map<string, { readonly offset: number; readonly at: number }>();
+  /** The last search for each queue and dedup id. */
+  readonly #found = new Map<string, Search>();
 
   entry(offset: number): Uint8Array | undefined {
     return this.#entries.get(offset);
@@ -26,16 +33,16 @@ class PolledJobs {
     }
   }
 
-  /** The job that was found last for an id. Undefined unless the history would still show any newer one. */
-  lastFound(log: QuerySource['log'], group: number, dedupId: string): number | undefined {
+  /** The last search for an id. Undefined unless the history would still show any newer job. */
+  lastSearch(log: QuerySource['log'], group: number, dedupId: string): Search | undefined {
     const found = this.#found.get(`${group}/${dedupId}`);
-    return found !== undefined && found.at >= firstKept(log) ? found.offset : undefined;
+    return found !== undefined && found.at >= firstKept(log) ? found : undefined;
   }
 
-  keepFound(group: number, dedupId: string, offset: number, at: number): void {
+  keepSearch(group: number, dedupId: string, search: Search): void {
     const key = `${group}/${dedupId}`;
     this.#found.delete(key);
-    this.#found.set(key, { offset, at });
+    this.#found.set(key, search);
     if (this.#found.size > limits.polledJobs.max) this.#found.delete(this.#found.keys().next().value!);
   }
 }

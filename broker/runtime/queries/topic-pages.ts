@@ -3,7 +3,7 @@ import type { ReadRow } from '../../core/dispatch/group-dispatcher.ts';
 import { addressTest } from '../../core/routing/address-test.ts';
 import { parseSearch } from '../../core/search/parse-search.ts';
 import { lastMatches, matchesFrom } from './find-matches.ts';
-import { lastCandidates, ownRows } from './history-offsets.ts';
+import { lastCandidates } from './history-offsets.ts';
 import type { Answers, QueryOf, TopicSelection } from './partition-query.ts';
 import { buildPage, isFull, type QuerySource, readAtOnce, searchedRow, topicIn } from './query-source.ts';
 
@@ -42,7 +42,7 @@ export async function readLast({ storage, partition }: QuerySource, offsets: num
   }
 }
 
-/** Yields the entries of the log from its end, or only the messages of the queue, subscription or topic with id `of`. */
+/** Yields the entries of the log from its end, or only the candidates of the queue, subscription or topic with id `of`. */
 export async function* rowsBackwards(source: QuerySource, of: number | undefined): AsyncGenerator<ReadRow> {
   const { log } = source;
   const subject = of === undefined ? undefined : (log.fold.groups.get(of) ?? log.fold.topics.get(of));
@@ -57,7 +57,7 @@ export async function* rowsBackwards(source: QuerySource, of: number | undefined
     const rows = cached.length === offsets.length ? cached : await readLast(source, offsets);
     // Older entries are pruned.
     if (rows.length === 0 && offsets.length !== 1) return;
-    for (const { offset, bytes } of ownRows(source, of ?? 0, rows).toReversed()) yield { offset, bytes };
+    for (const { offset, bytes } of rows.toReversed()) yield { offset, bytes };
     below = offsets[0]!;
   }
 }

@@ -222,8 +222,8 @@ export class Maintenance {
     if (entries === 0) return false;
     const { checkpointMs } = this.#settings;
     const checkpointEntries = this.isLowOnSpace ? 1 : this.#settings.checkpointEntries;
-    if (entries >= checkpointEntries * 8) return true;
     const age = this.#clock.steady() - progress.checkpointAt;
+    if (entries >= checkpointEntries * 8 && progress.unpruned.length === 0) return true;
     const isLong = entries >= checkpointEntries || log.span.totalBytes - progress.checkpointBytes >= checkpointBytesMax;
     if (isLong && age >= checkpointMs) return true;
     if (age < garbageMs || !hasGarbage(log, progress)) return false;

@@ -194,10 +194,10 @@ export class Worker implements WorkerControls {
   }
 
   #stopTaking(): void {
+    if (!this.#stopping) this.#parts?.settler.hurry();
     this.#stopping = true;
     this.#taking.abort();
     this.#cancelBatchWait?.();
-    this.#parts?.settler.hurry();
     this.#replan();
   }
 

@@ -1,6 +1,6 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { causeIdOf, commonestError } from './error-pattern.ts';
+import { causeIdOf, commonestError, errorLine } from './error-pattern.ts';
 
 test('errors of one pattern count together, and have # only where they differ', () => {
   const hosts = [2, 4, 2].map((host) => `no route to 10.0.3.${host}:5432 for order #7`);
@@ -14,6 +14,8 @@ test('errors that differ only in ids, numbers or addresses have one cause', () =
   for (const [one, other] of [
     ['order 421 not found', 'order 550 not found'],
     ['amount 12.50 is not valid', 'amount -1,200 is not valid'],
+    ['amount 417 is not valid', 'amount 503 is not valid'],
+    ['answered 404 ms late', 'answered 503 ms late'],
     ['timeout: 500 ms', 'timeout: 450 ms'],
     ['550 no such user ann@example.test', '550 no such user bob.b+x@mail.example.org'],
     ['GET https://a.test/x?y=z failed', 'GET http://b.test/ failed'],
@@ -30,10 +32,35 @@ test('status codes and words keep causes apart', () => {
     ['421 4.7.0 failed', '550 5.1.1 failed'],
     ['Message failed: 421 refused', 'Message failed: 550 refused'],
     ['Request failed with status code 404', 'Request failed with status code 503'],
+    ['upstream answered 404', 'upstream answered 503'],
+    ['upstream replied with 404', 'upstream replied with 503'],
+    ['GET /a failed with 404', 'GET /a failed with 503'],
     ['{"statusCode":429}', '{"statusCode":500}'],
     ['items.0.price is required', 'items.0.name is required'],
   ] as const)
     assert.is.not(causeIdOf(one), causeIdOf(other), one);
+});
+
+const traceback = (exception: string, call = 'charge') =>
+  `Traceback (most recent call last):\n  File "shop.py", line 7, in ${call}\n    run()\n${exception}\n`;
+
+test('the last exception of a Python traceback decides its cause', () => {
+  assert.is(causeIdOf(traceback('KeyError: 7')), causeIdOf(traceback('KeyError: 8', 'refund')));
+  assert.is.not(causeIdOf(traceback('KeyError: 7')), causeIdOf(traceback('ConnectionError')));
+  assert.is(
+    errorLine(traceback('DataError: too long\n(See the manual)').replaceAll('\n', '\r\n')),
+    'DataError: too long',
+  );
+  const chain = `${traceback('KeyError: 7')}\nAnother exception occurred:\n\n${traceback('NoSuchOrder')}`;
+  assert.is(errorLine(chain), 'NoSuchOrder');
+  assert.is(errorLine(chain.slice(0, -20)), 'KeyError: 7');
+});
+
+test('a traceback whose exception was cut off has the cause of its last whole frame', () => {
+  const deep = traceback(`${'  File "db.py", line 31, in connect\n    retry()\n'.repeat(30)}TimeoutError`);
+  for (let length = 980; length <= 1_024; length++)
+    assert.is(errorLine(deep.slice(0, length)), 'Traceback, cut off after File "db.py", line 31, in connect');
+  assert.is(errorLine('Traceback (most recent call last):\n  Fi'), 'Traceback (most recent call last):');
 });
 
 test.run();

@@ -1,5 +1,6 @@
 // The one grouping of failures. Errors that differ only in ids, numbers or addresses have one cause. Status codes,
 // such as 421 and 550, stay apart.
+import { limits } from '../limits.ts';
 
 const url = String.raw`\b[a-z]+://[^\s"'<>)]*[\w/#]`;
 const mailAddress = String.raw`(?<![\w.+-])[\w.+-]+@[\w.-]*\w`;
@@ -8,7 +9,8 @@ const id = String.raw`(?=[\w-]*[\d#])[\w#-]+`;
 /** One id or several that are joined, as in a decimal number, a time or an IP address. */
 const ids = String.raw`(?<![\w#-])${id}(?:[.,:]{1,2}${id})*`;
 
-const statusWord = String.raw`\b(?:https?(?:/[\d.]+)?|smtp|ftp|status|(?:status_?)?code|error|response|responded with|returned)`;
+const statusVerb = '(?:answered|replied|responded|returned)(?: with)?|failed with';
+const statusWord = String.raw`\b(?:https?(?:/[\d.]+)?|smtp|ftp|status|(?:status_?)?code|error|response|${statusVerb})`;
 const unit = String.raw`(?:ms|s|seconds|bytes|rows|items|of)\b`;
 /** A status code follows a word that announces it, or begins a clause: `HTTP 503`, `failed: 550 no such user`. */
 const status = String.raw`(?:${statusWord}[ :="(]{1,3}\d{3}\b|(?:^|: )[45]\d\d(?=[ -]))(?! ${unit})`;
@@ -26,15 +28,35 @@ function lineOf(text: string, length: number): string {
   return line.trimEnd();
 }
 
+const traceback = 'Traceback (most recent call last):';
+/** The exception of a Python traceback is the first line without an indent. Its message may have more lines. */
+const exceptionLine = /^\S.*/m;
+const wholeFrameLine = /(?<=^ +)File .*(?=[\r\n])/gm;
+
+/**
+ * Skips the frames of a Python traceback, up to its last exception. If the limit of an error has cut that off, the last
+ * frame stands for it. Other errors stay as they are.
+ */
+function withoutFrames(error: string): string {
+  if (!error.trimStart().startsWith(traceback)) return error;
+  const [, ...chain] = error.slice(0, limits.reasonBytesMax).split(traceback);
+  const exception = chain.flatMap((part) => exceptionLine.exec(part) ?? []).at(-1);
+  const frame = chain.at(-1)?.match(wholeFrameLine)?.at(-1);
+  return exception ?? (frame ? `Traceback, cut off after ${frame}` : error);
+}
+
 /** The first line of a text, shortened for a sentence. */
 export function firstLine(text: string): string {
   const line = lineOf(text, lengthMax.examined);
   return line.length > lengthMax.shown ? `${line.slice(0, lengthMax.shown).toWellFormed()}…` : line;
 }
 
-/** The first line of an error, with `#` for each id, number and address. It is equal for errors of one cause. */
+/** The line that describes an error, shortened for a sentence. */
+export const errorLine = (error: string): string => firstLine(withoutFrames(error));
+
+/** The line that describes an error, with `#` for each id, number and address. It is equal for errors of one cause. */
 export function errorPattern(error: string): string {
-  const line = lineOf(error, lengthMax.examined);
+  const line = lineOf(withoutFrames(error), lengthMax.examined);
   return line.replace(statusOrVariable, (all, variable) => (variable ? '#' : all)).slice(0, lengthMax.pattern);
 }
 
@@ -72,7 +94,7 @@ export function groupByCause<T>(items: Iterable<T>, errorOf: (item: T) => string
   for (const item of items) {
     const text = errorOf(item);
     const id = causeIdOf(text);
-    const error = firstLine(text);
+    const error = errorLine(text);
     const group = groups.get(id) ?? { id, error, items: [] };
     groups.set(id, group);
     if (group.error !== error) group.error = mergeErrors(group.error, error);

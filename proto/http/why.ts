@@ -30,7 +30,7 @@ const SickWorker = exact({
 
 const FailureCause = exact({
   id: Type.String({ description: 'The search `cause:ID` selects the messages' }),
-  error: Type.String({ description: 'The first line of the errors, with # where they differ' }),
+  error: Type.String({ description: 'The errors in one line, with # where they differ' }),
   count: { ...Counter, description: 'The dead letters, or the messages that wait for a retry' },
   isEstimate: Type.Boolean({ description: 'true: `count` is estimated from a sample' }),
   sentence: Type.String(),

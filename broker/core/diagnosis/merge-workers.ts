@@ -24,14 +24,12 @@ export function mergeWorkers(reports: readonly WorkerReport[]): MergedWorkers {
   const parts = reports.flatMap(({ workers }) => workers);
   for (const [key, same] of Map.groupBy(parts, workerKey)) {
     const active = same.filter(({ acks, failures }) => acks + failures > 0);
-    const failing = same.filter(({ failures }) => failures > 0);
     merged.set(key, {
       ...same[0]!,
       since: Math.min(...same.map(({ since }) => since)),
       lastAt: Math.max(...(active.length > 0 ? active : same).map(({ lastAt }) => lastAt)),
       acks: sumOf(same, ({ acks }) => acks),
       failures: sumOf(same, ({ failures }) => failures),
-      acksInRow: sumOf(failing, ({ acksInRow }) => acksInRow),
       runMs: sumOf(same, ({ runMs }) => runMs),
       causes: same.flatMap(({ causes }) => causes),
       isConnected: same.some(({ isConnected }) => isConnected),

@@ -7,6 +7,7 @@ import { chanceOf, contrastMin, failuresMin, falseAlarmChance, type Round, type 
 import { comparedCausesMax } from './failure-sample.ts';
 import { sickText } from './finding-text.ts';
 import { hasLeft, type MergedWorkers, sumOf, type Worker } from './merge-workers.ts';
+import { hasRecovered, type WorkerCause } from './recovery.ts';
 import type { Trial } from './worker-counts.ts';
 
 /** The sick workers of one cause. */
@@ -32,8 +33,6 @@ type Rounds = readonly (readonly Trial<Worker>[])[];
 
 const culpritsMax = 3;
 const testedMax = 12;
-/** A worker has recovered after this many acks without a failure. */
-const recoveredAfterAcks = 20;
 /** A process in a crash loop is expected back for this long. */
 const restartMs = 60_000;
 
@@ -53,7 +52,7 @@ export function* sickWorkers({ workers, rounds }: MergedWorkers, now: number): S
     // The rounds omit a time in which every attempt failed. The totals show whether the culprits still stand out.
     if (2 * failuresOf(accused, id) <= failuresOf(workers, id)) continue;
     const peers = [...new Set(own.flat().map(({ worker }) => worker))].filter((one) => !accused.includes(one));
-    const errors = accused.flatMap(({ causes }) => causes.filter((cause) => cause.id === id).map(({ error }) => error));
+    const errors = causesOf(accused, id).flatMap(({ error, count }) => (count > 0 ? [error] : []));
     const described = culprits.map((culprit) => describe(culprit, id, { workers, peers }, now));
     found.push({ id, error: errors.reduce(mergeErrors), workers: described });
   }
@@ -128,8 +127,22 @@ function tally(round: readonly Trial<Worker>[], id: string, members: ReadonlySet
   };
 }
 
+const causesOf = (workers: readonly Worker[], id: string): WorkerCause[] =>
+  workers.flatMap(({ causes }) => causes.filter((cause) => cause.id === id));
+
 const failuresOf = (workers: readonly Worker[], id: string): number =>
-  sumOf(workers, ({ causes }) => sumOf(causes, (cause) => (cause.id === id ? cause.count : 0)));
+  sumOf(causesOf(workers, id), ({ count }) => count);
+
+function failsWith(worker: Worker, id: string): boolean {
+  const parts = causesOf([worker], id).filter(({ count }) => count > 0);
+  return parts.length > 0 && !hasRecovered(parts);
+}
+
+/** The date at which a worker's counts of a cause began. */
+function countedSince(worker: Worker, id: string): number {
+  const parts = causesOf([worker], id);
+  return parts.length > 0 ? Math.min(...parts.map(({ since }) => since)) : worker.since;
+}
 
 function describe(
   { name, members }: Suspect,
@@ -139,9 +152,9 @@ function describe(
 ): SickWorker {
   const own = [...members];
   const isAround = (worker: Worker) => !hasLeft(worker, now) || (own.length > 1 && now - worker.lastAt < restartMs);
-  const isFailing = (worker: Worker) => worker.failures > 0 && worker.acksInRow < recoveredAfterAcks;
-  const attemptsOf = (some: readonly Worker[]) => sumOf(some, ({ acks, failures }) => acks + failures);
-  const since = [...own, ...peers].reduce((first, worker) => Math.min(first, worker.since), now);
+  const attemptsOf = (some: readonly Worker[]) =>
+    sumOf(some, ({ acks, failures }) => acks + failures) - sumOf(causesOf(some, id), (one) => one.attemptsBefore);
+  const since = [...own, ...peers].reduce((first, worker) => Math.min(first, countedSince(worker, id)), now);
   const facts = {
     name,
     processes: own.length,
@@ -149,7 +162,7 @@ function describe(
     attempts: attemptsOf(own),
     others: { workers: peers.length, failures: failuresOf(peers, id), attempts: attemptsOf(peers) },
     since: instantOf(since),
-    isFailing: own.some((worker) => isAround(worker) && isFailing(worker)),
+    isFailing: own.some((worker) => isAround(worker) && failsWith(worker, id)),
   };
   return { ...facts, sentence: sickText(facts, failuresOf(workers, id), now - since) };
 }

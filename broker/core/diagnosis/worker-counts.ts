@@ -1,6 +1,7 @@
-import { causeIdOf, firstLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { causeIdOf, errorLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../dispatch/lease.ts';
+import { isOngoing, isOver, type WorkerCause } from './recovery.ts';
 
 /** The attempts of one worker in one partition. */
 export interface WorkerTally extends WorkerIdentity {
@@ -9,11 +10,9 @@ export interface WorkerTally extends WorkerIdentity {
   lastAt: number;
   acks: number;
   failures: number;
-  /** The acks since the last failure. */
-  acksInRow: number;
   /** The sum of the times from delivery to end, over all attempts. */
   runMs: number;
-  readonly causes: { readonly id: string; error: string; count: number }[];
+  causes: WorkerCause[];
 }
 
 /** The acks of one request, or the first failure of one delivery. The messages of a batch often share their fate. */
@@ -50,7 +49,7 @@ interface CountedWorker extends WorkerTally {
 
 class GroupWorkers {
   readonly workers = new Map<string, CountedWorker>();
-  readonly rounds: Trial<CountedWorker>[][] = [];
+  rounds: Trial<CountedWorker>[][] = [];
   #round: Trial<CountedWorker>[] = [];
   #last: CountedWorker | undefined;
 
@@ -64,9 +63,12 @@ class GroupWorkers {
       const worker = this.#attemptOf(lease, now);
       if (worker === undefined) continue;
       worker.acks += 1;
-      worker.acksInRow += 1;
       messages += 1;
       if (index + 1 < leases.length && isSameWorker(worker, leases[index + 1]!)) continue;
+      for (const cause of worker.causes) {
+        cause.acksSince += messages;
+        cause.requestsSince += 1;
+      }
       this.#addTrial({ worker, cause: undefined, messages });
       messages = 0;
     }
@@ -75,15 +77,34 @@ class GroupWorkers {
   addFailure(lease: Lease, id: string, error: string, now: number): void {
     const worker = this.#attemptOf(lease, now);
     if (worker === undefined) return;
+    const known = causeOf(worker, id);
+    if (known === undefined || !isOngoing(known, now)) this.#forgetIfOver(id, now);
     worker.failures += 1;
-    worker.acksInRow = 0;
-    countCause(worker, id, error);
+    countCause(worker, id, error, now);
     const { failedOffsets } = worker;
     if (failedOffsets.includes(lease.offset)) return;
     if (failedOffsets.push(lease.offset) > workerLimits.rememberedFailures) failedOffsets.shift();
     if (lease.grantedAt === worker.failedDeliveryAt) return;
     worker.failedDeliveryAt = lease.grantedAt!;
     this.#addTrial({ worker, cause: id, messages: 1 });
+  }
+
+  /**
+   * Begins the counts of a cause again if its last incident is over. All workers begin together: forgetting the failures
+   * of only some would make the others look sick.
+   */
+  #forgetIfOver(id: string, now: number): void {
+    const workers = [...this.workers.values()];
+    const causes = workers.flatMap((worker) => causeOf(worker, id) ?? []);
+    if (!isOver(causes, now)) return;
+    for (const worker of workers) {
+      const others = worker.causes.filter((cause) => cause.id !== id);
+      const hasRoom = others.length < workerLimits.causesOfWorker;
+      if (hasRoom) worker.causes = [...others, newCause(id, now, worker.acks + worker.failures)];
+    }
+    const withoutCause = (round: Trial<CountedWorker>[]) => round.filter(({ cause }) => cause !== id);
+    this.rounds = this.rounds.map(withoutCause).filter(isMixed);
+    this.#round = withoutCause(this.#round);
   }
 
   /** Counts the time of an attempt. Returns undefined for a lease of an earlier leader, whose worker is not known. */
@@ -109,7 +130,6 @@ class GroupWorkers {
       lastAt: now,
       acks: 0,
       failures: 0,
-      acksInRow: 0,
       runMs: 0,
       causes: [],
       failedOffsets: [],
@@ -123,23 +143,45 @@ class GroupWorkers {
     if (this.#round.push(trial) < roundLength) return;
     const round = this.#round;
     this.#round = [];
-    const isMixed = round.some(({ cause }) => cause) && round.some(({ cause }) => !cause);
-    if (isMixed && this.rounds.push(round) > workerLimits.roundsOfGroup) this.rounds.shift();
+    if (isMixed(round) && this.rounds.push(round) > workerLimits.roundsOfGroup) this.rounds.shift();
   }
 }
 
 const isSameWorker = (a: WorkerIdentity, b: WorkerIdentity): boolean =>
   a.process === b.process && a.consumer === b.consumer && a.user === b.user;
 
+const isMixed = (round: readonly Trial<CountedWorker>[]): boolean =>
+  round.some(({ cause }) => cause) && round.some(({ cause }) => !cause);
+
+const causeOf = ({ causes }: WorkerTally, id: string): WorkerCause | undefined =>
+  causes.find((cause) => cause.id === id);
+
+const newCause = (id: string, since: number, attemptsBefore: number): WorkerCause => ({
+  id,
+  error: '',
+  count: 0,
+  since,
+  attemptsBefore,
+  lastAt: since,
+  acksBetween: 0,
+  acksSince: 0,
+  requestsSince: 0,
+});
+
 /** Counts a failure by its cause. A new cause replaces the rarest one if there are too many. */
-function countCause({ causes }: WorkerTally, id: string, error: string): void {
-  const known = causes.find((cause) => cause.id === id);
-  if (known === undefined) {
-    causes.sort((a, b) => b.count - a.count).splice(workerLimits.causesOfWorker - 1, 1, { id, error, count: 1 });
-    return;
+function countCause(worker: WorkerTally, id: string, error: string, now: number): void {
+  let cause = causeOf(worker, id);
+  if (cause === undefined) {
+    cause = newCause(id, worker.since, 0);
+    worker.causes.sort((a, b) => b.count - a.count).splice(workerLimits.causesOfWorker - 1, 1, cause);
   }
-  known.count += 1;
-  if (known.error !== error) known.error = mergeErrors(known.error, error);
+  if (cause.count === 0) cause.error = error;
+  else cause.acksBetween += cause.acksSince;
+  if (cause.error !== error) cause.error = mergeErrors(cause.error, error);
+  cause.count += 1;
+  cause.lastAt = now;
+  cause.acksSince = 0;
+  cause.requestsSince = 0;
 }
 
 /** Counts the attempts of a partition's workers. The counts are in the leader's memory only, and delivery never uses them. */
@@ -159,7 +201,7 @@ export class WorkerCounts {
 
   /** Counts a failed attempt. `text` is the worker's error, or else the broker's reason. */
   addFailure(lease: Lease, text: string, now: number): void {
-    if (text !== this.#lastCause.text) this.#lastCause = { text, id: causeIdOf(text), error: firstLine(text) };
+    if (text !== this.#lastCause.text) this.#lastCause = { text, id: causeIdOf(text), error: errorLine(text) };
     const own = this.#open(lease.group);
     own.addFailure(lease, this.#lastCause.id, this.#lastCause.error, now);
     this.#close(own);
@@ -184,7 +226,7 @@ export class WorkerCounts {
       causes: tally.causes.map((cause) => ({ ...cause })),
       isConnected: present.delete(key),
     }));
-    const none = { since: now, lastAt: now, acks: 0, failures: 0, acksInRow: 0, runMs: 0, causes: [] };
+    const none = { since: now, lastAt: now, acks: 0, failures: 0, runMs: 0, causes: [] };
     for (const { user, consumer, process } of [...present.values()].slice(0, workerLimits.workersOfGroup))
       workers.push({ ...none, user, consumer, process, isConnected: true });
     const indexes = new Map(Array.from(counted.values(), (worker, index) => [worker, index]));

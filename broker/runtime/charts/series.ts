@@ -2,7 +2,7 @@
 // are merged into longer steps. A series is plain data, because it is saved and sent to other nodes.
 import { crc32 } from 'node:zlib';
 import { chartSpans } from '../../../proto/diagnosis/chart-spans.ts';
-import { errorPattern, firstLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { errorLine, errorPattern, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { VarintReader } from '../../core/group/varint.ts';
 
 /** The counts of one step. `second` is its start since 1970, and `growth` the change of the backlog. */
@@ -179,7 +179,7 @@ const quietMs = 3_600_000;
 export function addFailure(series: Series, text: string, at: number): void {
   let cause = series.causes.find(({ error }) => error === text);
   // The copy lets go of the whole text, which may be a long stack trace.
-  const error = cause?.error ?? Buffer.from(firstLine(text)).toString();
+  const error = cause?.error ?? Buffer.from(errorLine(text)).toString();
   const key = cause?.key ?? crc32(errorPattern(text)) >> 2;
   cause ??= series.causes.find((one) => one.key === key);
   if (cause === undefined || at - cause.lastAt > quietMs) {

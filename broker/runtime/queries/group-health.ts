@@ -1,5 +1,5 @@
 // The data that a partition's leader supplies for health verdicts.
-import { firstLine } from '../../../proto/diagnosis/error-pattern.ts';
+import { errorLine, firstLine } from '../../../proto/diagnosis/error-pattern.ts';
 import { isSqsConsumer } from '../../../proto/diagnosis/sqs-workers.ts';
 import { fullness, type Health, type Symptoms } from '../../../proto/diagnosis/verdict.ts';
 import { workerName } from '../../../proto/diagnosis/worker-name.ts';
@@ -29,7 +29,7 @@ export async function loadLastDead(source: QuerySource, groups: Iterable<Deliver
   for await (const { offset: at, entry } of readEntries(source, wanted.keys())) {
     const { group, offset, ...version } = wanted.get(at)!;
     const letter = entry.settled?.dead?.find((dead) => dead.offset === offset);
-    const error = firstLine(letter?.error || letter?.reason || '');
+    const error = errorLine(letter?.error || letter?.reason || '');
     lastDeadCache.set(group, { ...version, last: { since: entry.timestamp ?? 0, error } });
   }
 }
@@ -51,7 +51,7 @@ export async function loadFailures(source: QuerySource, groups: readonly Deliver
     const length = Math.min(count, errorsSampled);
     const sample = Array.from({ length }, (_, i) => group.retrying.offsetAt(Math.floor((i * count) / length)));
     const causes = await readDeadLetterCauses(source, group, sample);
-    const errors = Array.from(causes.values(), ({ error, reason }) => firstLine(error || reason));
+    const errors = Array.from(causes.values(), ({ error, reason }) => errorLine(error || reason));
     failuresCache.set(group, { version, errors, keys: await readKeys(source, named) });
   }
 }
@@ -79,7 +79,7 @@ function failureSymptoms(group: DeliveryGroup, meters: Meters | undefined, now: 
   const acked = meters?.out.rate(now) ?? 0;
   // A message without a retry delay is ready again at once.
   const isReturned = !group.returned.isEmpty && group.returned.at(0).attempts > 0;
-  const latest = errors.length === 0 ? [firstLine(meters?.lastError ?? '')] : errors;
+  const latest = errors.length === 0 ? [errorLine(meters?.lastError ?? '')] : errors;
   return { ...(keys && { keys }), tries: [{ failed, acked, isReturned, errors: latest }] };
 }
 

@@ -1,4 +1,4 @@
-import { causeIdOf, firstLine } from '../../../proto/diagnosis/error-pattern.ts';
+import { causeIdOf, errorLine } from '../../../proto/diagnosis/error-pattern.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
 import { countErrors } from './count-errors.ts';
 import type { ErrorCounts } from './error-counts.ts';
@@ -35,6 +35,6 @@ function withLatestError({ leader }: QuerySource, group: DeliveryGroup, errors: 
   const isReturned = !group.returned.isEmpty && group.returned.at(0).attempts > 0;
   const { counts, isSampled } = errors;
   if (!lastError || !isReturned) return { counts, isSampled };
-  const latest = { id: causeIdOf(lastError), error: firstLine(lastError), retrying: 0, lastAttempt: 0, dead: 0 };
+  const latest = { id: causeIdOf(lastError), error: errorLine(lastError), retrying: 0, lastAttempt: 0, dead: 0 };
   return { counts: [...counts, latest], isSampled };
 }

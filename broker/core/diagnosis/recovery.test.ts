@@ -1,0 +1,137 @@
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Lease } from '../dispatch/lease.ts';
+import { mergeWorkers } from './merge-workers.ts';
+import { sickWorkers } from './sick-workers.ts';
+import { between, type Random, resultOf, shareOf } from './test/random-queues.ts';
+import { WorkerCounts } from './worker-counts.ts';
+
+const hourMs = 3_600_000;
+
+/** Three workers that take turns. Each turn takes 10 ms, in a partition that `random` chooses. */
+class Crew {
+  now = 0;
+  /** The process of each worker. A new one starts without counts. */
+  pid = 1;
+  batch = 1;
+  #offset = 0;
+  readonly #partitions: WorkerCounts[];
+  readonly #random: Random;
+
+  constructor(partitions = 1, random: Random = () => 0) {
+    this.#partitions = Array.from({ length: partitions }, () => new WorkerCounts());
+    this.#random = random;
+  }
+
+  /** Gives each worker `turns` deliveries. A delivery fails if `errorOf` returns a text for the worker's number. */
+  work(turns: number, errorOf: (worker: number) => string | false = () => false): void {
+    for (let turn = 0; turn < 3 * turns; turn++) {
+      const worker = 1 + (turn % 3);
+      const counts = this.#partitions[between(this.#random, 0, this.#partitions.length - 1)]!;
+      const leases = Array.from({ length: this.batch }, () => this.#leaseOf(worker));
+      const error = errorOf(worker);
+      this.now += 10;
+      if (error) for (const lease of leases) counts.addFailure(lease, error, this.now);
+      else counts.addAcks(1, leases, this.now);
+    }
+  }
+
+  get named() {
+    const connected = [1, 2, 3].map((worker) => this.#leaseOf(worker));
+    const reports = this.#partitions.map((counts) => counts.report(1, connected, this.now));
+    return resultOf(sickWorkers(mergeWorkers(reports), this.now)).flatMap(({ workers }) => workers);
+  }
+
+  get failing(): string {
+    return this.named.flatMap(({ name, isFailing }) => (isFailing ? [name] : [])).join();
+  }
+
+  #leaseOf(worker: number): Lease {
+    const process = `web-${worker}:${this.pid}`;
+    return { group: 1, user: 'ann', consumer: 'ann', process, offset: this.#offset++, grantedAt: this.now } as Lease;
+  }
+}
+
+const outage = () => 'db is down';
+const sickThird = (worker: number) => worker === 3 && outage();
+
+function recoveredCrew(): Crew {
+  const crew = new Crew();
+  crew.work(15, sickThird);
+  assert.is(crew.failing, 'web-3:1');
+  crew.work(40);
+  return crew;
+}
+
+test('a failure with another error does not accuse a recovered worker again', () => {
+  const crew = recoveredCrew();
+  crew.work(1, (worker) => worker === 3 && 'card declined');
+  assert.equal([crew.named.length, crew.failing], [1, '']);
+});
+
+test('a recovered worker is not named for a short outage, or for one more failure, with its old error', () => {
+  for (const errorOf of [outage, sickThird]) {
+    const crew = recoveredCrew();
+    crew.work(1, errorOf);
+    assert.equal(crew.named, []);
+  }
+});
+
+test('an outage that has ended does not hide a sick worker, and is not in its counts', () => {
+  const crew = new Crew();
+  crew.work(500, outage);
+  crew.work(20);
+  crew.work(100, sickThird);
+  assert.equal(
+    crew.named.map(({ sentence }) => sentence),
+    ['All 100 failures were on web-3:1. The other 2 workers had none in 198 jobs. Counted over the last 2s.'],
+  );
+});
+
+test('an old outage of processes that have ended does not hide a sick worker', () => {
+  const crew = new Crew();
+  crew.work(500, outage);
+  crew.now += hourMs;
+  crew.pid = 2;
+  crew.work(100, sickThird);
+  assert.is(crew.failing, 'web-3:2');
+});
+
+test('a worker that fails every job is named even if it gets only one job in an hour', () => {
+  const crew = new Crew();
+  for (let hour = 0; hour < 20; hour++) {
+    crew.work(1, sickThird);
+    crew.now += hourMs;
+  }
+  assert.is(crew.failing, 'web-3:1');
+});
+
+test('an acked batch does not erase the failed batches of a worker', () => {
+  const crew = new Crew();
+  crew.batch = 30;
+  for (let n = 0; n < 30; n++) {
+    crew.work(1);
+    crew.work(1, sickThird);
+  }
+  assert.is(crew.failing, 'web-3:1');
+});
+
+for (const [partitions, rate] of [
+  [1, 0.1],
+  [8, 0.25],
+  [32, 0.25],
+  [32, 1],
+] as const) {
+  test(`in ${partitions} partitions, a worker that fails ${100 * rate} % of its jobs is failing until its repair`, () => {
+    const right = shareOf(10, (random) => {
+      const crew = new Crew(partitions, random);
+      crew.work(500, (worker) => random() < rate && sickThird(worker));
+      const before = crew.failing;
+      crew.work(rate === 1 ? 60 : 400);
+      return before === 'web-3:1' && crew.failing === '';
+    });
+    assert.ok(right >= 0.8, `${right}`);
+  });
+}
+
+test.run();

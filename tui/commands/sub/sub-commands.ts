@@ -4,6 +4,7 @@ import { defined } from '../../operations/defined.ts';
 import { waitingIn } from '../../operations/group-view.ts';
 import { hasCode } from '../../operations/has-code.ts';
 import { countText } from '../../text/numbers.ts';
+import { shellWord } from '../../text/shell-line.ts';
 import { defineCommand } from '../command.ts';
 import { usageError } from '../command-error.ts';
 import { confirmFlag } from '../confirm.ts';
@@ -83,7 +84,7 @@ export const create = defineCommand({
       };
       const made = await subscriptions.put(name, request, context.call);
       if (!/[/*+#]/.test(filter))
-        context.note(`This leaves out messages with a path; '${filter}/#' matches all of ${filter}.`);
+        context.note(`This leaves out messages with a path; ${shellWord(`${filter}/#`)} matches all of ${filter}.`);
       if (/^[*+#]/.test(filter)) context.note('Private topics are left out: subscribe to each of them by its name.');
       if ((options.private === false || context.screen?.values.private === 'no') && made.options.private)
         context.note(`${name} is private, because it reads a private topic.`);

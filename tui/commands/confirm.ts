@@ -21,6 +21,17 @@ export async function confirm(command: AnyCommand, invocation: Invocation<Argume
   if (!/^y(es)?$/i.test(answer?.trim() ?? '')) throw new CommandError('not_confirmed', 'Nothing was changed.');
 }
 
+const plans = new WeakMap<object, unknown>();
+
+/**
+ * Reads the things that a command will act on, once for its `question` and its `run`. A second reading could find
+ * things that the user has not seen. Both get the same `args` object, so it is the key.
+ */
+export async function planOnce<Plan>(args: object, read: () => Promise<Plan>): Promise<Plan> {
+  if (!plans.has(args)) plans.set(args, await read());
+  return plans.get(args) as Plan;
+}
+
 export async function mustBeAllowed(need: Need, context: CommandContext): Promise<void> {
   const refusal = await refusalOf(need, context);
   if (refusal !== undefined) throw new CommandError('forbidden', refusal);

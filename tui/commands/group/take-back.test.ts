@@ -3,6 +3,7 @@ import * as assert from 'uvu/assert';
 import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { connect } from '../../client/client.ts';
 import { withCommands } from '../test/with-commands.ts';
+import { verbs } from '../verbs.ts';
 
 const onTerminal = { terminal: { stdout: true } };
 
@@ -45,6 +46,35 @@ test('taking back a last attempt needs a confirmation, which says that it is the
     assert.is((await run(`queue take-back q ${id} --yes`)).rows[0].state, 'dead');
     assert.is.not((await run(`queue ack q ${lease} --late`)).exitCode, 0);
     assert.match((await run('queue browse q --state dead', onTerminal)).out, 'taken back');
+  }));
+
+for (const isLeased of [true, false])
+  test(`the screen spares an attempt that began after its question about a ${isLeased ? 'leased' : 'ready'} message`, () =>
+    withCommands(async ({ run }) => {
+      await run(`queue create q --max-attempts ${isLeased ? 2 : 1}`);
+      const [{ id }] = (await run('queue send q 1')).rows;
+      await using client = await connect({ context: 'ana' });
+      const held = isLeased ? await client.queue('q').receiveBatch() : [];
+      const call = verbs['queue take-back'].prepare({ name: 'q', id });
+      assert.not.match((await call.question(client))!, 'last attempt');
+      for (const message of held) await message.nack({ delayMs: 0 });
+      await client.queue('q').receiveBatch({ waitMs: 10_000 });
+      assert.is(await call.run(client).catch(({ code }) => code), 'not_leased');
+      assert.is((await client.queues.info('q')).counts.leased, 1);
+    }));
+
+test('a user who may not read the message is warned that its attempt may be the last', () =>
+  withCommands(async ({ run, url }) => {
+    await run('queue create q --max-attempts 1');
+    const [{ id }] = (await run('queue send q 1')).rows;
+    await run('queue receive q');
+    await using client = await connect({ context: 'ana' });
+    const { token } = await client.tokens.create({ name: 'ops', rights: ['admin'] });
+    const asOps = { env: { CHASQUI_URL: url, CHASQUI_TOKEN: token } };
+    assert.match((await run(`queue take-back q ${id}`, asOps)).err, /may be on its last attempt.*needs --yes/);
+    assert.is((await run(`queue take-back q ${id} --yes`, asOps)).rows[0].state, 'dead');
+    assert.match((await run(`queue take-back q ${id}000 --yes`)).err, 'not_leased');
+    assert.match((await run(`queue take-back nowhere ${id}`)).err, 'queue_not_found');
   }));
 
 test.run();

@@ -2,8 +2,9 @@ import type { TakeBackResult } from '../../client/client.ts';
 import { ageText, countText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
-import { confirmFlag } from '../confirm.ts';
+import { confirmFlag, planOnce } from '../confirm.ts';
 import { many } from '../option.ts';
+import type { Refused } from '../print/report-error.ts';
 import { text } from '../print/view.ts';
 import { right } from '../resource-commands.ts';
 import { canAsk } from '../shell/shell.ts';
@@ -24,25 +25,30 @@ export const takeBack = (kind: GroupKind) =>
     examples: [`chasqui ${kind.noun} take-back ${kind.example} 7-1234`],
     client: true,
     needs: right(kind, 'redrive'),
-    question: async ({ args: { name, id: ids }, context }) => {
+    question: async ({ args, context }) => {
+      const { id: ids } = args;
       const what = ids.length === 1 ? `message ${ids[0]}` : countText(ids.length, 'message');
-      const last = lastAttemptText(await leasesOf(kind, name, ids, context));
+      const last = lastAttemptText(await leasesOf(kind, args, context));
       return `${last ?? 'This counts as a failed attempt.'} Take back ${what}?`;
     },
     sentence: (rows: readonly Taken[]) =>
       `${rows.length === 1 ? takenText(rows[0]!) : `${rows.length} messages taken back.`} ${warning}`,
     view: () => text((row: Taken) => `${takenText(row)}\n${warning}`),
-    async *run({ args: { name, id: ids }, options: { yes }, context }) {
+    async *run({ args, options: { yes }, context }) {
       const { messages } = kind.calls(await context.client());
-      const leases = await leasesOf(kind, name, ids, context);
+      const leases = await leasesOf(kind, args, context);
       const last = lastAttemptText(leases);
       if (last !== undefined && !yes && !context.screen && !canAsk(context.shell))
         throw new CommandError('not_confirmed', `${last} Without a terminal, this needs --yes.`);
       if (last !== undefined) await context.confirm();
-      for (const { id, attempt } of leases) {
+      for (const { id, attempt, error: refusal } of leases) {
+        if (refusal !== undefined) {
+          yield { id, error: refusal };
+          continue;
+        }
         try {
           // The attempt that the user saw is named, because the next one may be the last, or have a healthy worker.
-          yield { id, ...(await messages.takeBack(name, id, { ...context.call, attempt })), warning };
+          yield { id, ...(await messages.takeBack(args.name, id, { ...context.call, attempt })), warning };
         } catch (error) {
           yield { id, error: refusalOfItem(error) };
         }
@@ -50,25 +56,54 @@ export const takeBack = (kind: GroupKind) =>
     },
   });
 
+/** The lease of a message, as the user is asked about it. */
 interface SeenLease {
   readonly id: string;
-  readonly attempt?: number | undefined;
-  readonly isLast?: boolean | undefined;
+  readonly attempt?: number;
+  /** Whether the running attempt is the last one. It is `unknown` to a user who may not read the message. */
+  readonly isLast?: 'yes' | 'no' | 'unknown';
+  /** The reason why there is nothing to take back. */
+  readonly error?: Refused['error'];
 }
 
-/** Reads the next or running attempt of each message. The node refuses an unknown id later, with the reason. */
-async function leasesOf({ word }: GroupKind, name: string, ids: readonly string[], context: CommandContext) {
-  const leases: SeenLease[] = [];
-  for (const id of ids) {
-    const message = await shownMessage(id, context).catch((error) => void refusalOfItem(error));
-    const group = message?.groups.find((one) => one.kind === word && one.name === name);
-    leases.push({ id, attempt: group && group.attempts + 1, isLast: group?.lastAttempt });
+/** Reads the running attempt of each message, once for the question and the run. */
+function leasesOf(kind: GroupKind, args: { name: string; id: readonly string[] }, context: CommandContext) {
+  return planOnce(args, async () => {
+    const leases: SeenLease[] = [];
+    for (const id of args.id) leases.push(await leaseOf(kind, args.name, id, context));
+    return leases;
+  });
+}
+
+async function leaseOf({ word }: GroupKind, name: string, id: string, context: CommandContext): Promise<SeenLease> {
+  try {
+    const group = (await shownMessage(id, context)).groups.find((one) => one.kind === word && one.name === name);
+    // The node knows whether the name or the id is wrong.
+    if (group === undefined) return { id };
+    if (group.state !== 'leased') return { id, error: { code: 'not_leased' } };
+    return { id, attempt: group.attempts + 1, isLast: group.lastAttempt ? 'yes' : 'no' };
+  } catch (thrown) {
+    const error = refusalOfItem(thrown);
+    // A message that the user may not read is reported as missing, without a detail.
+    return error.code === 'message_not_found' && !error.detail ? { id, isLast: 'unknown' } : { id, error };
   }
-  return leases;
 }
 
 function lastAttemptText(leases: readonly SeenLease[]): string | undefined {
-  const last = leases.filter(({ isLast }) => isLast);
+  const sentences = [knownLastText(leases), unknownText(leases)];
+  return sentences.filter(Boolean).join(' ') || undefined;
+}
+
+function unknownText(leases: readonly SeenLease[]): string | undefined {
+  const unknown = leases.filter(({ isLast }) => isLast === 'unknown');
+  if (unknown.length === 0) return undefined;
+  return unknown.length === 1
+    ? `Message ${unknown[0]!.id} is missing or hidden from you. It may be on its last attempt, and become a dead letter.`
+    : `${unknown.length} messages are missing or hidden from you. They may be on their last attempt, and become dead letters.`;
+}
+
+function knownLastText(leases: readonly SeenLease[]): string | undefined {
+  const last = leases.filter(({ isLast }) => isLast === 'yes');
   if (last.length === 0) return undefined;
   return last.length === 1
     ? `Message ${last[0]!.id} is on its last attempt, and will become a dead letter.`

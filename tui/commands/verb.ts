@@ -8,7 +8,7 @@ import { CommandError } from './command-error.ts';
 import { refusalOf } from './confirm.ts';
 import type { Argument, NamedThing, Option } from './option.ts';
 import { describeError, describeRefusal } from './print/describe-error.ts';
-import { isRefused } from './print/report-error.ts';
+import { isRefused, type Refused } from './print/report-error.ts';
 import type { Shell } from './shell/shell.ts';
 
 export type { Progress };
@@ -216,12 +216,14 @@ async function runOnScreen(command: AnyCommand, parsed: ParsedForm, base: Comman
   if (refused !== undefined) {
     const { code, message } = describeRefusal(refused.error.code, refused.error.detail);
     if (done.length === 0) throw new CommandError(code as CommandError['code'], message);
-    notes.push(`${rows.length - done.length} of ${rows.length} failed: ${message}`);
+    notes.push(`${rows.length - done.length} of ${rows.length} failed${firstText(refused)}: ${message}`);
   }
   const view = command.view(parsed.options, context.common);
   if (done.length > 0 && view.kind === 'text') notes.unshift(command.sentence?.(done, parsed) ?? view.show(done[0]));
   return { sentence: notes.join(' '), rows, complete: isFinished && refused === undefined };
 }
+
+const firstText = ({ id }: Refused): string => (id === undefined ? '' : `, first ${id}`);
 
 function screenContext(client: Client, values: Values, options: VerbRunOptions = {}): CommandContext {
   const { signal = new AbortController().signal, onProgress, requestId, context, url } = options;

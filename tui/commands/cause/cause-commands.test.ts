@@ -1,9 +1,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { waitUntil } from '../../../broker/test/rig/wait-until.ts';
 import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import { limits } from '../../../proto/limits.ts';
 import { type Chasqui, connect } from '../../client/client.ts';
 import { type CommandRig, withCommands } from '../test/with-commands.ts';
+import { verbs } from '../verbs.ts';
 
 const smtp = causeIdOf('smtp 421 try later, id 1');
 const hour = 3_600_000;
@@ -185,6 +187,67 @@ test('resume lists the paused queues of a cause and asks, also after their retri
     assert.match((await run(`cause resume ${smtp}`)).err, /^Paused: 5 queues\.\n( {2}queue mail-\d\n){5}.*--yes/);
     assert.is((await run(`cause resume ${smtp} -y`)).rows.length, 5);
     assert.equal((await run('cause resume -y')).rows, [{ kind: 'queue', name: 'archive', paused: false }]);
+  }));
+
+test('on the screen, a cause command acts only on the queues that its question showed', () =>
+  withBroker(async (_run, client) => {
+    await stageMail(client);
+    for (const name of ['mail-1', 'mail-2']) await client.queues.pause(name);
+    const call = verbs['cause resume'].prepare({ cause: smtp });
+    assert.match((await call.question(client))!, 'Paused: 2 queues.');
+    await client.queues.pause('mail-3');
+    assert.match((await call.run(client)).sentence, 'Resumed 2 queues. Still paused: 1 queue.');
+    assert.is((await client.queues.info('mail-3')).paused, true);
+  }));
+
+test('a queue without room for its dead letters is named, and the other queues are redriven', () =>
+  withBroker(async (run, client) => {
+    for (const name of ['full', 'other']) await client.queues.create({ name });
+    await fail(client, 'full', smtpErrors(60), 1);
+    await fail(client, 'other', smtpErrors(1), 1);
+    await run('queue update full --max-length 55');
+    const { out, err, exitCode } = await run(`cause redrive ${smtp} -y --table`);
+    assert.is(out, 'queue other: 1 dead letter ready again.\n');
+    assert.match(err, /queue full: only 50 dead letters ready again\.\nchasqui: full: .*limit_reached/);
+    assert.is.not(exitCode, 0);
+    await client.queues.create({ name: 'third' });
+    await fail(client, 'third', smtpErrors(1), 1);
+    assert.match((await verbs['cause redrive'].prepare({ cause: smtp }).run(client)).sentence, 'failed, first full: ');
+  }));
+
+test('pause spares a working queue with a dead letter, and stops a queue whose messages all die', () =>
+  withBroker(async (run, client) => {
+    for (const name of ['good', 'dying']) await client.queues.create({ name });
+    await client.messages.send(Array.from({ length: 60 }, () => ({ queue: 'good', payload: 1 })));
+    const received = await client.queues.messages.receive('good', { max: 60 });
+    await client.queues.messages.settle('good', { ack: received.map(({ lease }) => lease) });
+    await fail(client, 'good', smtpErrors(1), 1);
+    await client.queue('dying').send({ payload: 1 });
+    for (const message of await client.queue('dying').receiveBatch()) await message.reject(smtpErrors(1)[0]);
+    await waitUntil('the chart has the failure', async () => (await client.queues.history('dying')).failed.includes(1));
+    const { rows, err } = await run(`cause pause ${smtp} -y`);
+    assert.equal(rows, [{ kind: 'queue', name: 'dying', paused: true }]);
+    assert.match(err, 'Left running, with few recent failures: 1 queue.');
+  }));
+
+test('the undo of a pause counts the queues that have left the cause, and names the command for them', () =>
+  withBroker(async (run, client) => {
+    await stageMail(client);
+    await fail(client, 'mail-5', ['socket hang up']);
+    await run(`cause pause ${smtp} -y`);
+    await client.queue('mail-5').retry();
+    const { err } = await run(`cause resume ${smtp} -y`);
+    assert.match(err, /Still paused: 1 queue\. .* chasqui cause resume\n$/);
+  }));
+
+test('the repair of a blocked key retries only the message that blocks it', () =>
+  withBroker(async (run, client) => {
+    await client.queues.create({ name: 'steps', ordered: 'key' });
+    const { id } = await client.queue('steps').send({ payload: 1, key: 'order-7' });
+    await client.queue('steps').send({ payload: 2, key: 'order-7' });
+    for (const message of await client.queue('steps').receiveBatch()) await message.nack({ delayMs: hour });
+    const { commands } = (await run('why')).rows.find(({ kind }) => kind === 'blocked_key');
+    assert.equal(commands, ['chasqui queue why steps', `chasqui queue retry steps ${id}`]);
   }));
 
 test('a cause command leaves out the queues that the user may not change', () =>

@@ -1,4 +1,5 @@
 // The commands that act on all queues and subscriptions of one cause.
+import { failingMin } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup, BrokerCause, Chasqui } from '../../client/client.ts';
 import { ChasquiError } from '../../client/internal.ts';
 import { groupsText } from '../../operations/broker-causes.ts';
@@ -6,7 +7,7 @@ import { pageByPage } from '../../operations/page-by-page.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError, usageError } from '../command-error.ts';
-import { confirmFlag } from '../confirm.ts';
+import { confirmFlag, planOnce } from '../confirm.ts';
 import { one, optional } from '../option.ts';
 import type { Refused } from '../print/report-error.ts';
 import { text } from '../print/view.ts';
@@ -19,6 +20,14 @@ interface Plan {
   readonly groups: readonly Group[];
   readonly notes: readonly string[];
 }
+
+/** The part of a command's invocation from which its plan is made. */
+interface Asked<Id> {
+  readonly args: { readonly cause: Id };
+  readonly context: CommandContext;
+}
+
+type Planner<Id> = (id: Id, context: CommandContext) => Promise<Plan>;
 
 const notesInQuestion = 6;
 
@@ -33,23 +42,23 @@ export const retry = defineCommand({
   examples: ['chasqui cause retry 5f3a9c1e'],
   client: true,
   deletesNothing: true,
-  question: ({ args, context }) => questionOf('Retry them now?', context, () => planRetry(args.cause, context)),
+  question: (invocation) => questionOf('Retry them now?', invocation, planRetry),
   sentence: (rows: readonly (Group & { retried: number })[]) =>
     `${counted(total(rows.map(({ retried }) => retried)), 'message')} ready now in ${countGroups(rows)}.`,
   view: () =>
     text((row: Group & { retried: number }) => `${nameOf(row)}: ${counted(row.retried, 'message')} ready now.`),
-  async *run({ args: { cause: id }, context }) {
-    const groups = await confirmed(await planRetry(id, context), context);
-    yield* forEach(groups, context, (handle) => handle.retry({ ...context.call, search: `cause:${id}` }));
+  async *run({ args, context }) {
+    const groups = await confirmed({ args, context }, planRetry);
+    yield* forEach(groups, context, (handle) => handle.retry({ ...context.call, search: `cause:${args.cause}` }));
   },
 });
 
 async function planRetry(id: string, context: CommandContext): Promise<Plan> {
   const cause = await findError(id, 'retry', context);
-  const groups = allowed(cause, ({ retrying }) => Boolean(retrying), context);
+  const { groups, leftOut } = allowed(cause.affected.filter(({ retrying }) => retrying));
   if (groups.length === 0) return { groups, notes: ['No message of this cause waits for a retry.'] };
   const amount = `${amountText(groups, 'retrying', 'message')} in ${countGroups(groups)}`;
-  return { groups, notes: [`${cause.title}: ${amount}. ${lastAttemptText(groups)}`] };
+  return { groups, notes: [...leftOut, `${cause.title}: ${amount}. ${lastAttemptText(groups)}`] };
 }
 
 export const redrive = defineCommand({
@@ -61,28 +70,34 @@ export const redrive = defineCommand({
   examples: ['chasqui cause redrive 5f3a9c1e'],
   client: true,
   deletesNothing: true,
-  question: ({ args, context }) => questionOf('Redrive them?', context, () => planRedrive(args.cause, context)),
+  question: (invocation) => questionOf('Redrive them?', invocation, planRedrive),
   sentence: (rows: readonly (Group & { redriven: number })[]) =>
     `${counted(total(rows.map(({ redriven }) => redriven)), 'dead letter')} ready again in ${countGroups(rows)}.`,
   view: () =>
     text((row: Group & { redriven: number }) => `${nameOf(row)}: ${counted(row.redriven, 'dead letter')} ready again.`),
-  async *run({ args: { cause: id }, context }) {
-    const groups = await confirmed(await planRedrive(id, context), context);
-    yield* forEach(groups, context, async (handle) => {
-      let redriven = 0;
-      for await (const step of handle.redriveAtRate({ search: `cause:${id}`, signal: context.signal }))
-        redriven = step.redriven;
-      return { redriven };
-    });
+  async *run({ args, context }) {
+    const groups = await confirmed({ args, context }, planRedrive);
+    yield* forEach(groups, context, (handle, group) => redriveCause(args.cause, handle, group, context));
   },
 });
 
+async function redriveCause(id: string, handle: Handle, group: Group, { signal, note }: CommandContext) {
+  let redriven = 0;
+  try {
+    for await (const step of handle.redriveAtRate({ search: `cause:${id}`, signal })) redriven = step.redriven;
+    return { redriven };
+  } catch (error) {
+    if (redriven > 0) note(`${nameOf(group)}: only ${counted(redriven, 'dead letter')} ready again.`);
+    throw error;
+  }
+}
+
 async function planRedrive(id: string, context: CommandContext): Promise<Plan> {
   const cause = await findError(id, 'redrive', context);
-  const groups = allowed(cause, ({ dead }) => Boolean(dead), context);
+  const { groups, leftOut } = allowed(cause.affected.filter(({ dead }) => dead));
   if (groups.length === 0) return { groups, notes: ['This cause has no dead letters.'] };
   const amount = `${amountText(groups, 'dead', 'dead letter')} in ${countGroups(groups)}`;
-  return { groups, notes: [`${cause.title}: ${amount}. Each gets all its attempts again.`] };
+  return { groups, notes: [...leftOut, `${cause.title}: ${amount}. Each gets all its attempts again.`] };
 }
 
 export const pause = defineCommand({
@@ -94,26 +109,40 @@ export const pause = defineCommand({
   examples: ['chasqui cause pause 5f3a9c1e'],
   client: true,
   deletesNothing: true,
-  question: ({ args, context }) => questionOf('Pause them?', context, () => planPause(args.cause, context)),
+  question: (invocation) => questionOf('Pause them?', invocation, planPause),
   sentence: (rows: readonly Group[]) => `Paused ${countGroups(rows)}.`,
   view: () => text((row: Group) => `${nameOf(row)} is paused.`),
-  async *run({ args: { cause: id }, context }) {
-    const groups = await confirmed(await planPause(id, context), context);
+  async *run({ args, context }) {
+    const groups = await confirmed({ args, context }, planPause);
     yield* forEach(groups, context, (handle) => handle.pause(context.call).then(() => ({ paused: true })));
     if (groups.length > 0 && !context.screen)
-      context.note(`To undo this, run ${commandLine(context, ['cause', 'resume', id])}`);
+      context.note(`To undo this, run ${commandLine(context, ['cause', 'resume', args.cause])}`);
   },
 });
 
 async function planPause(id: string, context: CommandContext): Promise<Plan> {
   const cause = await findCause(id, 'pause', context);
-  const groups = allowed(cause, ({ paused, severity }) => !paused && severity !== 'fine', context);
-  if (groups.length === 0) return { groups, notes: ['This cause has no queue or subscription left to pause.'] };
+  const running = cause.affected.filter(({ paused }) => !paused);
+  const failing: AffectedGroup[] = [];
+  const working: AffectedGroup[] = [];
+  for (const group of running) ((await needsPause(group, context)) ? failing : working).push(group);
+  const { groups, leftOut } = allowed(failing);
+  const spared = working.length > 0 ? [`Left running, with few recent failures: ${countGroups(working)}.`] : [];
+  if (groups.length === 0)
+    return { groups, notes: [['This cause has no queue or subscription left to pause.', ...spared].join(' ')] };
   const waiting = `Waiting for a retry: ${amountText(groups, 'retrying', 'message')}. ${lastAttemptText(groups)}`;
-  return {
-    groups,
-    notes: [`${cause.title}: ${countGroups(groups)}.`, ...(sum(groups, 'retrying') > 0 ? [waiting] : [])],
-  };
+  const heading = `${cause.title}: ${countGroups(groups)}.`;
+  return { groups, notes: [...leftOut, heading, ...(sum(groups, 'retrying') > 0 ? [waiting] : []), ...spared] };
+}
+
+/** Whether a queue has more than a few failures. One dead letter makes it red, so its recent attempts decide then. */
+async function needsPause(group: AffectedGroup, { client, call }: CommandContext): Promise<boolean> {
+  if (group.severity === 'fine') return false;
+  if (group.problem !== 'dead_letters') return true;
+  const { queues, subscriptions } = await client();
+  const history = await (group.kind === 'queue' ? queues : subscriptions).history(group.name, {}, call);
+  const recent = (measure: 'failed' | 'done') => total(history[measure].map((count) => count ?? 0));
+  return (100 * recent('failed')) / (recent('failed') + recent('done')) >= failingMin.percent;
 }
 
 export const resume = defineCommand({
@@ -125,32 +154,44 @@ export const resume = defineCommand({
   examples: ['chasqui cause resume 5f3a9c1e', 'chasqui cause resume'],
   client: true,
   deletesNothing: true,
-  question: ({ args, context }) => questionOf('Resume them?', context, () => planResume(args.cause, context)),
+  question: (invocation) => questionOf('Resume them?', invocation, planResume),
   sentence: (rows: readonly Group[]) => `Resumed ${countGroups(rows)}.`,
   view: () => text((row: Group) => `${nameOf(row)} delivers messages.`),
-  async *run({ args: { cause: id }, context }) {
-    const groups = await confirmed(await planResume(id, context), context);
+  async *run({ args, context }) {
+    const groups = await confirmed({ args, context }, planResume);
     yield* forEach(groups, context, (handle) => handle.resume(context.call).then(() => ({ paused: false })));
+    if (args.cause !== undefined) await noteStillPaused(groups, context);
   },
 });
 
 async function planResume(id: string | undefined, context: CommandContext): Promise<Plan> {
-  const groups = id === undefined ? await allPaused(context) : await pausedOf(id, context);
+  const { groups, leftOut } =
+    id === undefined ? { groups: await allPaused(context), leftOut: [] } : allowed(await pausedOf(id, context));
   if (groups.length === 0) return { groups, notes: ['Nothing to resume.'] };
-  return { groups, notes: [`Paused: ${countGroups(groups)}.`, ...groups.map((group) => `  ${nameOf(group)}`)] };
+  const names = groups.map((group) => `  ${nameOf(group)}`);
+  return { groups, notes: [...leftOut, `Paused: ${countGroups(groups)}.`, ...names] };
+}
+
+/** Counts the queues that stay paused. Once its retries are due, a paused queue belongs only to its latest error. */
+async function noteStillPaused(resumed: readonly Group[], context: CommandContext): Promise<void> {
+  const names = new Set(resumed.map(nameOf));
+  const others = (await allPaused(context)).filter((group) => !names.has(nameOf(group)));
+  const command = context.screen ? ':cause resume' : commandLine(context, ['cause', 'resume']);
+  if (others.length > 0) context.note(`Still paused: ${countGroups(others)}. To list and resume them, run ${command}`);
 }
 
 /** A shell has printed the plan before it asks. The screen shows the start of the plan in the question. */
-async function questionOf(question: string, context: CommandContext, plan: () => Promise<Plan>): Promise<string> {
+async function questionOf<Id>(question: string, { args, context }: Asked<Id>, plan: Planner<Id>): Promise<string> {
   if (!context.screen) return question;
-  const { groups, notes } = await plan();
+  const { groups, notes } = await planOnce(args, () => plan(args.cause, context));
   if (groups.length === 0) throw usageError(notes[0]!);
   const more = notes.length > notesInQuestion ? [`  and ${thousandsText(notes.length - notesInQuestion)} more`] : [];
   return [...notes.slice(0, notesInQuestion), ...more, question].join('\n');
 }
 
 /** Prints a plan, and returns its queues and subscriptions once the user has agreed. */
-async function confirmed({ groups, notes }: Plan, context: CommandContext): Promise<readonly Group[]> {
+async function confirmed<Id>({ args, context }: Asked<Id>, plan: Planner<Id>): Promise<readonly Group[]> {
+  const { groups, notes } = await planOnce(args, () => plan(args.cause, context));
   if (groups.length === 0 || !context.screen) for (const note of notes) context.note(note);
   if (groups.length > 0) await context.confirm();
   return groups;
@@ -162,23 +203,24 @@ async function findError(id: string, verb: string, context: CommandContext): Pro
   throw usageError(`The cause "${cause.title}" is not an error of messages. ${cause.advice}`);
 }
 
-/** Chooses among a cause's queues and subscriptions. Those that the user may not change are counted, and left out. */
-function allowed({ affected }: BrokerCause, isWanted: (group: AffectedGroup) => boolean, context: CommandContext) {
-  const wanted = affected.filter(isWanted);
+/** Keeps the queues and subscriptions that the user may change. `leftOut` has a note that counts the others. */
+function allowed(wanted: readonly AffectedGroup[]): { groups: readonly AffectedGroup[]; leftOut: string[] } {
   const others = wanted.filter(({ mayChange }) => !mayChange);
-  if (others.length === 0) return wanted;
+  if (others.length === 0) return { groups: wanted, leftOut: [] };
   const sentence = `You lack the admin right to ${countGroups(others)} of this cause`;
   if (others.length === wanted.length) throw new CommandError('forbidden', `${sentence}. Ask an owner or an admin.`);
-  context.note(`${sentence}. The command leaves them out.`);
-  return wanted.filter(({ mayChange }) => mayChange);
+  return {
+    groups: wanted.filter(({ mayChange }) => mayChange),
+    leftOut: [`${sentence}. The command leaves them out.`],
+  };
 }
 
-async function pausedOf(id: string, context: CommandContext): Promise<Group[]> {
+async function pausedOf(id: string, context: CommandContext): Promise<AffectedGroup[]> {
   const cause = await findCause(id, 'resume', context).catch((error: unknown) => {
     if (!(error instanceof CommandError && error.code === 'cause_not_found')) throw error;
     throw new CommandError(error.code, `No current cause has the id ${id}. Leave it out to list all paused queues.`);
   });
-  return allowed(cause, ({ paused }) => paused, context);
+  return cause.affected.filter(({ paused }) => paused);
 }
 
 async function allPaused({ client, call }: CommandContext): Promise<Group[]> {
@@ -195,6 +237,8 @@ async function allPaused({ client, call }: CommandContext): Promise<Group[]> {
 const handleOf = (client: Chasqui, { kind, name }: Group) =>
   kind === 'queue' ? client.queue(name) : client.subscription(name);
 
+type Handle = ReturnType<typeof handleOf>;
+
 /** Error codes that concern only one queue or subscription. The others may still succeed. */
 const ofOneGroup = [
   'queue_not_found',
@@ -202,19 +246,20 @@ const ofOneGroup = [
   'forbidden',
   'partition_unavailable',
   'seek_in_progress',
+  'limit_reached',
 ];
 
 /** Acts on one queue or subscription after the other, and yields each result or refusal. */
 async function* forEach<Result>(
   groups: readonly Group[],
   context: CommandContext,
-  act: (handle: ReturnType<typeof handleOf>) => Promise<Result>,
+  act: (handle: Handle, group: Group) => Promise<Result>,
 ): AsyncGenerator<(Group & Result) | Refused> {
   const client = await context.client();
   for (const [done, { kind, name }] of groups.entries()) {
     context.screen?.onProgress?.({ done, total: groups.length, text: name });
     try {
-      yield { kind, name, ...(await act(handleOf(client, { kind, name }))) };
+      yield { kind, name, ...(await act(handleOf(client, { kind, name }), { kind, name })) };
     } catch (error) {
       if (!(error instanceof ChasquiError && ofOneGroup.includes(error.code))) throw error;
       yield { id: name, error: { code: error.code, detail: error.detail } };

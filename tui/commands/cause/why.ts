@@ -24,11 +24,11 @@ export const why = defineCommand({
   view: () => text(causeText),
   async *run({ args: { cause: id }, options: { count }, context }) {
     if (id !== undefined) {
-      yield advised(await findCause(id, 'why', context), context);
+      yield await advised(await findCause(id, 'why', context), context);
       return;
     }
     const answer = await askCauses(count === undefined ? {} : { limit: count }, context);
-    for (const cause of answer.causes) yield advised(cause, context);
+    for (const cause of answer.causes) yield await advised(cause, context);
     const more = answer.total - answer.causes.length;
     if (more > 0) context.note(`${counted(more, 'more cause')}. --count lists more.`);
     if (answer.total === 0 && answer.missingPartitions === 0) context.note('No problem found.');
@@ -68,8 +68,18 @@ export function commandLine({ common }: CommandContext, words: readonly string[]
 
 export const nounOf = ({ kind }: Pick<AffectedGroup, 'kind'>): string => (kind === 'queue' ? 'queue' : 'sub');
 
-function advised(cause: BrokerCause, context: CommandContext): Advised {
-  return { ...cause, commands: waysOut(cause).map((words) => commandLine(context, words)) };
+async function advised(cause: BrokerCause, context: CommandContext): Promise<Advised> {
+  const ways = [...waysOut(cause), ...(await retryOfBlocker(cause, context))];
+  return { ...cause, commands: ways.map((words) => commandLine(context, words)) };
+}
+
+/** The command that retries only the message that blocks a key. There is none if that message cannot be read. */
+async function retryOfBlocker({ kind, affected: [worst] }: BrokerCause, context: CommandContext): Promise<string[][]> {
+  if (kind !== 'blocked_key' || worst === undefined) return [];
+  const { queues, subscriptions } = await context.client();
+  const reasons = await (worst.kind === 'queue' ? queues : subscriptions).why(worst.name, context.call).catch(() => []);
+  const id = reasons.find(({ cause }) => cause === kind)?.facts.message;
+  return id === undefined ? [] : [[nounOf(worst), 'retry', worst.name, String(id)]];
 }
 
 /** The commands that help: first one that shows more, then those that repair. */
@@ -82,7 +92,6 @@ function waysOut({ id, kind, facts, retrying, dead, affected: [worst] }: BrokerC
   if (kind === 'disk_full') return [status, ['cluster', 'events']];
   if (worst === undefined || 'node' in facts) return [status];
   const more = [nounOf(worst), 'why', worst.name];
-  if (kind === 'blocked_key') return [more, [nounOf(worst), 'retry', worst.name]];
   const repairs = kind === 'error' ? [retrying && 'retry', dead && 'redrive'].filter((verb) => verb) : [];
   return [more, ...repairs.map((verb) => ['cause', String(verb), id])];
 }

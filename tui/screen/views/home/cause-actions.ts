@@ -33,7 +33,6 @@ const repairKeys: Readonly<Record<string, readonly Action['key'][]>> = {
   key_at_limit: ['options'],
   dedup_full: ['options'],
   failing: ['retry'],
-  blocked_key: ['retry'],
   dead_letters: ['deadLetters', 'redriveAll'],
   paused: ['resume'],
   held_too_long: ['release'],
@@ -46,7 +45,10 @@ export function repairsOf(screen: Screen, cause: BrokerCause): Action[] {
   if (kind === 'error') return errorRepairs(screen, cause);
   if (kind === 'paused' && count > 1)
     return [onAll(screen, id, { verb: 'cause resume', key: 'resume', label: `resume ${thousandsText(count)}` })];
-  const ofWorst = actionsOnWorst(screen, cause).filter(({ key }) => repairKeys[kind]?.includes(key));
+  const ofWorst =
+    kind === 'blocked_key'
+      ? retryOfBlocker(screen, cause)
+      : actionsOnWorst(screen, cause).filter(({ key }) => repairKeys[kind]?.includes(key));
   return ofWorst.map((action) => ({
     ...action,
     inFooter: true,
@@ -78,6 +80,17 @@ function actionsOnWorst(screen: Screen, cause: BrokerCause): Action[] {
   const { value, error } = readWorstGroup(screen, cause) ?? {};
   const isGone = hasCode(error, 'queue_not_found') || hasCode(error, 'subscription_not_found');
   return value && !isGone ? groupActions(screen, groupNameOf(cause.affected[0]!).noun, value) : [];
+}
+
+/** The action that retries only the message that blocks a key. */
+function retryOfBlocker(screen: Screen, cause: BrokerCause): Action[] {
+  const group = readWorstGroup(screen, cause)?.value;
+  if (group === undefined) return [];
+  const { noun, name } = groupNameOf(cause.affected[0]!);
+  const id = String(group.why.find((reason) => reason.cause === 'blocked_key')?.facts.message ?? '');
+  const refusal = (id === '' || !group.retrying) && 'No message that blocks a key waits for a retry.';
+  const label = `retry ${id}`.trim();
+  return [verbAction(screen, { verb: `${noun} retry`, key: 'retry', label, refusal, values: { name, id } })];
 }
 
 /** An action on all queues of a cause. Its question shows their number. */

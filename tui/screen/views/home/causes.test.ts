@@ -36,6 +36,26 @@ test('one error in many queues is one row, and R shows their number before it re
     assert.equal(await Promise.all(tenants.map((name) => retrying(client, name))), [1, 0, 0, 0, 0]);
   }));
 
+test('R on an error of a single queue leaves its other errors waiting', () =>
+  withScreen({ given: (client) => fail(client, 'pay', 'no bank', 'no bank', 'no card') }, async (ui, client) => {
+    assert.match(await ui.press('R'), '2 messages ready now');
+    assert.is(await retrying(client, 'pay'), 1);
+  }));
+
+test('R on a blocked key retries only the message that blocks it', async () => {
+  const given = async (client: Chasqui) => {
+    await client.queues.create({ name: 'steps', ordered: 'key', retryDelayMs: 600_000 });
+    await client.queue('steps').send(['order-7', 'order-7', 'order-8'].map((key) => ({ key, payload: 1 })));
+    for (const message of await client.queue('steps').receiveBatch({ max: 3 })) await message.nack({ error: 'no' });
+  };
+  await withScreen({ given }, async (ui, client) => {
+    for (let row = 0; row < 3 && !/▸ ! A failed message blocks/.test(ui.text); row++) await ui.press('j');
+    await ui.until(/R retry \d+-\d+/);
+    assert.match(await ui.press('R'), '1 message ready now');
+    assert.is(await retrying(client, 'steps'), 1);
+  });
+});
+
 test('an action on many queues reports the ones that failed', () =>
   withScreen({ given: failTenants }, async (ui, client) => {
     const pause = client.queues.pause.bind(client.queues);
@@ -44,7 +64,7 @@ test('an action on many queues reports the ones that failed', () =>
       return await pause(name, call);
     };
     await ui.press('z<enter>');
-    await ui.until(/Paused 4 queues\. 1 of 5 failed/);
+    await ui.until(/Paused 4 queues\. 1 of 5 failed, first c\.mail/);
   }));
 
 test('a red cause says when the attempts succeed again', async () => {

@@ -1,8 +1,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { OutgoingMessage } from '../../client/client.ts';
+import type { Chasqui, OutgoingMessage } from '../../client/client.ts';
 import { withScreen } from '../test/with-screen.ts';
-import { givenDeadLetters, orders, readyAndDead } from './test/given.ts';
+import { givenDeadLetters, givenQueue, orders, readyAndDead } from './test/given.ts';
 
 const withLetters = (messages: readonly OutgoingMessage[], body: Parameters<typeof withScreen>[1], isSteady = false) =>
   withScreen({ view: 'queues', isSteady, given: (client) => givenDeadLetters(client, messages) }, body);
@@ -82,6 +82,24 @@ test('marks, a cause or a search decide which letters are redriven or deleted', 
     await ui.until(/orders has no dead letters/);
     assert.equal(await readyAndDead(client), [8, 0]);
   }));
+
+test('errors that differ only in a number are one cause, and its keys act on just its letters', async () => {
+  const errors = ['amount 17 is not valid', 'amount 18 is not valid', 'no stock'];
+  const given = async (client: Chasqui) => {
+    await givenQueue(client, orders(3));
+    const batch = await client.messages.receive('orders', { max: 3 });
+    await client.messages.settle('orders', { reject: batch.map(({ lease }, n) => ({ lease, reason: errors[n]! })) });
+  };
+  await withScreen({ view: 'queues', given }, async (ui, client) => {
+    assert.match(await ui.press('Dl'), /▸ +2 +rejected: amount # is not valid.*amount 18 is/s);
+    await ui.press('/order<enter>');
+    await ui.press('<ctrl-x>');
+    await ui.until(/Delete 2 messages/);
+    await ui.press('<down><enter>');
+    await ui.until(/2 messages deleted/);
+    assert.equal(await readyAndDead(client), [0, 1]);
+  });
+});
 
 test('a redrive at a rate shows its progress, protects its letters from deletion, and stops at Esc', () =>
   withLetters(orders(5), async (ui, client) => {

@@ -1,10 +1,12 @@
+import { causeIdOf, type ErrorGroup, groupByCause } from '../../../proto/diagnosis/error-pattern.ts';
+import { reasonText } from '../../text/event-text.ts';
 import { counted, thousandsText } from '../../text/numbers.ts';
 import type { Action, Page, Placed } from '../page.ts';
 import { type VerbUse, verbAction } from '../run-verb.ts';
 import type { Screen } from '../screen.ts';
 import { type Area, type Box, clamp, type Size, splitRows } from '../terminal/box.ts';
 import { clickable, span } from '../terminal/line.ts';
-import { causeOf, type GroupName, groupClient, type Message } from './message.ts';
+import { errorOf, type GroupName, groupClient, type Message } from './message.ts';
 import { MessageList, messageColumns } from './message-list.ts';
 import { loadedMax, MessageLoader } from './message-loader.ts';
 import { deleteMatchesAction, idsOf, redriveMany, repairActions, selectionOf } from './repair-actions.ts';
@@ -14,6 +16,16 @@ export function openDeadLetters(screen: Screen, noun: GroupName['noun'], name: s
   screen.open(new DeadLetters(screen, { noun, name }, scope));
 }
 
+/** The text by which the node, too, groups a dead letter. */
+const failureOf = ({ error, reason }: Message): string => error || reason || '';
+
+/** The title of a cause. It begins with the reason if all letters share one: `no attempts left: card declined`. */
+function titleOf({ error, items }: ErrorGroup<Message>): string {
+  const { reason, error: firstError } = items[0]!;
+  if (!firstError) return reasonText(reason);
+  return reason && items.every((letter) => letter.reason === reason) ? `${reasonText(reason)}: ${error}` : error;
+}
+
 /** The dead letters of a queue or subscription: their causes, and below them the letters of the chosen cause. */
 class DeadLetters implements Page {
   readonly #screen: Screen;
@@ -21,8 +33,9 @@ class DeadLetters implements Page {
   readonly #scope: string;
   readonly #loader: MessageLoader;
   readonly #list: MessageList;
-  /** The loaded letters by cause, the most frequent cause first. The key `undefined` has all letters. */
+  /** The loaded letters by the id of their cause, the most frequent cause first. The key `undefined` has all letters. */
   #byCause = new Map<string | undefined, readonly Message[]>([[undefined, []]]);
+  #titles = new Map<string | undefined, string>();
   #cause: string | undefined;
   /** The number of dead letters on the node. */
   #count = 0;
@@ -34,13 +47,13 @@ class DeadLetters implements Page {
     this.#loader = new MessageLoader(screen);
     const { age, attempts, cause } = messageColumns(screen);
     this.#list = new MessageList(screen, {
-      title: () => [span(this.#cause ?? (this.#search === '' ? 'All causes' : 'Matches'), 'title')],
+      title: () => [span(this.#titles.get(this.#cause) ?? (this.#search === '' ? 'All causes' : 'Matches'), 'title')],
       noun: 'dead letter',
       canMark: true,
       loader: this.#loader,
       rows: () => this.#read(),
       total: () => this.#listedCount,
-      columns: () => [age, attempts, ...(this.#cause === undefined && this.#byCause.size > 2 ? [cause] : [])],
+      columns: () => [age, attempts, ...(this.#hasSeveralErrors ? [cause] : [])],
       empty: () => [`${group.name} has no dead letters${scope && ' with this cause'}.`, 'Esc  go back'],
       actions: (letters, onDone) => {
         const alternatives = letters.length < this.#listedCount ? [this.#deleteAll()] : [];
@@ -70,7 +83,7 @@ class DeadLetters implements Page {
   async *#matches(signal: AbortSignal): AsyncGenerator<Message> {
     const cause = this.#cause;
     for await (const letter of this.#loader.allMatches(signal))
-      if (cause === undefined || causeOf(letter) === cause) yield letter;
+      if (cause === undefined || causeIdOf(failureOf(letter)) === cause) yield letter;
   }
 
   /** The page's scope together with the user's search. */
@@ -95,8 +108,10 @@ class DeadLetters implements Page {
     });
     const { value: all } = reading;
     if (all !== undefined && all !== this.#byCause.get(undefined)) {
-      const causes = [...Map.groupBy(all, causeOf)].sort(([, a], [, b]) => b.length - a.length);
-      this.#byCause = new Map<string | undefined, readonly Message[]>([[undefined, all], ...causes]);
+      const causes = groupByCause(all, failureOf);
+      this.#byCause = new Map([[undefined, all]]);
+      for (const { id, items } of causes) this.#byCause.set(id, items);
+      this.#titles = new Map(causes.map((cause) => [cause.id, titleOf(cause)]));
       if (!this.#byCause.has(this.#cause)) this.#cause = undefined;
     }
     return { ...reading, value: all && this.#byCause.get(this.#cause) };
@@ -105,6 +120,14 @@ class DeadLetters implements Page {
   #choose(cause: string | undefined): void {
     this.#cause = cause;
     this.#list.move(-Infinity);
+  }
+
+  /** Whether the listed letters differ in their errors, which they can also do within one cause. */
+  get #hasSeveralErrors(): boolean {
+    const letters = this.#byCause.get(this.#cause)!;
+    return letters.some(
+      (letter) => (errorOf(letter) || letter.reason) !== (errorOf(letters[0]!) || letters[0]!.reason),
+    );
   }
 
   /** Whether the list stands for all dead letters, loaded or not. */
@@ -149,7 +172,8 @@ class DeadLetters implements Page {
     const all = this.#search === '' ? 'all causes' : 'all matches';
     const lines = causes.slice(top, top + height).map(([cause, { length }]) => {
       const isChosen = cause === this.#cause;
-      const text = `${isChosen ? '▸' : ' '} ${thousandsText(length).padStart(5)}${hasMore ? '+' : ' '} ${cause ?? all}`;
+      const title = this.#titles.get(cause) ?? all;
+      const text = `${isChosen ? '▸' : ' '} ${thousandsText(length).padStart(5)}${hasMore ? '+' : ' '} ${title}`;
       return clickable([span(text, isChosen ? 'title' : undefined)], () => this.#choose(cause));
     });
     const notes = [

@@ -1,7 +1,6 @@
 import { parseSearch } from '../../../broker/core/search/parse-search.ts';
 import type { BrowsedMessage, FinishedMessage, MessageStatus, Queue, Subscription } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
-import { reasonText } from '../../text/event-text.ts';
 import type { Screen } from '../screen.ts';
 
 type MessageJson = Omit<MessageStatus, 'groups'> &
@@ -40,10 +39,6 @@ export const delayedIn = ({ counts, retrying = 0 }: Queue | Subscription): numbe
 
 /** The last error of a message's consumer, without the stack that follows its first line. */
 export const errorOf = ({ error = '' }: Message): string => error.trimStart().split('\n', 1)[0]!;
-
-/** The cause of a dead letter, with the error of its last consumer: `no attempts left: card declined`. */
-export const causeOf = (message: Message): string =>
-  [reasonText(message.reason), errorOf(message)].filter(Boolean).join(': ');
 
 /** A message's place among the messages of its key. Empty unless it waits for another, or others wait for it. */
 export function keyOrderText({ blocks, blockedBy }: Message): string {

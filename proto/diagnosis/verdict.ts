@@ -112,7 +112,8 @@ export interface Health {
 const consumerGraceMs = 5_000;
 const deadlockMs = 5_000;
 const sendingMs = 5_000;
-const recentDeadMs = 3_600_000;
+/** Older dead letters are no failure. */
+export const recentDeadMs = 3_600_000;
 /** A smaller backlog is normal: so many messages, or so many seconds of work. */
 const backlogMin = { messages: 10, seconds: 5 };
 /** Fewer failures are normal: so many retrying messages, or this share of the recent attempts. */

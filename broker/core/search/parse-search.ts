@@ -132,10 +132,11 @@ const byError: TestBuilder = ({ value, isQuoted }) => {
   };
 };
 
+/** The messages whose error has left the history have the cause of the empty text. */
 const byCause: TestBuilder = ({ value }) => {
   if (!/^[\da-f]{8}$/.test(value))
     return `${value} is not the id of a cause, which \`why\` prints. To find a text, write error:TEXT`;
-  return ({ reason, error }) => Boolean(error || reason) && causeIdOf(error || reason || '') === value;
+  return ({ reason, error }) => causeIdOf(error || reason || '') === value;
 };
 
 const builders: ReadonlyMap<string, TestBuilder> = new Map([

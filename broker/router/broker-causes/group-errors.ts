@@ -1,5 +1,5 @@
 import { mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
-import { type Reason, type Severity, severityOf } from '../../../proto/diagnosis/verdict.ts';
+import { type Reason, recentDeadMs, type Severity, severityOf } from '../../../proto/diagnosis/verdict.ts';
 import type { AffectedGroup } from '../../../proto/http/broker-causes.ts';
 import type { ErrorCount } from '../../runtime/queries/error-counts.ts';
 import type { GroupPart } from '../../runtime/queries/partition-query.ts';
@@ -16,6 +16,7 @@ export function errorsOfGroup(
   parts: readonly GroupPart[],
   reasons: readonly Reason[],
   isPaused: boolean,
+  now: number,
 ): GroupError[] {
   const counts = parts.flatMap(({ errors }) => errors?.counts ?? []);
   if (counts.length === 0 || parts.some(({ errors }) => errors === undefined)) return [];
@@ -28,6 +29,9 @@ export function errorsOfGroup(
   const judged = severityOfCause('failing');
   const ofRetries = isTargetDown ? 'fine' : isPaused && judged === 'fine' ? 'warning' : judged;
   const isSampled = parts.some(({ errors }) => errors?.isSampled);
+  const hasRecentDead = ({ dead, lastDeadAt = now }: ErrorCount) => dead > 0 && now - lastDeadAt < recentDeadMs;
+  // A sample may miss all recent dead letters. Then any of the errors may be theirs.
+  const ofOldDead = counts.some(hasRecentDead) ? 'fine' : severityOfCause('dead_letters');
   return Array.from(
     Map.groupBy(counts, ({ id }) => id),
     ([id, same]) => {
@@ -36,9 +40,10 @@ export function errorsOfGroup(
       const retrying = sum('retrying');
       const dead = sum('dead');
       const isFailing = dead === 0 || (retrying > 0 && ofRetries !== 'fine');
+      const ofDead = same.some(hasRecentDead) ? severityOfCause('dead_letters') : ofOldDead;
       const effect: Effect = {
         problem: isFailing ? 'failing' : 'dead_letters',
-        severity: isFailing ? ofRetries : severityOfCause('dead_letters'),
+        severity: isFailing ? ofRetries : ofDead,
         sentence: sentenceOf(retrying, dead, isSampled),
         messages: retrying + dead,
         retrying,

@@ -141,7 +141,7 @@ class ProblemSorter {
 
   /** Lists a group under each of its errors. Returns false if there is none that the actor may learn. */
   #addErrors(record: GroupRecord, parts: readonly GroupPart[], reasons: readonly Reason[]): boolean {
-    const errors = errorsOfGroup(parts, reasons, record.options.paused);
+    const errors = errorsOfGroup(parts, reasons, record.options.paused, this.#survey.directory.runtime.now);
     if (errors.length === 0 || !isAllowed(this.#survey.directory.catalog, this.#actor, 'browse', record)) return false;
     if (errors.some(({ effect }) => effect.estimated)) this.sampled += 1;
     for (const { id, error, effect } of errors) {

@@ -58,7 +58,7 @@ export function subjectOfQuota(user: string): Subject {
   };
 }
 
-/** The cause of an error. Without an id, the error is no longer in the history. */
+/** The cause of an error. Without an id, the error was not read. */
 export function subjectOfError(id: string, error: string): Subject {
   if (id === '') return subjectOfReason({ cause: 'failing', facts: {} });
   const advice = 'Fix the fault first. Otherwise the messages fail again.';

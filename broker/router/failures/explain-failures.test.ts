@@ -159,6 +159,53 @@ test('recent failures are compared although the history has lost the time of mos
     { maintenance: { checkpointEntries: 10, checkpointMs: 0, history: { bytes: 1e9, ms: 1_000 } } },
   ));
 
+test('retrying messages whose errors have left the history are not counted under a newer error', () =>
+  withRuntime(
+    async (rig) => {
+      const { send, work, causes, found } = tools(rig);
+      const dayMs = 86_400_000;
+      await rig.router.createQueue(ann, 'q', {});
+      await send(97);
+      await work(() => 'db is down', dayMs);
+      await waitUntil('the history is trimmed', async () => {
+        rig.clock.tick(60_000);
+        return (await causes())[0]?.error !== 'db is down';
+      });
+      await send(3);
+      await work(() => 'card declined', dayMs);
+      const own = await causes();
+      assert.equal(
+        own.map(({ sentence }) => sentence),
+        ['Failing: error unknown. 97 waiting for a retry.', 'Failing: card declined. 3 waiting for a retry.'],
+      );
+      assert.equal(await Promise.all(own.map(({ id }) => found(`cause:${id}`, 'retrying'))), [97, 3]);
+      assert.equal(
+        (await rig.router.causes(ann, {})).causes.map(({ title, messages, estimated }) => [title, messages, estimated]),
+        [
+          ['error unknown', 97, undefined],
+          ['card declined', 3, undefined],
+        ],
+      );
+    },
+    { maintenance: { checkpointEntries: 1, checkpointMs: 0, history: { bytes: 1e9, ms: 1_000 } } },
+  ));
+
+test('new dead letters do not make the old ones of another error a failure again', () =>
+  withRuntime(async (rig) => {
+    const { send, work } = tools(rig);
+    const listed = async () => (await rig.router.causes(ann, {})).causes.map((one) => `${one.title}: ${one.severity}`);
+    await rig.router.createQueue(ann, 'q', {});
+    await send(50);
+    await work(() => 'old');
+    rig.clock.tick(3_600_000);
+    await send(2);
+    await work(() => 'new');
+    assert.equal(await listed(), ['new: failure', 'old: fine']);
+    await send(1);
+    await work(() => 'old');
+    assert.equal(await listed(), ['old: failure', 'new: failure']);
+  }));
+
 test("a subscription's failures are compared with its own successes in all partitions", () =>
   withRuntime(async (rig) => {
     const { send, work, causes, found } = tools(rig, 'subscription');

@@ -1,5 +1,5 @@
 // Counts failed messages by the cause of their errors, for the `why` of a queue and of the whole broker.
-import { causeIdOf, firstLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
+import { causeIdOf, errorLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { type CausePart, scatter, spreadIndexes } from '../../core/diagnosis/failure-sample.ts';
 import type { FailedState } from '../../core/diagnosis/shared-traits.ts';
 import type { DeliveryGroup } from '../../core/group/delivery-group.ts';
@@ -16,6 +16,8 @@ export interface FailedMessage {
 const readSteps = { count: 40, entriesMin: 25 };
 /** The most causes of one state that a partition reports. */
 const causesMax = 50;
+/** The text for a retrying message whose error was trimmed from the history. */
+const unknownError = 'error unknown';
 
 /** The causes among up to `max` failed messages of a group in one state. `readErrors` fills it. */
 export class CauseTally {
@@ -23,9 +25,9 @@ export class CauseTally {
   /** The number of all messages in the state. */
   readonly total: number;
   readonly chosen: readonly Exception[];
-  /** The chosen messages whose errors were read. */
+  /** The chosen messages whose errors were read, or were found to be gone. */
   readonly failed: FailedMessage[] = [];
-  readonly #causes = new Map<string, { error: string; count: number }>();
+  readonly #causes = new Map<string, { error: string; count: number; lastAt: number }>();
 
   constructor(group: DeliveryGroup, state: FailedState, max: number) {
     this.state = state;
@@ -48,12 +50,18 @@ export class CauseTally {
     return this.failed.length === this.total && this.#causes.size <= causesMax;
   }
 
-  add(offset: number, text: string): void {
+  /** The date of the newest failure of a cause, among the messages that were read. */
+  lastFailureOf(id: string): number {
+    return this.#causes.get(id)!.lastAt;
+  }
+
+  /** Counts a message that failed at `failedAt`. Its error is empty, and that date is 0, if they are gone. */
+  add(offset: number, text: string, failedAt: number): void {
     const id = causeIdOf(text);
-    const error = firstLine(text);
-    const known = this.#causes.get(id) ?? { error, count: 0 };
+    const error = text === '' ? unknownError : errorLine(text);
+    const known = this.#causes.get(id) ?? { error, count: 0, lastAt: 0 };
     const merged = known.error === error ? error : mergeErrors(known.error, error);
-    this.#causes.set(id, { error: merged, count: known.count + 1 });
+    this.#causes.set(id, { error: merged, count: known.count + 1, lastAt: Math.max(known.lastAt, failedAt) });
     this.failed.push({ offset, state: this.state, cause: id });
   }
 }
@@ -76,13 +84,23 @@ export async function readErrors(reader: PacedReader, tallies: readonly CauseTal
     .sort((a, b) => a.turn - b.turn)
     .map(({ at }) => at);
   const atOnce = Math.max(readSteps.entriesMin, Math.ceil(entries.length / readSteps.count));
-  while (entries.length > 0) {
-    for await (const { offset: at, entry } of reader.entries(entries.splice(0, atOnce))) {
+  while (entries.length > 0 && !reader.isUsedUp) {
+    const missing = new Set(entries.splice(0, atOnce));
+    let lastRead = 0;
+    for await (const { offset: at, entry } of reader.entries([...missing])) {
+      missing.delete(at);
+      lastRead = at;
       const tallyOf = new Map(byEntry.get(at)!.map(({ offset, tally }) => [offset, tally]));
       for (const { offset, reason, error } of entry.settled?.dead ?? entry.returned?.messages ?? []) {
-        tallyOf.get(offset ?? 0)?.add(offset ?? 0, error || reason || '');
+        tallyOf.get(offset ?? 0)?.add(offset ?? 0, error || reason || '', entry.timestamp ?? 0);
         await reader.giveWay();
       }
+    }
+    // A reader that is used up has not looked for the entries after its last one.
+    const gone = [...missing].filter((at) => at < lastRead || !reader.isUsedUp);
+    for (const { tally, offset } of gone.flatMap((at) => byEntry.get(at)!)) {
+      tally.add(offset, '', 0);
+      await reader.giveWay();
     }
   }
 }

@@ -50,7 +50,8 @@ function chooseMessages(groups: readonly DeliveryGroup[]) {
   });
 }
 
-function countsOf(group: DeliveryGroup, { state, total, chosen, failed, causes }: CauseTally): ErrorCount[] {
+function countsOf(group: DeliveryGroup, tally: CauseTally): ErrorCount[] {
+  const { state, total, chosen, failed, causes } = tally;
   const isLastAttempt = ({ offset, attempts }: (typeof chosen)[number]) => attempts + 1 >= group.maxAttemptsOf(offset);
   const last = new Set(state === 'dead' ? [] : chosen.filter(isLastAttempt).map(({ offset }) => offset));
   const none = { retrying: 0, dead: 0 };
@@ -62,6 +63,13 @@ function countsOf(group: DeliveryGroup, { state, total, chosen, failed, causes }
   );
   return causes.map(({ id, error, count }) => {
     const lastAttempt = ((lastByCause.get(id)?.length ?? 0) * total) / failed.length;
-    return { id, error, ...none, [state]: count, lastAttempt };
+    return {
+      id,
+      error,
+      ...none,
+      [state]: count,
+      lastAttempt,
+      ...(state === 'dead' && { lastDeadAt: tally.lastFailureOf(id) }),
+    };
   });
 }

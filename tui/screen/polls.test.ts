@@ -5,6 +5,8 @@ import { Polls } from './polls.ts';
 
 test('polls come half as often while nothing happens, and at once after a key', () =>
   withClock(async (pass) => {
+    // Polls keep to the seconds of the clock, so the counts depend on when the test begins.
+    await pass(2_500 - (Date.now() % 2_000));
     const polls = new Polls(() => {});
     let requests = 0;
     const requestsIn = async (ms: number): Promise<number> => {

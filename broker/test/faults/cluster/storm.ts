@@ -9,6 +9,8 @@ import type { StallWatch } from './stall-watch.ts';
 
 const mapMs = 300;
 const healthyMs = 60_000;
+/** No fault keeps a majority of the nodes from working for this long. */
+const overdueMs = 180_000;
 
 /** The context of one fault-injection run: the cluster, its current leaders, timers, and the faults so far. */
 export class Storm {
@@ -77,7 +79,7 @@ export class Storm {
 
   /** Waits until the cluster and its clients have recovered, and then injects a fault. No other may begin meanwhile. */
   async injectAlone(fault: Fault, random: Random): Promise<boolean> {
-    await Promise.all(this.#active);
+    await this.#activeFaultsEnd();
     if (this.#stalls !== undefined && (await this.healthy())) {
       await this.#stalls.expectProgress('a healthy cluster');
       this.#isAlone = true;
@@ -85,6 +87,15 @@ export class Storm {
     return this.inject(fault, random).finally(() => {
       this.#isAlone = false;
     });
+  }
+
+  /** Waits for the active faults. One may wait for a node that never becomes ready, so the clients are watched meanwhile. */
+  async #activeFaultsEnd(): Promise<void> {
+    const ended = Promise.all(this.#active).then(() => true);
+    while (!(await Promise.race([ended, this.hold(overdueMs).then(() => this.isOver)]))) {
+      await this.#stalls?.expectProgress('faults that should have ended');
+    }
+    await ended;
   }
 
   /**

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { anyCharacter } from '../broker/test/rig/any-character.ts';
 import * as withBuffer from './bytes.ts';
 
 /** Loads a second copy of the module while there is no `Buffer`, as in a browser. */
@@ -17,7 +18,7 @@ async function loadWithoutBuffer(): Promise<typeof withBuffer> {
 test('text and bytes convert the same with and without Buffer', async () => {
   const web = await loadWithoutBuffer();
   assert.not(Buffer.isBuffer(web.encodeUtf8('a')));
-  const texts = fc.oneof(fc.string({ unit: 'binary' }), fc.constantFrom('\ufeffmarked', 'half \ud83d'));
+  const texts = fc.oneof(fc.string({ unit: anyCharacter }), fc.constantFrom('\ufeffmarked', 'half \ud83d'));
   fc.assert(
     fc.property(texts, fc.uint8Array({ minLength: 1 }), (text, whole) => {
       const bytes = whole.subarray(1);

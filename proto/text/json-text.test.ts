@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { anyCharacter } from '../../broker/test/rig/any-character.ts';
 import { findValues, isNestedDeeper } from './json-text.ts';
 
 const depthOf = (value: unknown): number =>
@@ -9,7 +10,7 @@ const depthOf = (value: unknown): number =>
 /** Text that looks like JSON, or like the end of a string. */
 const trickyText = fc.oneof(
   fc.constantFrom('[[[', '"', '\\', '\\"[', ']]]}', '"'.repeat(40), 'payload', '"payload":'),
-  fc.string({ maxLength: 60, unit: 'binary' }),
+  fc.string({ maxLength: 60, unit: anyCharacter }),
 );
 const values = fc.letrec((tie) => ({
   value: fc.oneof(

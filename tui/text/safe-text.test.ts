@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { anyCharacter } from '../../broker/test/rig/any-character.ts';
 import { safeJson, safeLines, safeText } from './safe-text.ts';
 
 test('ordinary text of any script passes unchanged', () => {
@@ -23,7 +24,7 @@ test('lone surrogates become visible and pairs stay', () => {
 
 test('no text can bring a control character through', () => {
   fc.assert(
-    fc.property(fc.string({ unit: 'binary' }), (text) => {
+    fc.property(fc.string({ unit: anyCharacter }), (text) => {
       assert.not.match(safeText(text), /[\p{Cc}\p{Bidi_Control}\p{Cs}]/u);
       assert.is(safeText(safeText(text)), safeText(text));
     }),

@@ -2,10 +2,11 @@ import fc from 'fast-check';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { BrowsedMessage, Delivery, MessageStatus, StoredMessage } from '../../router/messages/message-types.ts';
+import { anyCharacter } from '../../test/rig/any-character.ts';
 import { browsePageJson, deliveriesJson, messageStatusJson } from './message-json.ts';
 
 const instant = fc.integer({ min: 0, max: Date.UTC(2100, 0, 1) });
-const text = fc.string({ unit: 'binary' });
+const text = fc.string({ unit: anyCharacter });
 const stored = fc.record({
   id: fc.tuple(fc.nat(1000), fc.maxSafeNat()).map(([partition, offset]) => `${partition}-${offset}`),
   publishedAt: instant,

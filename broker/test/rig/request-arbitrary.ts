@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { anyCharacter } from './any-character.ts';
 
 /** The subset of JSON Schema that the OpenAPI document uses. */
 interface Schema {
@@ -63,7 +64,7 @@ const nastyText = fc.oneof(
     "'; --",
   ),
   fc.constant('n'.repeat(5000)),
-  fc.string({ unit: 'binary', maxLength: 40 }),
+  fc.string({ unit: anyCharacter, maxLength: 40 }),
 );
 const nastyValue = fc.oneof(
   fc.constantFrom(null, true, -1, 0, 1.5, Number.MAX_SAFE_INTEGER, 1e300, '3', [], {}),
@@ -86,7 +87,7 @@ function stringOf({ format, pattern, minLength = 0, maxLength = 40 }: Schema): f
   if (formatted !== undefined) return formatted;
   if (pattern !== undefined) return matching(pattern);
   return fc.oneof(
-    fc.string({ unit: 'binary', minLength, maxLength: Math.min(maxLength, 60) }),
+    fc.string({ unit: anyCharacter, minLength, maxLength: Math.min(maxLength, 60) }),
     fc.base64String({ minLength, maxLength: 40 }),
   );
 }

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import stringWidth from 'string-width';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { anyCharacter } from '../../../broker/test/rig/any-character.ts';
 import { fitText, textWidth, truncateText, wrapText, wrapWords } from './text-width.ts';
 
 test('short text is padded on the side that is asked for', () => {
@@ -34,7 +35,7 @@ test('control characters are shown, and never obeyed', () => {
 
 test('whatever the text, the cell is exactly as wide as asked', () => {
   fc.assert(
-    fc.property(fc.string({ unit: 'binary' }), fc.integer({ min: 0, max: 30 }), (text, width) => {
+    fc.property(fc.string({ unit: anyCharacter }), fc.integer({ min: 0, max: 30 }), (text, width) => {
       assert.is(textWidth(fitText(text, width)), width);
     }),
   );
@@ -67,7 +68,7 @@ test('wide characters move to the next row whole', () => {
 
 test('wrapped rows cover the whole text, and no row is too wide', () => {
   fc.assert(
-    fc.property(fc.string({ unit: 'binary' }), fc.integer({ min: 2, max: 20 }), (text, width) => {
+    fc.property(fc.string({ unit: anyCharacter }), fc.integer({ min: 2, max: 20 }), (text, width) => {
       const rows = wrapText(text, width);
       let at = 0;
       for (const row of rows) {

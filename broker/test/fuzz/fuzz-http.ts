@@ -87,7 +87,7 @@ export async function fuzzHttp(address: string, runs: number, seed: number, coun
       if (drawn.method === 'DELETE' && drawn.path === '/v1/sessions') continue;
       const request = aimed(drawn, isAimed);
       const { status, text } = await caller.call(request).catch((cause) => {
-        throw new Error(`No answer, seed ${seed}: ${JSON.stringify(request)}`, { cause });
+        throw new Error(`No answer (${cause.cause ?? cause}), seed ${seed}: ${JSON.stringify(request)}`, { cause });
       });
       counts.add(String(status));
       if (status >= 500 && !isOvertaken(text)) throw new Error(`${text}, seed ${seed}: ${JSON.stringify(request)}`);

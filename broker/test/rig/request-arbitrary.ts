@@ -186,7 +186,7 @@ function requestOf(
       const pairs = Object.entries(query).map(([name, value]) => `${encode(name)}=${encode(value)}`);
       const filled = template.replaceAll(/\{(\w+)\}/g, (_, name: string) => encode(path[name] ?? ''));
       const headers = Object.fromEntries(
-        Object.entries(header).map(([name, value]) => [name, value.replaceAll(/[^\x20-\xff]/g, '?')]),
+        Object.entries(header).map(([name, value]) => [name, value.replaceAll(/[^\x20-\x7e\x80-\xff]/g, '?')]),
       );
       return {
         method: method.toUpperCase(),

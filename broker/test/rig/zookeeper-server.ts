@@ -5,8 +5,13 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { waitUntil } from './wait-until.ts';
 
-/** The manifest of zookeeper.jar names all other dependencies. */
-const classPath = ['/usr/share/java/zookeeper.jar', '/usr/share/java/slf4j-simple.jar'].join(':');
+/** Debian's jars. The manifest of zookeeper.jar names all other dependencies. */
+const debianJars = ['/usr/share/java/zookeeper.jar', '/usr/share/java/slf4j-simple.jar'];
+
+/** A folder with the jars of another version, such as `lib` of a release from Apache. */
+const jarFolder = process.env.CHASQUI_TEST_ZOOKEEPER_JARS;
+
+const classPath = jarFolder === undefined ? debianJars.join(':') : join(jarFolder, '*');
 
 const javaOptions = [
   '-Xms32m',

@@ -98,15 +98,24 @@ export class MysqlRig {
   }
 
   /** Cancels the statements that wait for a lock. Their sessions stay open. */
-  async cancelWaiting(): Promise<void> {
-    const sql = "select trx_mysql_thread_id as id from information_schema.innodb_trx where trx_state = 'LOCK WAIT'";
-    for (const { id } of (await this.#askAsRoot(sql)) as { id: number }[]) await this.#askAsRoot(`kill query ${id}`);
+  async cancelWaiting(database: string): Promise<void> {
+    for (const { session } of await this.#waitersIn(database)) await this.#askAsRoot(`kill query ${session}`);
   }
 
   /** Returns the id of a transaction that waits for a lock. Each retry has a new id. */
-  async waitingTransaction(): Promise<unknown> {
-    const sql = "select trx_id as id from information_schema.innodb_trx where trx_state = 'LOCK WAIT'";
-    return ((await this.#askAsRoot(sql)) as { id: number }[])[0]?.id;
+  async waitingTransaction(database: string): Promise<unknown> {
+    return (await this.#waitersIn(database))[0]?.id;
+  }
+
+  /**
+   * Lists the transactions that wait for a lock in this database. The server caches `innodb_trx` for 100 ms, so that
+   * table alone may still show a transaction of the previous test. The list of sessions is always current.
+   */
+  async #waitersIn(database: string): Promise<{ id: unknown; session: number }[]> {
+    const sql = `select trx.trx_id as id, live.id as session from information_schema.innodb_trx trx
+      join information_schema.processlist live on live.id = trx.trx_mysql_thread_id
+      where trx.trx_state = 'LOCK WAIT' and live.db = '${database}'`;
+    return (await this.#askAsRoot(sql)) as { id: unknown; session: number }[];
   }
 
   /** Runs the statements as root and returns their results. */

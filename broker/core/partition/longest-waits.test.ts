@@ -83,6 +83,17 @@ test('an overdue job that a worker releases keeps its first attempt', () => {
   assert.equal(offsetsOf(leader.receive(9)), [overdue]);
 });
 
+test('an overdue job keeps its first attempt while its replacement is overdue too', () => {
+  const leader = uniqueQueue();
+  const overdue = debounce(leader);
+  leader.pass(26_000);
+  debounce(leader);
+  leader.pass(26_000);
+  debounce(leader, 'b');
+  leader.settle(leader.receive(1), { kind: 'release' });
+  assert.equal(offsetsOf(leader.receive(9)), [overdue]);
+});
+
 test('a job that waits for a retry is replaced, and its replacement begins a new wait', () => {
   const leader = uniqueQueue();
   debounce(leader);

@@ -6,31 +6,31 @@ import { limits } from '../../../proto/limits.ts';
  * early, and never late.
  */
 export class LongestWaits {
-  readonly #dueBy = new Map<number, number>();
+  readonly #waits = new Map<number, { readonly queue: number; readonly dueBy: number }>();
 
   has(offset: number): boolean {
-    return this.#dueBy.has(offset);
+    return this.#waits.has(offset);
   }
 
   /** The latest due time of a replacement for a waiting message. */
   dueByOf(offset: number, dueAt: number): number {
-    return this.#dueBy.get(offset) ?? dueAt;
+    return this.#waits.get(offset)?.dueBy ?? dueAt;
   }
 
-  /** Notes the date of a new message. Forgets the oldest dates if they have passed, or if there are too many. */
-  add(offset: number, dueBy: number, now: number): void {
-    for (const [oldest, date] of this.#dueBy) {
-      if (date > now && this.#dueBy.size < limits.longestWaitsMax) break;
-      this.#dueBy.delete(oldest);
+  /** Notes the date of a new message. Forgets the oldest dates if their messages have ended, or if there are too many. */
+  add(queue: number, offset: number, dueBy: number, hasEnded: (queue: number, offset: number) => boolean): void {
+    for (const [oldest, wait] of this.#waits) {
+      if (!hasEnded(wait.queue, oldest) && this.#waits.size < limits.longestWaitsMax) break;
+      this.#waits.delete(oldest);
     }
-    this.#dueBy.set(offset, dueBy);
+    this.#waits.set(offset, { queue, dueBy });
   }
 
   forget(offset: number): void {
-    this.#dueBy.delete(offset);
+    this.#waits.delete(offset);
   }
 
   forgetAll(): void {
-    this.#dueBy.clear();
+    this.#waits.clear();
   }
 }

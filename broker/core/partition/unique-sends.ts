@@ -121,12 +121,10 @@ export class UniqueSends {
   }
 
   /** Drops the message that a replacement waits for, if it has no lease by the time that the replacement is committed. */
-  #dropBlockerOf(queue: DeliveryGroup, offset: number, hasMaxDelay: boolean): void {
+  #dropBlockerOf(queue: DeliveryGroup, offset: number): void {
     const drop = () => {
       const blocker = this.#leader.liveGroup(queue.id)?.uniqueIds?.blockerOf(offset);
-      // The leader may have forgotten the longest wait of an overdue replacement by now.
-      if (blocker === undefined || (hasMaxDelay && !this.#leader.hasFailed(queue, blocker))) return;
-      this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
+      if (blocker !== undefined) this.#leader.dropIfReplaced(this.#leader.dispatcherOf(queue), blocker);
     };
     this.#leader.pending.add(offset, drop, () => {});
   }
@@ -139,12 +137,16 @@ export class UniqueSends {
       if (holders.at(-1)!.offset >= this.#leader.log.highWatermark) break;
       this.#recent.delete(key);
     }
-    if (others.length > 0) this.#dropBlockerOf(queue, offset, dueBy !== undefined);
+    if (others.length > 0) this.#dropBlockerOf(queue, offset);
     if (message.replaces) this.#leader.longestWaits.forget(message.replaces.offset!);
-    if (dueBy !== undefined) this.#leader.longestWaits.add(offset, dueBy, this.#leader.now);
+    if (dueBy !== undefined) this.#leader.longestWaits.add(queue.id, offset, dueBy, this.#hasEnded);
     const holder = { offset, size: messageSize(message), sender: senderOf(message), dueAt: message.dueAt ?? 0 };
     this.#recent.set(keyOf(message), [...others, holder]);
   }
+
+  /** Whether a message was committed, and no longer holds its id. */
+  readonly #hasEnded = (queue: number, offset: number): boolean =>
+    offset < this.#leader.log.highWatermark && !this.#leader.fold.groups.get(queue)?.uniqueIds?.get(offset);
 
   forgetAll(): void {
     this.#recent.clear();

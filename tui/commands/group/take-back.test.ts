@@ -77,4 +77,27 @@ test('a user who may not read the message is warned that its attempt may be the 
     assert.match((await run(`queue take-back nowhere ${id}`)).err, 'queue_not_found');
   }));
 
+test('an id without a message is refused at once, and nothing warns of a dead letter', () =>
+  withCommands(async ({ run }) => {
+    await run('queue create q --max-attempts 1');
+    const [{ id }] = (await run('queue send q 1')).rows;
+    await run('queue receive q');
+    const { err } = await run(`queue take-back q ${id}000`);
+    assert.match(err, `The queue q has no leased message ${id}000.`);
+    assert.not.match(err, /hidden|dead letter/);
+  }));
+
+test('a user who may read a subscription but not its topic can take a message back', () =>
+  withCommands(async ({ run, url }) => {
+    await run('topic create news');
+    await run('sub create all news/#');
+    const [{ id }] = (await run('topic publish news/eu 1')).rows;
+    await run('sub receive all');
+    await using client = await connect({ context: 'ana' });
+    const { token } = await client.tokens.create({ name: 'ops', rights: ['admin', 'consume'], pattern: 'all' });
+    const asOps = { env: { CHASQUI_URL: url, CHASQUI_TOKEN: token } };
+    assert.match((await run(`sub take-back all ${id}`, asOps)).err, /may be on its last attempt/);
+    assert.is((await run(`sub take-back all ${id} --yes`, asOps)).rows[0].state, 'ready');
+  }));
+
 test.run();

@@ -1,4 +1,5 @@
 import type { TakeBackResult } from '../../client/client.ts';
+import { hasCode } from '../../operations/has-code.ts';
 import { ageText, countText } from '../../text/numbers.ts';
 import { type CommandContext, defineCommand } from '../command.ts';
 import { CommandError } from '../command-error.ts';
@@ -75,9 +76,9 @@ function leasesOf(kind: GroupKind, args: { name: string; id: readonly string[] }
   });
 }
 
-async function leaseOf({ word }: GroupKind, name: string, id: string, context: CommandContext): Promise<SeenLease> {
+async function leaseOf(kind: GroupKind, name: string, id: string, context: CommandContext): Promise<SeenLease> {
   try {
-    const group = (await shownMessage(id, context)).groups.find((one) => one.kind === word && one.name === name);
+    const group = (await shownMessage(id, context)).groups.find((one) => one.kind === kind.word && one.name === name);
     // The node knows whether the name or the id is wrong.
     if (group === undefined) return { id };
     if (group.state !== 'leased') return { id, error: { code: 'not_leased' } };
@@ -85,7 +86,23 @@ async function leaseOf({ word }: GroupKind, name: string, id: string, context: C
   } catch (thrown) {
     const error = refusalOfItem(thrown);
     // A message that the user may not read is reported as missing, without a detail.
-    return error.code === 'message_not_found' && !error.detail ? { id, isLast: 'unknown' } : { id, error };
+    if (error.code !== 'message_not_found' || error.detail) return { id, error };
+    if (await mayBeLeased(kind, name, id, context)) return { id, isLast: 'unknown' };
+    return { id, error: { code: 'not_leased', detail: `The ${kind.word} ${name} has no leased message ${id}.` } };
+  }
+}
+
+/** Whether the id is among the leased messages. True also for a user who may not list them. */
+async function mayBeLeased(kind: GroupKind, name: string, id: string, context: CommandContext): Promise<boolean> {
+  const { messages } = kind.calls(await context.client());
+  try {
+    for await (const found of messages.search(name, id, { ...context.call, state: 'leased' })) {
+      if (found.id === id) return true;
+    }
+    return false;
+  } catch (error) {
+    if (hasCode(error, 'forbidden')) return true;
+    throw error;
   }
 }
 

@@ -9,8 +9,6 @@ import type { StallWatch } from './stall-watch.ts';
 
 const mapMs = 300;
 const healthyMs = 60_000;
-/** No fault keeps a majority of the nodes from working for this long. */
-const overdueMs = 180_000;
 
 /** The context of one fault-injection run: the cluster, its current leaders, timers, and the faults so far. */
 export class Storm {
@@ -25,12 +23,20 @@ export class Storm {
   /** The faults that have begun, and are not undone yet. */
   readonly #active = new Set<Promise<boolean>>();
   readonly #stalls: StallWatch | undefined;
+  /** No fault keeps a majority of the nodes from working for this long. */
+  readonly #overdueMs: number;
   /** Whether the active fault has struck a healthy cluster, and no other fault can begin. */
   #isAlone = false;
   #lull: Promise<unknown> | undefined;
 
-  constructor(cluster: FaultCluster, stalls: StallWatch | undefined, tell: (text: string) => void) {
+  constructor(
+    cluster: FaultCluster,
+    stalls: StallWatch | undefined,
+    tell: (text: string) => void,
+    overdueMs = 180_000,
+  ) {
     this.cluster = cluster;
+    this.#overdueMs = overdueMs;
     this.#stalls = stalls;
     this.map = new ClusterMap(cluster.client);
     this.#tell = tell;
@@ -92,7 +98,7 @@ export class Storm {
   /** Waits for the active faults. One may wait for a node that never becomes ready, so the clients are watched meanwhile. */
   async #activeFaultsEnd(): Promise<void> {
     const ended = Promise.all(this.#active).then(() => true);
-    while (!(await Promise.race([ended, this.hold(overdueMs).then(() => this.isOver)]))) {
+    while (!(await Promise.race([ended, this.hold(this.#overdueMs).then(() => this.isOver)]))) {
       await this.#stalls?.expectProgress('faults that should have ended');
     }
     await ended;

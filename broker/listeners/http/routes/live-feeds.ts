@@ -76,7 +76,7 @@ export const feedRoutes = [
     summary: 'List the latest messages of all queues and topics, or of one',
     description: [
       'Returns the newest message first. Give at most one of `queue`, `subscription` and `topic`. You see a message if you may look at the messages of its queue or topic. It may have been consumed or deleted since it was sent.',
-      'The list is shorter than `limit` if its payloads reach 1 MiB. Without a name, it covers the last 2,000 log entries of each partition that answers.',
+      'The list is shorter than `limit` if its payloads reach 1 MiB. Without a name, it covers the last 2,000 log entries of each partition that answers. For a queue or subscription, it ends where about 16,000 entries of others lie between two finished messages; the list of finished messages has no such limit.',
     ].join('\n\n'),
     querystring: LatestQuery,
     answers: { 200: { description: 'The latest messages', schema: LatestMessages } },

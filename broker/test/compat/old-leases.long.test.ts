@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Chasqui, connect } from '../../../tui/client/client.ts';
-import { startNode } from '../../main.ts';
+import { miscountsIn } from '../faults/cluster/check-counts.ts';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { adminToken } from '../rig/test-users.ts';
 import { slowly, waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
+import { NodeProcess } from '../rig/with-node-process.ts';
 import { unpackRelease } from './releases.ts';
 
 const { program } = unpackRelease('e2a567f4');
@@ -50,9 +51,14 @@ async function withOldNode<T>(data: string, use: (admin: Chasqui, ended: Promise
   }
 }
 
-async function withNewNode(data: string, use: (admin: Chasqui) => Promise<void>): Promise<void> {
-  const node = await startNode(testNodeSettings(data));
-  await asAdmin(node.addresses[0]!, data, use).finally(() => node.close());
+async function withNewNode(data: string, use: (admin: Chasqui, node: NodeProcess) => Promise<void>): Promise<void> {
+  const node = new NodeProcess(testNodeSettings(data, { logLevel: 'warn' }), 0);
+  try {
+    await node.start();
+    await asAdmin(node.address, data, (admin) => use(admin, node));
+  } finally {
+    await node.kill('SIGTERM');
+  }
 }
 
 const send = (admin: Chasqui, texts: string[]) => admin.queue('jobs').send(texts.map((payload) => ({ payload })));
@@ -93,10 +99,11 @@ test('a store at which release 0.2.0 stops after an old ack opens, and the new m
       stop.abort();
       await acking;
     });
-    await withNewNode(data, async (admin) => {
+    await withNewNode(data, async (admin, node) => {
       const isReported = async () =>
         (await admin.clusterEvents()).events.some(({ code }) => code === 'counts_estimated');
       await waitUntil('the wrong ack is reported', isReported);
+      await waitUntil('a fault run would find it in the log', () => miscountsIn(node.output).length > 0);
       const again = await receive(admin);
       assert.equal(
         again.map(({ payload }) => payload),

@@ -15,7 +15,7 @@ export function killAgainAndAgain(kills: number, seed: number, commitDelayMs = 0
       await node.kill('SIGKILL');
       await node.restart();
     };
-    const stormed = { addresses: [node.address], token: node.token, log: () => node.token, interrupt };
+    const stormed = { addresses: [node.address], token: node.token, log: () => node.output, interrupt };
     await prepareStorm(stormed);
     return stormThrough(stormed, kills, seed);
   });

@@ -26,7 +26,7 @@ async function stormWithCuts(
   seed: number,
   environment: Environment,
 ): Promise<StormReport> {
-  const log = () => nodes.map((node) => node.token).join('\n');
+  const log = () => nodes.map((node) => node.output).join('\n');
   const place = { addresses: nodes.map(({ address }) => address), token, log };
   await prepareStorm(place);
   const random = new Random(seed).fork();

@@ -106,6 +106,45 @@ test('a worker that fails every job is named even if it gets only one job in an 
   assert.is(crew.failing, 'web-3:1');
 });
 
+test('a worker that fails half of its jobs is named even if it gets only one job in an hour', () => {
+  const crew = new Crew();
+  for (let hour = 0; hour < 60; hour++) {
+    crew.work(1, (worker) => hour % 2 === 1 && sickThird(worker));
+    crew.now += hourMs;
+  }
+  assert.is(crew.failing, 'web-3:1');
+});
+
+test('a worker that fails in bursts is named, and is failing also between two bursts', () => {
+  const crew = new Crew();
+  for (let burst = 0; burst < 10; burst++) {
+    crew.work(5, sickThird);
+    crew.work(25);
+  }
+  assert.is(crew.failing, 'web-3:1');
+  crew.work(250);
+  assert.is(crew.failing, '');
+});
+
+test('a worker that stays broken after an outage of all is named', () => {
+  const crew = new Crew();
+  crew.work(500, outage);
+  crew.work(80, sickThird);
+  assert.is(crew.failing, 'web-3:1');
+});
+
+test('a worker with rare bursts of failures has recovered after a quarter of an hour of good work', () => {
+  const crew = new Crew();
+  for (let burst = 0; burst < 5; burst++) {
+    crew.work(10, sickThird);
+    crew.work(1_000);
+  }
+  assert.is(crew.failing, 'web-3:1');
+  crew.now += hourMs / 4;
+  crew.work(1);
+  assert.is(crew.failing, '');
+});
+
 test('an acked batch does not erase the failed batches of a worker', () => {
   const crew = new Crew();
   crew.batch = 30;

@@ -11,8 +11,11 @@ export interface WorkerCause {
   readonly attemptsBefore: number;
   /** The date of the last failure. */
   lastAt: number;
-  /** The acks between the first failure and the last. */
+  /** The acks between the first failure and the last, and the number of unbroken runs that they came in. */
   acksBetween: number;
+  runsBetween: number;
+  /** The acks after which the worker failed again, if that was soon after it seemed to have recovered. Otherwise 0. */
+  readonly relapsedAfter: number;
   /** The acks since the last failure, and the number of requests that they came in. */
   acksSince: number;
   requestsSince: number;
@@ -20,29 +23,46 @@ export interface WorkerCause {
 
 /** A worker needs at least this many acks without a failure to recover. */
 const recoveredAfterAcks = 20;
-/** The failures of a worker are past after this time without another one. */
+/** After this time without a failure, so many acks are also enough. */
 const quietMs = 15 * 60_000;
+/** A worker that has relapsed may fail in bursts. Its next run of acks must be this many times as long. */
+const relapseFactor = 4;
+
+const isQuiet = ({ lastAt }: WorkerCause, now: number): boolean => now - lastAt >= quietMs;
+
+/** Whether a worker has acked often enough since its last failure. One large batch is no proof: it shares its fate. */
+const hasWorked = ({ requestsSince }: WorkerCause): boolean => requestsSince >= recoveredAfterAcks;
 
 /** Whether a worker has recovered from a cause. `parts` are its failures in each partition, and must not be empty. */
-export function hasRecovered(parts: readonly WorkerCause[]): boolean {
-  const gaps = parts.reduce((sum, { count }) => sum + count - 1, 0);
-  const usualGap = parts.reduce((sum, { acksBetween }) => sum + acksBetween, 0) / Math.max(1, gaps);
+export function hasRecovered(parts: readonly WorkerCause[], now: number): boolean {
+  const runs = parts.reduce((sum, { runsBetween }) => sum + runsBetween, 0);
+  const usualRun = parts.reduce((sum, { acksBetween }) => sum + acksBetween, 0) / Math.max(1, runs);
   // A worker that fails only some jobs has runs of acks too, one in each partition. Chance rarely makes them this long.
-  const needed = Math.max(recoveredAfterAcks, usualGap * (8 + 2 * parts.length));
-  return holdsForMost(parts, ({ acksSince }) => acksSince >= needed / parts.length);
+  const needed = Math.max(recoveredAfterAcks, usualRun * (8 + 2 * parts.length));
+  const isLongAgo = (part: WorkerCause) => isQuiet(part, now) && hasWorked(part);
+  return holdsForMost(parts, (part) => part.acksSince >= needed / parts.length || isLongAgo(part));
 }
 
-/** Whether a worker's failures have ended. One large batch of acks does not prove that, because it shares its fate. */
-const isPast = (cause: WorkerCause, now: number): boolean =>
-  now - cause.lastAt >= quietMs || (cause.requestsSince >= recoveredAfterAcks && hasRecovered([cause]));
+/** Whether a worker's acks show that its next failure with this cause would begin a new incident. */
+function hasEnded(cause: WorkerCause, now: number): boolean {
+  const outlastsBursts = cause.acksSince >= relapseFactor * cause.relapsedAfter || isQuiet(cause, now);
+  return hasWorked(cause) && outlastsBursts && hasRecovered([cause], now);
+}
 
 /** Whether a worker's next failure with this cause continues its earlier ones. */
-export const isOngoing = (cause: WorkerCause, now: number): boolean =>
-  cause.count > 0 && (cause.acksSince === 0 || !isPast(cause, now));
+export const isOngoing = (cause: WorkerCause, now: number): boolean => cause.count > 0 && !hasEnded(cause, now);
 
-/** Whether an incident is over. `causes` are the failures of each worker with its cause. */
+/** The `relapsedAfter` of a worker that fails now, after these failures had ended. */
+export const relapseOf = (cause: WorkerCause, now: number): number =>
+  cause.count > 0 && !isQuiet(cause, now) ? cause.acksSince : 0;
+
+/** Whether an incident is over when a worker begins to fail. `causes` are the failures of each worker with its cause. */
 export const isOver = (causes: readonly WorkerCause[], now: number): boolean =>
-  holdsForMost(causes, (cause) => isPast(cause, now));
+  holdsForMost(causes, (cause) => hasEnded(cause, now) || isQuiet(cause, now));
+
+/** Whether an incident is over although a worker still fails. Silence is no proof then, because the queue may be slow. */
+export const isOverForMost = (causes: readonly WorkerCause[], now: number): boolean =>
+  holdsForMost(causes, (cause) => hasEnded(cause, now));
 
 /** Whether the causes that pass the test have more than half of the failures. */
 const holdsForMost = (causes: readonly WorkerCause[], test: (cause: WorkerCause) => boolean): boolean =>

@@ -133,9 +133,9 @@ const causesOf = (workers: readonly Worker[], id: string): WorkerCause[] =>
 const failuresOf = (workers: readonly Worker[], id: string): number =>
   sumOf(causesOf(workers, id), ({ count }) => count);
 
-function failsWith(worker: Worker, id: string): boolean {
+function failsWith(worker: Worker, id: string, now: number): boolean {
   const parts = causesOf([worker], id).filter(({ count }) => count > 0);
-  return parts.length > 0 && !hasRecovered(parts);
+  return parts.length > 0 && !hasRecovered(parts, now);
 }
 
 /** The date at which a worker's counts of a cause began. */
@@ -162,7 +162,7 @@ function describe(
     attempts: attemptsOf(own),
     others: { workers: peers.length, failures: failuresOf(peers, id), attempts: attemptsOf(peers) },
     since: instantOf(since),
-    isFailing: own.some((worker) => isAround(worker) && failsWith(worker, id)),
+    isFailing: own.some((worker) => isAround(worker) && failsWith(worker, id, now)),
   };
   return { ...facts, sentence: sickText(facts, failuresOf(workers, id), now - since) };
 }

@@ -1,7 +1,7 @@
 import { causeIdOf, errorLine, mergeErrors } from '../../../proto/diagnosis/error-pattern.ts';
 import { type WorkerIdentity, workerKey } from '../../../proto/diagnosis/worker-name.ts';
 import type { Lease } from '../dispatch/lease.ts';
-import { isOngoing, isOver, type WorkerCause } from './recovery.ts';
+import { isOngoing, isOver, isOverForMost, relapseOf, type WorkerCause } from './recovery.ts';
 
 /** The attempts of one worker in one partition. */
 export interface WorkerTally extends WorkerIdentity {
@@ -39,6 +39,8 @@ export const workerLimits = {
   rememberedFailures: 32,
 };
 const roundLength = 8;
+/** A worker that goes on failing looks at the other workers only after so many failures, because that takes time. */
+const failuresBetweenLooks = 16;
 
 interface CountedWorker extends WorkerTally {
   /** The messages that failed last. A message that fails again is no new evidence. */
@@ -77,8 +79,7 @@ class GroupWorkers {
   addFailure(lease: Lease, id: string, error: string, now: number): void {
     const worker = this.#attemptOf(lease, now);
     if (worker === undefined) return;
-    const known = causeOf(worker, id);
-    if (known === undefined || !isOngoing(known, now)) this.#forgetIfOver(id, now);
+    this.#forgetIfOver(worker, id, now);
     worker.failures += 1;
     countCause(worker, id, error, now);
     const { failedOffsets } = worker;
@@ -93,14 +94,19 @@ class GroupWorkers {
    * Begins the counts of a cause again if its last incident is over. All workers begin together: forgetting the failures
    * of only some would make the others look sick.
    */
-  #forgetIfOver(id: string, now: number): void {
+  #forgetIfOver(failing: CountedWorker, id: string, now: number): void {
+    const known = causeOf(failing, id);
+    const goesOn = known !== undefined && isOngoing(known, now);
+    if (goesOn && known.count % failuresBetweenLooks !== 0) return;
     const workers = [...this.workers.values()];
     const causes = workers.flatMap((worker) => causeOf(worker, id) ?? []);
-    if (!isOver(causes, now)) return;
+    if (!(goesOn ? isOverForMost(causes, now) : isOver(causes, now))) return;
+    const relapsedAfter = known === undefined || goesOn ? 0 : relapseOf(known, now);
     for (const worker of workers) {
       const others = worker.causes.filter((cause) => cause.id !== id);
       const hasRoom = others.length < workerLimits.causesOfWorker;
-      if (hasRoom) worker.causes = [...others, newCause(id, now, worker.acks + worker.failures)];
+      const cause = newCause(id, now, worker.acks + worker.failures);
+      if (hasRoom) worker.causes = [...others, worker === failing ? { ...cause, relapsedAfter } : cause];
     }
     const withoutCause = (round: Trial<CountedWorker>[]) => round.filter(({ cause }) => cause !== id);
     this.rounds = this.rounds.map(withoutCause).filter(isMixed);
@@ -164,6 +170,8 @@ const newCause = (id: string, since: number, attemptsBefore: number): WorkerCaus
   attemptsBefore,
   lastAt: since,
   acksBetween: 0,
+  runsBetween: 0,
+  relapsedAfter: 0,
   acksSince: 0,
   requestsSince: 0,
 });
@@ -176,7 +184,10 @@ function countCause(worker: WorkerTally, id: string, error: string, now: number)
     worker.causes.sort((a, b) => b.count - a.count).splice(workerLimits.causesOfWorker - 1, 1, cause);
   }
   if (cause.count === 0) cause.error = error;
-  else cause.acksBetween += cause.acksSince;
+  else if (cause.acksSince > 0) {
+    cause.acksBetween += cause.acksSince;
+    cause.runsBetween += 1;
+  }
   if (cause.error !== error) cause.error = mergeErrors(cause.error, error);
   cause.count += 1;
   cause.lastAt = now;

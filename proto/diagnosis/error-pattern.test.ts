@@ -16,6 +16,7 @@ test('errors that differ only in ids, numbers or addresses have one cause', () =
     ['amount 12.50 is not valid', 'amount -1,200 is not valid'],
     ['amount 417 is not valid', 'amount 503 is not valid'],
     ['answered 404 ms late', 'answered 503 ms late'],
+    ['import failed with 123 errors', 'import failed with 124 errors'],
     ['timeout: 500 ms', 'timeout: 450 ms'],
     ['550 no such user ann@example.test', '550 no such user bob.b+x@mail.example.org'],
     ['GET https://a.test/x?y=z failed', 'GET http://b.test/ failed'],

@@ -11,7 +11,7 @@ const ids = String.raw`(?<![\w#-])${id}(?:[.,:]{1,2}${id})*`;
 
 const statusVerb = '(?:answered|replied|responded|returned)(?: with)?|failed with';
 const statusWord = String.raw`\b(?:https?(?:/[\d.]+)?|smtp|ftp|status|(?:status_?)?code|error|response|${statusVerb})`;
-const unit = String.raw`(?:ms|s|seconds|bytes|rows|items|of)\b`;
+const unit = String.raw`(?:ms|s|seconds|bytes|rows|items|records|errors|warnings|of)\b`;
 /** A status code follows a word that announces it, or begins a clause: `HTTP 503`, `failed: 550 no such user`. */
 const status = String.raw`(?:${statusWord}[ :="(]{1,3}\d{3}\b|(?:^|: )[45]\d\d(?=[ -]))(?! ${unit})`;
 
@@ -34,10 +34,10 @@ const exceptionLine = /^\S.*/m;
 const wholeFrameLine = /(?<=^ +)File .*(?=[\r\n])/gm;
 
 /**
- * Skips the frames of a Python traceback, up to its last exception. If the limit of an error has cut that off, the last
- * frame stands for it. Other errors stay as they are.
+ * Skips the frames of a Python traceback, up to the last exception that the limit of an error has not cut off. If there
+ * is none, the last frame stands for it. Other errors stay as they are.
  */
-function withoutFrames(error: string): string {
+export function withoutFrames(error: string): string {
   if (!error.trimStart().startsWith(traceback)) return error;
   const [, ...chain] = error.slice(0, limits.reasonBytesMax).split(traceback);
   const exception = chain.flatMap((part) => exceptionLine.exec(part) ?? []).at(-1);

@@ -65,6 +65,24 @@ test('a redriven letter cannot be deleted from a list that failed to refresh', (
     assert.match(await ui.press('md'), 'The list is not current.');
   }));
 
+test('a Python traceback is listed with its exception', () =>
+  withScreen(
+    {
+      view: 'queues',
+      async given(client) {
+        await givenQueue(client, orders(2));
+        const [one, other] = await client.queue('orders').receiveBatch({ max: 2 });
+        const frames = 'Traceback (most recent call last):\n  File "shop.py", line 7, in charge\n';
+        await one!.reject(`${frames}KeyError: 7`);
+        await other!.reject(`${frames}TimeoutError`);
+      },
+    },
+    async (ui) => {
+      await ui.press('D');
+      await ui.until(/\d+-\d+ [^\n]*KeyError: 7.*\d+-\d+ [^\n]*TimeoutError/s);
+    },
+  ));
+
 test('marks, a cause or a search decide which letters are redriven or deleted', () =>
   withLetters(orders(20), async (ui, client) => {
     assert.match(await ui.press('Dmm'), /18 +all causes.*14 +rejected: card declined.*4 +rejected: no stock/s);

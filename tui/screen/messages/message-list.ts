@@ -1,3 +1,4 @@
+import { causeIdOf } from '../../../proto/diagnosis/error-pattern.ts';
 import { jobNameOf } from '../../../proto/text/job-name.ts';
 import { searchTerm } from '../../../proto/text/search-term.ts';
 import { reasonText } from '../../text/event-text.ts';
@@ -248,7 +249,12 @@ export const skippedText = (count: number): string => `${Number.isNaN(count) ? '
 
 const isError = ({ text }: Column<Message>): boolean => text === errorOf;
 
-const errorTerm = (message: Message) => searchTerm('error', errorOf(message) || message.reason);
+/** The search for a message's error. The line that stands for a cut-off traceback is no part of its text. */
+function errorTerm(message: Message) {
+  const { error = '', reason } = message;
+  const line = errorOf(message);
+  return error.includes(line) ? searchTerm('error', line || reason) : searchTerm('cause', causeIdOf(error));
+}
 
 const idColumn: Column<Message> = { title: 'id', text: ({ id }) => id };
 const sizeColumn: Column<Message> = {

@@ -1,4 +1,5 @@
 import { parseSearch } from '../../../broker/core/search/parse-search.ts';
+import { withoutFrames } from '../../../proto/diagnosis/error-pattern.ts';
 import type { BrowsedMessage, FinishedMessage, MessageStatus, Queue, Subscription } from '../../client/client.ts';
 import { payloadBytes } from '../../client/internal.ts';
 import type { Screen } from '../screen.ts';
@@ -37,8 +38,8 @@ export const isLeaderless = ({ why }: Queue | Subscription): boolean => why?.[0]
 /** The number of messages that were sent with a delay. The node's count `scheduled` also includes the retrying ones. */
 export const delayedIn = ({ counts, retrying = 0 }: Queue | Subscription): number => counts.scheduled - retrying;
 
-/** The last error of a message's consumer, without the stack that follows its first line. */
-export const errorOf = ({ error = '' }: Message): string => error.trimStart().split('\n', 1)[0]!;
+/** The last error of a message's consumer, in one line and without its stack. */
+export const errorOf = ({ error = '' }: Message): string => withoutFrames(error).trimStart().split('\n', 1)[0]!;
 
 /** A message's place among the messages of its key. Empty unless it waits for another, or others wait for it. */
 export function keyOrderText({ blocks, blockedBy }: Message): string {

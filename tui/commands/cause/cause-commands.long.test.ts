@@ -230,6 +230,22 @@ test('pause spares a working queue with a dead letter, and stops a queue whose m
     assert.match(err, 'Left running, with few recent failures: 1 queue.');
   }));
 
+test('pause stops a slow queue whose last job died more than two minutes ago', () =>
+  withBroker(async (_run, client) => {
+    await client.queues.create({ name: 'slow' });
+    await fail(client, 'slow', smtpErrors(1), 1);
+    const history = client.queues.history.bind(client.queues);
+    await waitUntil('the chart has the failure', async () =>
+      (await history('slow', { span: '1h' })).failed.includes(1),
+    );
+    client.queues.history = async (name, query, call) => {
+      const chartData = await history(name, query, call);
+      return (query?.span ?? '2m') === '2m' ? { ...chartData, failed: chartData.failed.map(() => 0) } : chartData;
+    };
+    await verbs['cause pause'].prepare({ cause: smtp }).run(client);
+    assert.is((await client.queues.info('slow')).paused, true);
+  }));
+
 test('the undo of a pause counts the queues that have left the cause, and names the command for them', () =>
   withBroker(async (run, client) => {
     await stageMail(client);

@@ -140,9 +140,14 @@ async function needsPause(group: AffectedGroup, { client, call }: CommandContext
   if (group.severity === 'fine') return false;
   if (group.problem !== 'dead_letters') return true;
   const { queues, subscriptions } = await client();
-  const history = await (group.kind === 'queue' ? queues : subscriptions).history(group.name, {}, call);
-  const recent = (measure: 'failed' | 'done') => total(history[measure].map((count) => count ?? 0));
-  return (100 * recent('failed')) / (recent('failed') + recent('done')) >= failingMin.percent;
+  // A slow queue may have had no attempt in the shorter spans.
+  for (const span of ['2m', '1h', '1d'] as const) {
+    const chartData = await (group.kind === 'queue' ? queues : subscriptions).history(group.name, { span }, call);
+    const recent = (measure: 'failed' | 'done') => total(chartData[measure].map((count) => count ?? 0));
+    const attempts = recent('failed') + recent('done');
+    if (attempts > 0) return (100 * recent('failed')) / attempts >= failingMin.percent;
+  }
+  return false;
 }
 
 export const resume = defineCommand({

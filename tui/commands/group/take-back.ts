@@ -86,22 +86,20 @@ async function leaseOf(kind: GroupKind, name: string, id: string, context: Comma
   } catch (thrown) {
     const error = refusalOfItem(thrown);
     // A message that the user may not read is reported as missing, without a detail.
-    if (error.code !== 'message_not_found' || error.detail) return { id, error };
-    if (await mayBeLeased(kind, name, id, context)) return { id, isLast: 'unknown' };
-    return { id, error: { code: 'not_leased', detail: `The ${kind.word} ${name} has no leased message ${id}.` } };
+    return error.code === 'message_not_found' && !error.detail ? hiddenLease(kind, name, id, context) : { id, error };
   }
 }
 
-/** Whether the id is among the leased messages. True also for a user who may not list them. */
-async function mayBeLeased(kind: GroupKind, name: string, id: string, context: CommandContext): Promise<boolean> {
+/** Looks for a message without a status among the leased ones. A reader of a subscription may lack the right to its topic. */
+async function hiddenLease(kind: GroupKind, name: string, id: string, context: CommandContext): Promise<SeenLease> {
   const { messages } = kind.calls(await context.client());
   try {
     for await (const found of messages.search(name, id, { ...context.call, state: 'leased' })) {
-      if (found.id === id) return true;
+      if (found.id === id) return { id, attempt: found.attempts + 1, isLast: 'unknown' };
     }
-    return false;
+    return { id, error: { code: 'not_leased', detail: `The ${kind.word} ${name} has no leased message ${id}.` } };
   } catch (error) {
-    if (hasCode(error, 'forbidden')) return true;
+    if (hasCode(error, 'forbidden')) return { id, isLast: 'unknown' };
     throw error;
   }
 }

@@ -76,7 +76,8 @@ test('after the level has risen the first release stops, at the log and at a che
         await runThisRelease(folder, { maxFeatureLevel: 1 }, async (admin) => {
           assert.is((await admin.cluster()).featureLevel, supportedFeatureLevel);
           const { options, counts } = await admin.queue('orders').info();
-          assert.equal([options.description, counts.ready], ['text', 4]);
+          // One message of the stored fixture is delayed until December 2027.
+          assert.equal([options.description, counts.ready + counts.scheduled], ['text', 5]);
         });
       }
     }),

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { missingPackage } from '../rig/test-unless.ts';
-import { patienceMs } from '../rig/wait-until.ts';
+import { patienceMs, slowly, waitUntil } from '../rig/wait-until.ts';
 import { withRepositoryCopy } from '../rig/with-repository-copy.ts';
 import { installProgram } from './install-program.ts';
 import { readShellBlocks, type ShellCommand } from './read-shell-blocks.ts';
@@ -43,6 +43,7 @@ export function runPages(pages: readonly string[], before: readonly ShellCommand
       command: step.command.replaceAll('http://127.0.0.1:7470', address),
     });
     for (const page of pages) {
+      if (page === 'docs/schedules.md') await waitUntil('no sample schedule is due soon', isFarFromSchedules, slowly);
       await withTemporaryFolder((HOME) =>
         withShell({ folder, env: { ...shared, HOME }, terminal }, (shell) =>
           runCommands(shell, [...before, ...commandsOf(page).map(here)], undefined, {
@@ -59,4 +60,10 @@ export function commandsOf(page: string): ShellCommand[] {
     ...command,
     section: `${page}: ${command.section}`,
   }));
+}
+
+/** Whether the next two minutes are free of 08:00 and 09:30 UTC. A sample schedule would run then, and change the output. */
+function isFarFromSchedules(): boolean {
+  const minuteOfDay = (Date.now() / 60_000) % (24 * 60);
+  return [8 * 60, 9 * 60 + 30].every((due) => minuteOfDay < due - 2 || minuteOfDay > due);
 }

@@ -5,6 +5,10 @@ import { waitUntil } from './wait-until.ts';
 /** The user that database servers run as. They refuse root, and "nobody" exists on every system. */
 export const serverUser = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
+/** PostgreSQL refuses to start with these words while a child of its killed process has not ended yet. */
+const stillInUse = 'is still in use';
+const logCharactersMax = 65_536;
+
 /** One process of a database server. Its data outlives it. */
 export class DatabaseProcess {
   readonly #command: readonly [string, ...string[]];
@@ -39,20 +43,30 @@ export class DatabaseProcess {
 
   /** Starts the server with these extra arguments. Resolves when it accepts clients. */
   async start(...more: readonly string[]): Promise<void> {
-    const [program, ...args] = this.#command;
-    const child = spawn(program, [...args, ...more], { stdio: ['ignore', 'pipe', 'pipe'], ...serverUser });
-    this.#child = child;
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding('utf8').on('data', (text: string) => {
-        this.#output = (this.#output + text).slice(-65_536);
-      });
-    }
+    const [program] = this.#command;
+    let said = this.#spawn(more);
     const greeted = await waitUntil(`${program} serves`, async () => {
-      if (!this.runs) return 'ended';
+      if (!this.runs && said().includes(stillInUse)) said = this.#spawn(more);
+      if (!this.runs) return this.#child!.stderr!.readableEnded && 'ended';
       await this.#greet();
       return 'serves';
     });
     if (greeted === 'ended') throw new Error(`${program} ended at its start:\n${this.#output}`);
+  }
+
+  /** Starts the process. Returns a function that gives the beginning of its log. */
+  #spawn(more: readonly string[]): () => string {
+    const [program, ...args] = this.#command;
+    const child = spawn(program, [...args, ...more], { stdio: ['ignore', 'pipe', 'pipe'], ...serverUser });
+    this.#child = child;
+    let said = '';
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.setEncoding('utf8').on('data', (text: string) => {
+        this.#output = (this.#output + text).slice(-logCharactersMax);
+        if (said.length < logCharactersMax) said += text;
+      });
+    }
+    return () => said;
   }
 
   /** Resolves when the process has exited. */

@@ -12,6 +12,7 @@ import { slowly, waitUntil } from '../broker/test/rig/wait-until.ts';
 import { withNode } from '../tui/client/test/with-node.ts';
 
 const root = join(import.meta.dirname, '../..');
+const run = promisify(execFile);
 const headers = { 'content-type': 'application/json' };
 
 /** Installs and builds a copy of the example, with the SDK of this clone. */
@@ -19,7 +20,7 @@ async function build(cwd: string): Promise<void> {
   const filter = (path: string) => !['node_modules', 'dist'].includes(basename(path));
   await cp(join(root, 'examples/nestjs'), cwd, { recursive: true, filter });
   const npm = (...args: string[]) =>
-    promisify(execFile)('npm', args, { cwd }).catch(({ stdout, stderr }) => assert.unreachable(stdout + stderr));
+    run('npm', args, { cwd }).catch(({ stdout, stderr }) => assert.unreachable(stdout + stderr));
   await npm('install', '--prefer-offline', '--ignore-scripts', '--no-audit', '--no-fund');
   await symlink(join(root, 'node_modules/chasqui-client'), join(cwd, 'node_modules/chasqui-client'));
   await npm('run', 'build');
@@ -52,6 +53,12 @@ test('the NestJS application reports on its jobs, and loses none when it is stop
     await build(folder);
     await withNode(async (node) => {
       const env = { ...process.env, PORT: '0', CHASQUI_URL: node.url, CHASQUI_TOKEN: await node.tokenOf('ada') };
+      const refused = { cwd: folder, env: { ...env, CHASQUI_TOKEN: 'wrong' } };
+      const { code, stdout, stderr } = await run(process.execPath, ['dist/main.js'], refused).catch((error) => error);
+      assert.is(code, 1);
+      assert.match(stderr, /^\w+: .*token.*\n$/i);
+      assert.not.match(stdout, /^\s+at /m);
+
       using old = await start(folder, env);
       assert.is((await old.call('GET', 'unknown')).statusCode, 404);
       assert.equal(await old.call('PUT', 'running', { pages: 30 }), { alreadyStarted: false });

@@ -7,6 +7,7 @@
  *     curl -X DELETE 127.0.0.1:3000/jobs/report-7
  *
  * Environment: PORT, CHASQUI_URL and CHASQUI_TOKEN; without the last two, the current context (`chasqui login`).
+ * In a copy outside the clone, also install `chasqui-client`, as docs/programs.md says.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -28,7 +29,7 @@ import {
   Put,
 } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
-import { type Chasqui, connect, type ReceivedMessage, type WorkerHandle } from 'chasqui-client';
+import { type Chasqui, ChasquiError, connect, type ReceivedMessage, type WorkerHandle } from 'chasqui-client';
 
 interface Report {
   readonly pages: number;
@@ -100,10 +101,15 @@ class JobsController {
   }
 }
 
-@Module({
-  controllers: [JobsController],
-  providers: [{ provide: CHASQUI, useFactory: () => connect() }, Reports],
-})
+// An error of Chasqui says what is missing, so it needs no stack.
+process.on('uncaughtException', (error) => {
+  console.error(error instanceof ChasquiError ? `${error.code}: ${error.message}` : error);
+  process.exit(1);
+});
+
+const chasqui = await connect();
+
+@Module({ controllers: [JobsController], providers: [{ provide: CHASQUI, useValue: chasqui }, Reports] })
 class AppModule {}
 
 const app = await NestFactory.create(AppModule);

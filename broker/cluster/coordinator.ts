@@ -119,13 +119,13 @@ export interface Coordinator {
   readCluster(answer: (cluster: ClusterRecord | undefined) => void): void;
   /**
    * Atomically stores a new cluster's settings, unless a cluster exists. `records` gives each partition's leader and
-   * replicas if this node already has data, and `history` names that data. Otherwise the controller assigns them.
+   * replicas if this node already has data, and `timeline` names that data. Otherwise the controller assigns them.
    */
   createCluster(
     cluster: ClusterRecord,
     records: ReadonlyMap<number, PartitionRecord>,
     answer: OnOutcome,
-    history?: Timeline,
+    timeline?: Timeline,
   ): void;
 
   /**

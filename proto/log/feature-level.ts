@@ -23,7 +23,7 @@ export const openRequestsFeatureLevel = 4;
 
 /** The feature level from which the signing key can be replaced, and a service token records its form. */
 export const keyReplacementFeatureLevel = 5;
-/** The feature level of the first release that checks a cluster's history. Older ones cannot join after a recovery. */
+/** The feature level of the first release that checks a cluster's timeline. Older ones cannot join after a recovery. */
 export const recoveryFeatureLevel = 5;
 /** The feature level from which a partition may pack its dedup ids, and so remember a million. */
 export const packedDedupFeatureLevel = 5;

@@ -114,8 +114,8 @@ function rowOf(record: PartitionRecord): PartitionRow {
 function recordChecksum(row: Omit<PartitionRow, 'crc'>, epochs: PartitionState['epochs']): number {
   const { floor, currentEpoch, installing, newestCheckpoint, previousCheckpoint, partition } = row;
   const marks = [floor, currentEpoch, installing, newestCheckpoint ?? -1, previousCheckpoint ?? -1, partition];
-  const history = epochs.flatMap(({ leaderEpoch, startOffset }) => [leaderEpoch, startOffset]);
-  return rowChecksum([...marks, ...history], new Uint8Array(0));
+  const epochStarts = epochs.flatMap(({ leaderEpoch, startOffset }) => [leaderEpoch, startOffset]);
+  return rowChecksum([...marks, ...epochStarts], new Uint8Array(0));
 }
 
 function* saveEpochs(known: PartitionRecord['epochs'], { partition, epochs }: PartitionRecord): Query<void> {

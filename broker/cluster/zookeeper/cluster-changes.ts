@@ -52,11 +52,11 @@ export function clusterChanges(
   paths: ZnodePaths,
   cluster: ClusterRecord,
   records: ReadonlyMap<number, PartitionRecord>,
-  history: Timeline | undefined,
+  timeline: Timeline | undefined,
 ): readonly ZnodeChange[] {
   return [
     writeChange(paths.cluster, encode(cluster)),
-    ...(history === undefined ? [] : [writeChange(paths.history, encode(history))]),
+    ...(timeline === undefined ? [] : [writeChange(paths.history, encode(timeline))]),
     ...[...records].map(([partition, record]) => writeChange(paths.partition(partition), encode(record))),
     placementChange(paths),
   ];

@@ -182,9 +182,9 @@ export class ZooKeeperCoordinator implements Coordinator {
     cluster: ClusterRecord,
     records: ReadonlyMap<number, PartitionRecord>,
     answer: OnOutcome,
-    history?: Timeline,
+    timeline?: Timeline,
   ): void {
-    this.#attempt((session) => session.change(clusterChanges(this.#paths, cluster, records, history)), answer);
+    this.#attempt((session) => session.change(clusterChanges(this.#paths, cluster, records, timeline)), answer);
   }
 
   replaceController(controllerEpoch: number): void {
@@ -295,11 +295,12 @@ export class ZooKeeperCoordinator implements Coordinator {
   }
 
   async #readRecovery(changed: () => void): Promise<void> {
-    const [requests, history] = await Promise.all([
+    const [requests, timeline] = await Promise.all([
       this.#session.children(this.#paths.requests, changed),
       readOrAwait(this.#session, this.#paths.history, changed),
     ]);
-    if (this.#guard !== undefined) this.#tellIfNew('recovery', `${requests} ${history?.version}`, { type: 'recovery' });
+    if (this.#guard !== undefined)
+      this.#tellIfNew('recovery', `${requests} ${timeline?.version}`, { type: 'recovery' });
   }
 
   async #readRecord(partition: number, changed: () => void): Promise<void> {

@@ -85,15 +85,15 @@ function judgeWithoutCluster({ note }: JudgedStore, { announcements }: Coordinat
 
 function judgeRecords(store: JudgedStore, view: CoordinatorView): Verdict {
   const { note, logs, clusterId } = store;
-  const { cluster, history } = view;
+  const { cluster, history: timeline } = view;
   if (clusterId !== undefined && clusterId !== cluster?.id) return 'foreign';
-  if (note.history.id !== history.id) {
+  if (note.history.id !== timeline.id) {
     if (logs.length === 0) return 'join';
-    if (history.stores.some(({ token }) => token === note.token)) return 'adopt';
-    return note.history.recoveries > history.recoveries ? 'older' : 'leftOut';
+    if (timeline.stores.some(({ token }) => token === note.token)) return 'adopt';
+    return note.history.recoveries > timeline.recoveries ? 'older' : 'leftOut';
   }
   if (hasSeenNewerRecords(store, view)) return 'older';
-  if (oldCopiesOf(store, history.revivals).length === 0) return 'join';
+  if (oldCopiesOf(store, timeline.revivals).length === 0) return 'join';
   // If the whole cluster was restored, its recovery may need these copies.
   return isRestored({ ...store, copies: logs }) && isLost(catalogPartition, view) ? 'leftOut' : 'keepAside';
 }

@@ -96,13 +96,13 @@ export function planRecovery(
       return [choice.partition, { version, record: recordOf(choice, survey, leaderEpoch, request.id) }] as const;
     }),
   );
-  const history = isWhole
+  const timeline = isWhole
     ? newTimeline(request.id, view, survey, choices, leaderEpoch)
     : { ...before, revivals: [...before.revivals, revivalOf(request.id, survey, choices, leaderEpoch)] };
   const lacking = isWhole ? newerThanCatalog(choices) : [];
   const answered = stores.map(({ node }) => node);
   const expected = [...missing.map(({ node }) => node), ...stores.flatMap(({ note }) => note.missingNodes ?? [])];
-  const change = { request, cluster, history, records, missing: [...new Set(expected)] };
+  const change = { request, cluster, history: timeline, records, missing: [...new Set(expected)] };
   return { answered, missing, partitions, lacking, change };
 }
 

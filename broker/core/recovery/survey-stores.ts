@@ -46,20 +46,20 @@ export function surveyStores(
   given: OperatorFacts,
 ): StoreSurvey {
   const ofCluster = reportsOfCluster(view, reports);
-  const history = newestTimeline(view, ofCluster);
-  const isOfTimeline = ({ note }: StoreReport) => note.history.id === history.id;
+  const timeline = newestTimeline(view, ofCluster);
+  const isOfTimeline = ({ note }: StoreReport) => note.history.id === timeline.id;
   const goesBack =
-    view.cluster !== undefined && history.id !== view.history.id && history.recoveries <= view.history.recoveries;
-  const taking = ofCluster.filter((store) => takesPart(store, history)).sort((a, b) => (a.node < b.node ? -1 : 1));
+    view.cluster !== undefined && timeline.id !== view.history.id && timeline.recoveries <= view.history.recoveries;
+  const taking = ofCluster.filter((store) => takesPart(store, timeline)).sort((a, b) => (a.node < b.node ? -1 : 1));
   if (taking.length === 0) throw noUsableStore(reports, ofCluster);
-  const revivals = isWhole(view) ? history.revivals.map((one) => continuedIn(taking, one)) : history.revivals;
+  const revivals = isWhole(view) ? timeline.revivals.map((one) => continuedIn(taking, one)) : timeline.revivals;
   const unfinished = revivals.filter((revival) => taking.some((store) => oldIn(store, [revival]).length > 0));
   const stores = taking.map((store) => {
     const old = oldIn(store, unfinished);
     return { ...store, copies: store.copies.filter(({ partition }) => !old.includes(partition)) };
   });
   const ofNotes = stores.filter(isOfTimeline).map(({ note }) => Object.entries(note.records));
-  const records = newestRecords([...ofNotes, view.history.id === history.id ? view.records : []]);
+  const records = newestRecords([...ofNotes, view.history.id === timeline.id ? view.records : []]);
   if (records.size === 0 && given.nodes.length === 0) {
     throw new RecoveryRefusal('These stores do not list the nodes of their cluster. Name them all: --nodes n1,n2,n3.');
   }
@@ -73,12 +73,20 @@ export function surveyStores(
       const { backupAt } = stores.find((store) => store.node === node)?.note ?? {};
       return why === undefined ? [] : [{ node, why, ...(backupAt !== undefined && { backupAt }) }];
     });
-  return { cluster: { id, partitions, copies, minInSync }, history, goesBack, stores, unfinished, records, missing };
+  return {
+    cluster: { id, partitions, copies, minInSync },
+    history: timeline,
+    goesBack,
+    stores,
+    unfinished,
+    records,
+    missing,
+  };
 }
 
 /** A store that reported to a timeline's recovery, but has not adopted it yet, is unchanged since and takes part too. */
-function takesPart({ note }: StoreReport, history: Timeline): boolean {
-  return note.history.id === history.id || history.stores.some(({ token }) => token === note.token);
+function takesPart({ note }: StoreReport, timeline: Timeline): boolean {
+  return note.history.id === timeline.id || timeline.stores.some(({ token }) => token === note.token);
 }
 
 function noUsableStore(reports: readonly StoreReport[], ofCluster: readonly StoreReport[]): RecoveryRefusal {
@@ -128,7 +136,7 @@ function reportsOfCluster(view: CoordinatorView, reports: readonly StoreReport[]
 function newestTimeline(view: CoordinatorView, reports: readonly StoreReport[]): Timeline {
   const ofMembers = reports.filter(({ note }) => note.place !== undefined).map(({ note }) => note.history);
   const isCurrent = ({ id }: Timeline) => Number(view.cluster !== undefined && id === view.history.id);
-  const stores = ({ id }: Timeline) => ofMembers.filter((history) => history.id === id).length;
+  const stores = ({ id }: Timeline) => ofMembers.filter((timeline) => timeline.id === id).length;
   const isLeft = isWhole(view) && !reports.some((store) => takesPart(store, view.history));
   const sorted = [...(view.cluster === undefined || isLeft ? [] : [view.history]), ...ofMembers].sort(
     (a, b) =>

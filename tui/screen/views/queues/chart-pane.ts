@@ -55,17 +55,17 @@ export function readChart(
   };
   const { value } = screen.read(key, fetch, { delayMs: of ? 60 : 0, everyMs: query.span === '2m' ? 1_000 : 5_000 });
   const isUnknown = !value?.in.some((count) => count !== null);
-  const history =
+  const chartData =
     value && !(isUnknown && query.span === '2m')
       ? value
       : fromTraffic(screen, query.span === '2m' ? traffic : undefined);
-  const { stepSeconds, marks, errors } = history;
-  const from = Date.parse(history.from);
-  const until = Date.parse(history.until);
+  const { stepSeconds, marks, errors } = chartData;
+  const from = Date.parse(chartData.from);
+  const until = Date.parse(chartData.until);
   const secondsOf = (step: number) => Math.min(stepSeconds, (until - from) / 1000 - step * stepSeconds);
   const series = (of?.kind === 'topic' ? (['in'] as const) : measures).map((name) => ({
     name,
-    samples: history[name].map((count, step) =>
+    samples: chartData[name].map((count, step) =>
       count === null || name === 'backlog' ? count : count / secondsOf(step),
     ),
   }));

@@ -117,11 +117,7 @@ export const errorCatalogue = {
   message_gone: kind(410, 4, 'The message is finished, and is too old to be in the history.'),
   result_gone: kind(410, 4, 'The message is finished, and its outcome and result are too old to be in the history.'),
   result_too_large: kind(413, 2, 'A result has at most 64 KiB. Store larger data elsewhere and return its address.'),
-  payload_too_large: kind(
-    413,
-    2,
-    'The message is larger than 4 MiB (1 MiB below feature level 6), or than the maxBytes of its queue.',
-  ),
+  payload_too_large: kind(413, 2, 'The message is larger than 4 MiB or than the maxBytes of its queue.'),
   batch_too_large: kind(413, 2, 'A batch has at most 500 messages and 8 MiB.'),
   body_too_large: kind(413, 2, 'The request body is too large for this call.'),
   unsupported_media_type: kind(415, 2, 'Send the body as application/json.'),

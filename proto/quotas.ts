@@ -29,8 +29,7 @@ export const quotaSettings = {
     everyday: true,
     label: 'MQTT 5 when full',
     summary: 'Answer 0x97, or delay the ack',
-    details:
-      'This is what an MQTT 5 publish gets at a full quota of bytes. The default is refuse, but it is wait for a quota that was set before release 0.3.0',
+    details: 'This is what an MQTT 5 publish gets at a full quota of bytes. The default for a new quota is refuse',
   },
 } as const satisfies OptionTable;
 export type QuotaSettings = OptionPatch<typeof quotaSettings>;

@@ -165,7 +165,7 @@ export class ReceivedMessage<Payload = unknown> extends PublishedMessage<Payload
 
   /**
    * Reports how far the work is, as a JSON value of up to 1 KiB. Call it as often as you like: only the newest value is
-   * sent, in the background. The value is kept only while the lease lasts. A broker older than 0.3.0 shows no progress.
+   * sent, in the background. The value is kept only while the lease lasts.
    * It never throws: a value that is too large or has no JSON form is dropped with a warning.
    */
   progress(value: unknown): void {

@@ -133,16 +133,44 @@ test('a worker that stays broken after an outage of all is named', () => {
   assert.is(crew.failing, 'web-3:1');
 });
 
-test('a worker with rare bursts of failures has recovered after a quarter of an hour of good work', () => {
+test('a worker that fails few jobs has recovered after a quarter of an hour of good work', () => {
   const crew = new Crew();
-  for (let burst = 0; burst < 5; burst++) {
-    crew.work(10, sickThird);
-    crew.work(1_000);
+  for (let failure = 0; failure < 30; failure++) {
+    crew.work(1, sickThird);
+    crew.work(15);
   }
+  crew.work(30);
   assert.is(crew.failing, 'web-3:1');
   crew.now += hourMs / 4;
-  crew.work(1);
   assert.is(crew.failing, '');
+});
+
+test('an earlier stray failure does not delay the recovery of a worker', () => {
+  const crew = new Crew();
+  crew.work(1, sickThird);
+  crew.work(19);
+  crew.work(100, sickThird);
+  crew.work(30);
+  assert.is(crew.failing, '');
+});
+
+test('a worker that was sick three times and is repaired does not hide the next culprit', () => {
+  const crew = new Crew();
+  for (let episode = 0; episode < 3; episode++) {
+    crew.work(75, (worker) => worker === 1 && outage());
+    crew.work(75);
+  }
+  crew.work(60, sickThird);
+  assert.is(crew.failing, 'web-3:1');
+});
+
+test('one failure days after a repair does not bring back the old failures, also in an idle queue', () => {
+  const crew = new Crew();
+  crew.work(100, sickThird);
+  crew.work(5);
+  crew.now += 72 * hourMs;
+  crew.work(1, sickThird);
+  assert.equal(crew.named, []);
 });
 
 test('an acked batch does not erase the failed batches of a worker', () => {

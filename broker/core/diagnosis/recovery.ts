@@ -11,9 +11,9 @@ export interface WorkerCause {
   readonly attemptsBefore: number;
   /** The date of the last failure. */
   lastAt: number;
-  /** The acks between the first failure and the last, and the number of unbroken runs that they came in. */
+  /** The acks between the first failure and the last, and the number of gaps between the failed deliveries. */
   acksBetween: number;
-  runsBetween: number;
+  gaps: number;
   /** The acks after which the worker failed again, if that was soon after it seemed to have recovered. Otherwise 0. */
   readonly relapsedAfter: number;
   /** The acks since the last failure, and the number of requests that they came in. */
@@ -25,8 +25,10 @@ export interface WorkerCause {
 const recoveredAfterAcks = 20;
 /** After this time without a failure, so many acks are also enough. */
 const quietMs = 15 * 60_000;
-/** A worker that has relapsed may fail in bursts. Its next run of acks must be this many times as long. */
-const relapseFactor = 4;
+/** A worker that fails again within so many requests may fail in bursts. Its next run of acks must be longer by a factor. */
+const relapse = { requestsMax: 50, factor: 4 };
+/** So many failures show their pace. A pause that is longer than their usual one by a factor ends them. */
+const pace = { failuresMin: 5, factor: 20 };
 
 const isQuiet = ({ lastAt }: WorkerCause, now: number): boolean => now - lastAt >= quietMs;
 
@@ -35,26 +37,34 @@ const hasWorked = ({ requestsSince }: WorkerCause): boolean => requestsSince >= 
 
 /** Whether a worker has recovered from a cause. `parts` are its failures in each partition, and must not be empty. */
 export function hasRecovered(parts: readonly WorkerCause[], now: number): boolean {
-  const runs = parts.reduce((sum, { runsBetween }) => sum + runsBetween, 0);
-  const usualRun = parts.reduce((sum, { acksBetween }) => sum + acksBetween, 0) / Math.max(1, runs);
+  const gaps = parts.reduce((sum, part) => sum + part.gaps, 0);
+  const usualGap = parts.reduce((sum, { acksBetween }) => sum + acksBetween, 0) / Math.max(1, gaps);
   // A worker that fails only some jobs has runs of acks too, one in each partition. Chance rarely makes them this long.
-  const needed = Math.max(recoveredAfterAcks, usualRun * (8 + 2 * parts.length));
+  const needed = Math.max(recoveredAfterAcks, usualGap * (8 + 2 * parts.length));
   const isLongAgo = (part: WorkerCause) => isQuiet(part, now) && hasWorked(part);
   return holdsForMost(parts, (part) => part.acksSince >= needed / parts.length || isLongAgo(part));
 }
 
 /** Whether a worker's acks show that its next failure with this cause would begin a new incident. */
 function hasEnded(cause: WorkerCause, now: number): boolean {
-  const outlastsBursts = cause.acksSince >= relapseFactor * cause.relapsedAfter || isQuiet(cause, now);
+  const outlastsBursts = cause.acksSince >= relapse.factor * cause.relapsedAfter || isQuiet(cause, now);
   return hasWorked(cause) && outlastsBursts && hasRecovered([cause], now);
 }
 
+/** Whether a worker has acked since its last failure, and that failure is far longer ago than its pace would suggest. */
+function hasLostPace(cause: WorkerCause, now: number): boolean {
+  const { count, acksSince, since, lastAt } = cause;
+  if (count < pace.failuresMin || acksSince === 0 || !isQuiet(cause, now)) return false;
+  return now - lastAt >= (pace.factor * (lastAt - since)) / count;
+}
+
 /** Whether a worker's next failure with this cause continues its earlier ones. */
-export const isOngoing = (cause: WorkerCause, now: number): boolean => cause.count > 0 && !hasEnded(cause, now);
+export const isOngoing = (cause: WorkerCause, now: number): boolean =>
+  cause.count > 0 && !hasEnded(cause, now) && !hasLostPace(cause, now);
 
 /** The `relapsedAfter` of a worker that fails now, after these failures had ended. */
 export const relapseOf = (cause: WorkerCause, now: number): number =>
-  cause.count > 0 && !isQuiet(cause, now) ? cause.acksSince : 0;
+  cause.count > 0 && cause.requestsSince < relapse.requestsMax && !isQuiet(cause, now) ? cause.acksSince : 0;
 
 /** Whether an incident is over when a worker begins to fail. `causes` are the failures of each worker with its cause. */
 export const isOver = (causes: readonly WorkerCause[], now: number): boolean =>

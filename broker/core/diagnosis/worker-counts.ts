@@ -81,11 +81,12 @@ class GroupWorkers {
     if (worker === undefined) return;
     this.#forgetIfOver(worker, id, now);
     worker.failures += 1;
-    countCause(worker, id, error, now);
+    const isNewDelivery = lease.grantedAt !== worker.failedDeliveryAt;
+    countCause(worker, id, error, now, isNewDelivery);
     const { failedOffsets } = worker;
     if (failedOffsets.includes(lease.offset)) return;
     if (failedOffsets.push(lease.offset) > workerLimits.rememberedFailures) failedOffsets.shift();
-    if (lease.grantedAt === worker.failedDeliveryAt) return;
+    if (!isNewDelivery) return;
     worker.failedDeliveryAt = lease.grantedAt!;
     this.#addTrial({ worker, cause: id, messages: 1 });
   }
@@ -170,23 +171,23 @@ const newCause = (id: string, since: number, attemptsBefore: number): WorkerCaus
   attemptsBefore,
   lastAt: since,
   acksBetween: 0,
-  runsBetween: 0,
+  gaps: 0,
   relapsedAfter: 0,
   acksSince: 0,
   requestsSince: 0,
 });
 
 /** Counts a failure by its cause. A new cause replaces the rarest one if there are too many. */
-function countCause(worker: WorkerTally, id: string, error: string, now: number): void {
+function countCause(worker: WorkerTally, id: string, error: string, now: number, isNewDelivery: boolean): void {
   let cause = causeOf(worker, id);
   if (cause === undefined) {
     cause = newCause(id, worker.since, 0);
     worker.causes.sort((a, b) => b.count - a.count).splice(workerLimits.causesOfWorker - 1, 1, cause);
   }
   if (cause.count === 0) cause.error = error;
-  else if (cause.acksSince > 0) {
+  else if (cause.acksSince > 0 || isNewDelivery) {
     cause.acksBetween += cause.acksSince;
-    cause.runsBetween += 1;
+    cause.gaps += 1;
   }
   if (cause.error !== error) cause.error = mergeErrors(cause.error, error);
   cause.count += 1;

@@ -391,6 +391,34 @@ test('the reports of an isolated node cause no suspicion', () => {
   assert.equal(world.reasons(), []);
 });
 
+/** Five nodes. The leader n3 of partition 0 has lost both followers, and has removed n2 from the in-sync set. */
+function worldWithLonelyLeader(): World {
+  const world = bornWorld(names.slice(0, 5));
+  const record = recordOf(['n3', 'n1', 'n2']);
+  world.records.set(0, { version: 99, record: { ...record, inSync: record.inSync.slice(0, 2) } });
+  world.decide();
+  world.now += minute;
+  world.report('n3', { unreachable: new Set(['n1', 'n2']), cannotCommit: new Set([0]) });
+  return world;
+}
+
+for (const isReported of [true, false])
+  test(`a leader that lost its followers is replaced by one that others reach, ${isReported ? 'with' : 'without'} their reports`, () => {
+    const world = worldWithLonelyLeader();
+    for (const node of ['n4', 'n5']) world.report(node, { mustNotLead: new Set(['n1', 'n2', 'n3']) });
+    // The followers' reports do not arrive if the leader is also the controller.
+    if (isReported) for (const node of ['n1', 'n2']) world.report(node, { unreachable: new Set(['n3']) });
+    world.round();
+    assert.is(world.records.get(0)!.record.leader, 'n1');
+  });
+
+test('a leader that lost its followers stays if no other node reaches them either', () => {
+  const world = worldWithLonelyLeader();
+  for (const node of ['n4', 'n5']) world.report(node, { unreachable: new Set(['n1', 'n2']) });
+  world.round();
+  assert.is(world.records.get(0)!.record.leader, 'n3');
+});
+
 test('a leader that reports that it cannot commit is replaced, with backoff', () => {
   const world = bornWorld(['n1', 'n2', 'n3']);
   world.now += 2 * minute;

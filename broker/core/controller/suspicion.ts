@@ -6,6 +6,8 @@ import type { LiveNode, LiveNodes } from './elect-leader.ts';
 
 const longestBackoffMs = 60_000;
 
+type NamedReport = [node: string, report: NodeReport];
+
 /**
  * Returns the live nodes, marking the ones that a partition's in-sync replicas (members) suspect of failure. A node is
  * suspected when no reporting member reaches it, or when it leads and reports that it cannot commit. Reports of an
@@ -14,11 +16,18 @@ const longestBackoffMs = 60_000;
  */
 export function nodesAsSeen(view: ControllerView, partition: number, record: PartitionRecord, now: number): LiveNodes {
   const maySuspect = isCalm(view, partition, now) && !isDeadlockedPair(view, partition, record, now);
+  const isWitness = ([node, report]: NamedReport) => !isApartFrom([...view.nodes.keys()], node, report);
   const reports = maySuspect ? reportsOfMembers(view, record, now) : [];
-  const peersOf = (node: string) => [...view.nodes.keys()].filter((other) => other !== node);
-  const witnesses = reports.filter(([node, { unreachable }]) => !isInMinority(peersOf(node), unreachable));
+  const replicas = record.replicas.filter((node) => view.nodes.has(node));
+  const witnesses = reports.filter(isWitness);
+  const witnessesOf = (node: string): NamedReport[] => {
+    const members = witnesses.filter(([from]) => from !== node);
+    if (members.length === 0 || !members.every(([from, report]) => isApartFrom(replicas, from, report))) return members;
+    // In a larger cluster, a member can miss all other replicas and still reach most nodes. Those know whose fault it is.
+    return freshReports(view, now).filter((report) => report[0] !== node && isWitness(report));
+  };
   const asSeen = ([node, live]: [string, Omit<LiveNode, 'isSuspected'>]): [string, LiveNode] => {
-    const others = witnesses.filter(([from]) => from !== node);
+    const others = witnessesOf(node);
     const isUnreachable = others.length > 0 && others.every(([, { unreachable }]) => unreachable.has(node));
     const isStuck =
       node === record.leader && reports.some(([from, report]) => from === node && report.cannotCommit.has(partition));
@@ -26,6 +35,12 @@ export function nodesAsSeen(view: ControllerView, partition: number, record: Par
     return [node, { ...live, isDraining, isSuspected: isUnreachable || isStuck }];
   };
   return new Map([...view.nodes].map(asSeen));
+}
+
+/** Whether a node reaches less than half of the others among these nodes. */
+function isApartFrom(nodes: readonly string[], node: string, { unreachable }: NodeReport): boolean {
+  const others = nodes.filter((other) => other !== node);
+  return isInMinority(others, unreachable);
 }
 
 function mustNotLead(view: ControllerView, node: string, now: number): boolean {
@@ -53,13 +68,13 @@ function isCalm({ leadership, settings }: ControllerView, partition: number, now
   return now - changes.at >= backoffMs(settings.suspicionBackoffMs, changes.inARow, longestBackoffMs);
 }
 
-function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now: number): [string, NodeReport][] {
+function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now: number): NamedReport[] {
   const isOfMember = ([node]: [string, NodeReport]) =>
     isMember(inSync, { node, storageId: view.nodes.get(node)!.storageId });
   return freshReports(view, now).filter(isOfMember);
 }
 
-function freshReports(view: ControllerView, now: number, ageMs = view.settings.reportMaxAgeMs): [string, NodeReport][] {
+function freshReports(view: ControllerView, now: number, ageMs = view.settings.reportMaxAgeMs): NamedReport[] {
   return [...view.reports].filter(([node, { at }]) => view.nodes.has(node) && now - at <= ageMs);
 }
 

@@ -1,4 +1,4 @@
-import { appendFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Release } from '../../compat/releases.ts';
 import { type SendFigures, slownessOf } from '../../rig/neighbour.ts';
@@ -253,6 +253,9 @@ function keepHistory(folder: string, { history, faults, anomalies }: FaultReport
   const { sends, deliveries, settlements, failedReceives, finalCounts, ends, schedules } = history;
   const parts = { anomalies, faults, sends, deliveries, settlements, failedReceives, finalCounts, ends, schedules };
   for (const [name, rows] of Object.entries(parts)) {
-    writeFileSync(join(folder, `${name}.jsonl`), rows.map((row) => `${JSON.stringify(row)}\n`).join(''));
+    const file = openSync(join(folder, `${name}.jsonl`), 'w');
+    // The rows of an hour do not fit into one string.
+    for (const row of rows) writeSync(file, `${JSON.stringify(row)}\n`);
+    closeSync(file);
   }
 }

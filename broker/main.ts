@@ -115,7 +115,11 @@ async function runOnce(
     }
     // The listeners are loaded while the store opens in its own thread.
     await orAborted(signal, Promise.all([startRuntime(node), node.loadListeners()]));
-    return await orAborted(signal, serve(node));
+    const serving = serve(node).catch(async (error) => {
+      // A failed store also fails the first log-in, whose error would hide the cause.
+      throw node.runtime.hasFailed ? await node.failed : error;
+    });
+    return await orAborted(signal, serving);
   } catch (error) {
     node.certificates.close();
     await recordFailure(node.guard, node.clock, error);

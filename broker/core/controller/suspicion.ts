@@ -23,7 +23,7 @@ export function nodesAsSeen(view: ControllerView, partition: number, record: Par
   const witnessesOf = (node: string): NamedReport[] => {
     const members = witnesses.filter(([from]) => from !== node);
     if (members.length === 0 || !members.every(([from, report]) => isApartFrom(replicas, from, report))) return members;
-    // In a larger cluster, a member can miss all other replicas and still reach most nodes. Those know whose fault it is.
+    // These members reach most nodes, but not most replicas. The fault may be their own, so all nodes are asked.
     return freshReports(view, now).filter((report) => report[0] !== node && isWitness(report));
   };
   const asSeen = ([node, live]: [string, Omit<LiveNode, 'isSuspected'>]): [string, LiveNode] => {
@@ -69,7 +69,7 @@ function isCalm({ leadership, settings }: ControllerView, partition: number, now
 }
 
 function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now: number): NamedReport[] {
-  const isOfMember = ([node]: [string, NodeReport]) =>
+  const isOfMember = ([node]: NamedReport) =>
     isMember(inSync, { node, storageId: view.nodes.get(node)!.storageId });
   return freshReports(view, now).filter(isOfMember);
 }

@@ -14,25 +14,31 @@ export interface WorkerCause {
   /** The acks between the first failure and the last, and the number of gaps between the failed deliveries. */
   acksBetween: number;
   gaps: number;
-  /** The acks after which the worker failed again, if that was soon after it seemed to have recovered. Otherwise 0. */
+  /** The number of acks between the worker's last incident and this one, if it was a `relapse`. Otherwise 0. */
   readonly relapsedAfter: number;
   /** The acks since the last failure, and the number of requests that they came in. */
   acksSince: number;
   requestsSince: number;
 }
 
-/** A worker needs at least this many acks without a failure to recover. */
+/** The fewest acks without a failure that a worker needs to recover. */
 const recoveredAfterAcks = 20;
-/** After this time without a failure, so many acks are also enough. */
+/** The time without a failure after which `recoveredAfterAcks` is always enough. */
 const quietMs = 15 * 60_000;
-/** A worker that fails again within so many requests may fail in bursts. Its next run of acks must be longer by a factor. */
+/**
+ * The rule for a worker that fails in bursts. If it seemed to have recovered, but fails again within `requestsMax` ack
+ * requests, its next incident ends only after `factor` times as many acks.
+ */
 const relapse = { requestsMax: 50, factor: 4 };
-/** So many failures show their pace. A pause that is longer than their usual one by a factor ends them. */
+/**
+ * The rule for a queue with few jobs. After at least `failuresMin` failures, an incident ends with a pause that is
+ * `factor` times as long as the average time between them.
+ */
 const pace = { failuresMin: 5, factor: 20 };
 
 const isQuiet = ({ lastAt }: WorkerCause, now: number): boolean => now - lastAt >= quietMs;
 
-/** Whether a worker has acked often enough since its last failure. One large batch is no proof: it shares its fate. */
+/** Whether a worker has acked often enough since its last failure. A batch counts once, however large it is. */
 const hasWorked = ({ requestsSince }: WorkerCause): boolean => requestsSince >= recoveredAfterAcks;
 
 /** Whether a worker has recovered from a cause. `parts` are its failures in each partition, and must not be empty. */
@@ -51,7 +57,7 @@ function hasEnded(cause: WorkerCause, now: number): boolean {
   return hasWorked(cause) && outlastsBursts && hasRecovered([cause], now);
 }
 
-/** Whether a worker has acked since its last failure, and that failure is far longer ago than its pace would suggest. */
+/** Whether a worker has acked since its last failure, and has not failed for the pause that `pace` asks for. */
 function hasLostPace(cause: WorkerCause, now: number): boolean {
   const { count, acksSince, since, lastAt } = cause;
   if (count < pace.failuresMin || acksSince === 0 || !isQuiet(cause, now)) return false;

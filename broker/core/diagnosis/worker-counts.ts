@@ -39,7 +39,7 @@ export const workerLimits = {
   rememberedFailures: 32,
 };
 const roundLength = 8;
-/** A worker that goes on failing looks at the other workers only after so many failures, because that takes time. */
+/** The number of a worker's failures between two checks whether the others have recovered. A check reads all workers. */
 const failuresBetweenLooks = 16;
 
 interface CountedWorker extends WorkerTally {

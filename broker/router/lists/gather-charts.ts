@@ -96,13 +96,13 @@ async function askPartitions(
   const isShown = isShownTo(catalog, actor);
   const { hidden } = record ? {} : hiddenFrom(directory, actor, (one) => isShown(one) && seesAll(actor, one));
   const asked = (record ? ports.ofRecord(record) : ports.all).map(async (port) => {
-    const asked = { ...period, id: record?.id, hidden: hidden?.get(port) };
-    const answer = await survey.ask(port, { type: 'totals', history: asked });
+    const request = { ...period, id: record?.id, hidden: hidden?.get(port) };
+    const answer = await survey.ask(port, { type: 'totals', history: request });
     const fold = runtime.runner(port.partition)?.log.fold;
     if (answer?.history || fold === undefined) return answer?.history;
     // An older leader keeps no chart data. Without any leader, nothing is known after the newest entry on this node.
     const newest = Math.max(...runtime.queueRunners.map(({ log }) => chartsOf(log.fold)?.total.second ?? 0));
-    return chartPart(fold, asked, answer ? runtime.now : newest * 1000);
+    return chartPart(fold, request, answer ? runtime.now : newest * 1000);
   });
   return { parts: await Promise.all(asked), missingPartitions: survey.missing.size };
 }

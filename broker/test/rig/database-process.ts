@@ -5,7 +5,7 @@ import { waitUntil } from './wait-until.ts';
 /** The user that database servers run as. They refuse root, and "nobody" exists on every system. */
 export const serverUser = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 
-/** PostgreSQL refuses to start with these words while a child of its killed process has not ended yet. */
+/** The words with which PostgreSQL refuses to start while a child of its killed process still runs. */
 const stillInUse = 'is still in use';
 const logCharactersMax = 65_536;
 

@@ -23,7 +23,7 @@ export class Storm {
   /** The faults that have begun, and are not undone yet. */
   readonly #active = new Set<Promise<boolean>>();
   readonly #stalls: StallWatch | undefined;
-  /** No fault keeps a majority of the nodes from working for this long. */
+  /** The time after which a fault should have ended, so that a majority of the nodes works again. */
   readonly #overdueMs: number;
   /** Whether the active fault has struck a healthy cluster, and no other fault can begin. */
   #isAlone = false;

@@ -69,8 +69,7 @@ function isCalm({ leadership, settings }: ControllerView, partition: number, now
 }
 
 function reportsOfMembers(view: ControllerView, { inSync }: PartitionRecord, now: number): NamedReport[] {
-  const isOfMember = ([node]: NamedReport) =>
-    isMember(inSync, { node, storageId: view.nodes.get(node)!.storageId });
+  const isOfMember = ([node]: NamedReport) => isMember(inSync, { node, storageId: view.nodes.get(node)!.storageId });
   return freshReports(view, now).filter(isOfMember);
 }
 

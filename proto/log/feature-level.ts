@@ -11,7 +11,7 @@ import type { IEntry } from './log-messages.ts';
  * a level is written before the cluster is at that level: an older node would stop at a new kind, or drop a new field.
  * Raise this number when a release adds a kind or a field, and describe the level in `docs/upgrading.md#feature-levels`.
  */
-export const supportedFeatureLevel = 8;
+export const supportedFeatureLevel = 9;
 
 /** The feature level that MQTT needs. It adds retained messages, automatic topics and client sessions. */
 export const mqttFeatureLevel = 3;

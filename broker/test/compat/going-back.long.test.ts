@@ -10,7 +10,7 @@ import { withTemporaryFolder } from '../rig/temporary-folder.ts';
 import { adminToken } from '../rig/test-users.ts';
 import { waitUntil } from '../rig/wait-until.ts';
 import { testNodeSettings } from '../rig/with-node.ts';
-import { type Release, unpackRelease } from './releases.ts';
+import { type Release, releases, unpackRelease } from './releases.ts';
 
 const firstRelease = unpackRelease('1e71801');
 
@@ -83,7 +83,7 @@ test('after the level has risen the first release stops, at the log and at a che
     }),
   ));
 
-for (const commit of ['c4bb6b09', 'e2a567f4', '8cfcedac', '53d98636'] as const) {
+for (const commit of releases.slice(1)) {
   const release = unpackRelease(commit);
   test(`${commit} serves a store whose level was held, and refuses it unharmed once the level has risen`, () =>
     withOldData(`store-${commit}`, (data) =>

@@ -5,12 +5,12 @@ import { testExamples } from '../../../examples/test/example-scenarios.ts';
 import { testPlugins } from '../../../examples/test/plugin-scenarios.ts';
 import { LogStore as LaterLogStore } from './programs/c4bb6b09/custom-store.ts';
 import { LogStore } from './programs/custom-store.ts';
-import { unpackRelease } from './releases.ts';
+import { releases, unpackRelease } from './releases.ts';
 
 const frozen = (name: string): string => join(import.meta.dirname, 'programs', `${name}.js`);
 
 testExamples("old programs with today's SDK", frozen);
-for (const commit of ['1e71801', 'c4bb6b09', 'e2a567f4', '8cfcedac', '53d98636'] as const) {
+for (const commit of releases) {
   const { dist } = unpackRelease(commit);
   testExamples(`programs of ${commit} with their own SDK`, (name) => join(dist, 'examples', name, `${name}.js`));
 }

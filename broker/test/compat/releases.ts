@@ -3,9 +3,13 @@ import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The commits whose compiled packages are kept here, each with the highest feature level that it supports. */
-const featureLevels = { '1e71801': 1, c4bb6b09: 4, e2a567f4: 5, '8cfcedac': 6, '53d98636': 7 } as const;
+const featureLevels = { '1e71801': 1, c4bb6b09: 4, e2a567f4: 5, '8cfcedac': 6, '53d98636': 7, dbfc4a4f: 8 } as const;
 
-export const newestRelease = '53d98636';
+type Commit = keyof typeof featureLevels;
+
+/** The commits of all releases, oldest first. */
+export const releases = Object.keys(featureLevels) as Commit[];
+export const newestRelease = releases.at(-1)!;
 
 export interface Release {
   /** The package's folder `dist`: commands, SDK, node and examples. */
@@ -16,7 +20,7 @@ export interface Release {
 }
 
 /** Unpacks the compiled package of a commit, once. */
-export function unpackRelease(commit: keyof typeof featureLevels): Release {
+export function unpackRelease(commit: Commit): Release {
   // Inside `node_modules`, its programs find the packages that they import. `prom-client` is a devDependency only for them.
   const unpacked = `node_modules/.release-${commit}`;
   if (!existsSync(unpacked)) {

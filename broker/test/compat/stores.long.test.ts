@@ -383,4 +383,38 @@ test('a data folder of commit 53d98636 opens after kill -9 with its jobs by id, 
     }
   }));
 
+test('a data folder of commit dbfc4a4f opens after kill -9 with its rule of postponement, repaired jobs and lifetimes', () =>
+  withFolderOn('2026-12-30T13:00Z', async (data) => {
+    execFileSync('tar', ['-xzf', 'broker/test/compat/store-dbfc4a4f.tgz', '-C', data]);
+    const node = await startNode(testNodeSettings(data));
+    try {
+      const nodes = node.addresses[0]!;
+      await using admin = await connect({ nodes, token: await adminToken(nodes, data) });
+      await waitUntil('the level rises', async () => (await admin.cluster()).featureLevel === supportedFeatureLevel);
+
+      for (const name of ['checkpointed', 'logged']) {
+        const builds = admin.queue(`${name}-builds`);
+        const { postponed, ready, rule } = await builds.postponement();
+        assert.equal([postponed, ready, rule?.search], [3, 1, 'json.project:7']);
+
+        const paced = await admin.queue(`${name}-paced`).postponement();
+        assert.equal([paced.postponed + paced.ready, paced.rule?.rate], [3, '1/h']);
+
+        const jobs = admin.queue(`${name}-jobs`);
+        const { options, counts } = await jobs.info();
+        assert.equal([options.deadTtlMs, options.lateAfterMs], [86_400_000, 5_000]);
+        assert.equal([counts.ready, counts.dead], [3, 1]);
+        for (const dedupId of ['redriven', 'corrected']) {
+          assert.ok((await jobs.send({ payload: 'again', dedupId })).duplicate, dedupId);
+        }
+
+        // The messages are older than this, and follow their queue's time to live.
+        await jobs.update({ ttlMs: 60_000 });
+        await waitUntil('the jobs expire', async () => (await jobs.info()).counts.expired === 3);
+      }
+    } finally {
+      await node.close();
+    }
+  }));
+
 test.run();
